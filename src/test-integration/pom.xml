@@ -214,6 +214,11 @@
 			<artifactId>postgresql</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.mariadb.jdbc</groupId>
+			<artifactId>mariadb-java-client</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>
@@ -250,7 +255,7 @@
 				<!-- A long form keeps two cores busy, and checks times that only hold if its servers get them. -->
 				<faults.forks>1</faults.forks>
 				<tests.timeout>30 m</tests.timeout>
-				<tests.jvm-seconds>14400</tests.jvm-seconds>
+				<tests.jvm-seconds>16800</tests.jvm-seconds>
 			</properties>
 		</profile>
 	</profiles>

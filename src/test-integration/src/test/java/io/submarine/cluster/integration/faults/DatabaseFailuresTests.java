@@ -376,7 +376,10 @@ class DatabaseFailuresTests {
 
 	private void assertReportedLossOfAtMost(Duration window) {
 		assertThat(dataLossReports()).as("reports of possible data loss").isPositive();
-		List<Long> lost = this.load.takeLostWrites(this.deployment.running().get(0));
+		List<Long> lost = this.load.takeLostWrites(this.deployment.running().get(0))
+			.stream()
+			.map(InstanceWorkload.Write::acknowledged)
+			.toList();
 		FaultForm.assertWithin(window, "age of the oldest of %s lost writes".formatted(lost.size()),
 				lost.stream().reduce(this.eventNanos, Math::min), this.eventNanos);
 		this.load.startHistory();

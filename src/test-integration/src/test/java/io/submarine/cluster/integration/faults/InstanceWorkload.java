@@ -1,10 +1,14 @@
 package io.submarine.cluster.integration.faults;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +24,7 @@ import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import org.jspecify.annotations.Nullable;
 
 import static io.submarine.cluster.integration.processes.DatabaseDeployment.await;
+import static io.submarine.cluster.integration.processes.DatabaseInstanceMain.BRIEF_LOCK;
 import static io.submarine.cluster.integration.processes.DatabaseInstanceMain.FAILED;
 import static io.submarine.cluster.integration.processes.DatabaseInstanceMain.NOT_APPLIED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,8 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Sends three kinds of load through every instance. Reads and writes of a few shared keys
  * go to the history checker. Writes of unique keys show exactly which writes were lost,
- * and how long writes paused. Finally, all instances compete for the same locks, and
- * constantly report which locks they hold.
+ * how long writes paused, and whether two data sets served at the same time. Finally, all
+ * instances compete for the same locks, and constantly report which locks they hold.
  */
 final class InstanceWorkload {
 
@@ -36,10 +41,26 @@ final class InstanceWorkload {
 
 	private static final long PAUSE = Duration.ofMillis(50).toNanos();
 
+	/**
+	 * A takeover skips more revisions than this, and no data set of a test has as many
+	 * changes.
+	 */
+	private static final long TAKEOVER_GAP = 1_000_000;
+
+	private static final int RETAINED_WRITES = 2_000;
+
+	private static final int DELETIONS_PER_CALL = 50;
+
 	private final AtomicLong numbers = new AtomicLong();
 
-	/** When the write of each unique key was acknowledged. */
-	private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+	/** The acknowledged write of each unique key. */
+	private final Map<String, Write> acknowledged = new ConcurrentHashMap<>();
+
+	private final AtomicLong highestRevision = new AtomicLong();
+
+	private final AtomicLong takeovers = new AtomicLong();
+
+	private final AtomicLong writes = new AtomicLong();
 
 	/** The holder with the highest token that has been reported for each lock. */
 	private final Map<String, Holder> holders = new ConcurrentHashMap<>();
@@ -60,6 +81,7 @@ final class InstanceWorkload {
 	private volatile boolean stopped;
 
 	void add(Instance instance) {
+		this.threads.removeIf((thread) -> !thread.isAlive());
 		repeat(instance, () -> writeUniqueKey(instance));
 		repeat(instance, () -> useSharedKey(instance));
 		repeat(instance, () -> observeLocks(instance));
@@ -73,9 +95,35 @@ final class InstanceWorkload {
 		observeLocks(instance);
 	}
 
+	/** Makes all instances pass one further lock around. */
+	void addBriefLock() {
+		this.lockNames.add(BRIEF_LOCK);
+	}
+
+	/**
+	 * Gives each new instance a lock, and drops the locks of all instances not listed.
+	 */
+	void keepOneLockFor(List<Instance> instances) {
+		List<String> names = instances.stream().map(Instance::toString).toList();
+		this.lockNames.removeIf((name) -> !name.equals(BRIEF_LOCK) && !names.contains(name));
+		instances.stream().filter((each) -> !this.lockNames.contains(each.toString())).forEach(this::addLockHeldBy);
+	}
+
+	/** Waits until every instance has written and every lock has had a holder. */
+	void awaitService(List<Instance> instances) {
+		for (Instance instance : instances) {
+			await("a write of " + instance).failFast(this::assertNoFailures).until(() -> writeUniqueKey(instance));
+		}
+		Set<String> free = new HashSet<>(this.lockNames);
+		await("holders of all locks").failFast(this::assertNoFailures).until(() -> {
+			instances.forEach((instance) -> free.removeAll(observeLocks(instance)));
+			return free;
+		}, Set::isEmpty);
+	}
+
 	private void repeat(Instance instance, Runnable step) {
 		Thread thread = new Thread(() -> {
-			while (!this.stopped) {
+			while (!this.stopped && !instance.isRemoved()) {
 				if (instance.process().isAlive()) {
 					step.run();
 				}
@@ -88,13 +136,68 @@ final class InstanceWorkload {
 		thread.start();
 	}
 
-	private void writeUniqueKey(Instance instance) {
+	private boolean writeUniqueKey(Instance instance) {
 		String key = "unique/" + this.numbers.incrementAndGet();
-		String response = instance.call("put " + key + " value");
-		if (!response.equals(FAILED) && !response.equals(NOT_APPLIED)) {
-			assertThat(response).as("version of %s, which was written once", key).isEqualTo("1");
-			this.acknowledged.put(key, System.nanoTime());
+		long known = this.highestRevision.get();
+		long sent = System.nanoTime();
+		String[] response = instance.call("create " + key).split(" ", -1);
+		if (response[0].equals(FAILED)) {
+			return false;
 		}
+		assertThat(response[0]).as("version of %s, which was written once", key).isEqualTo("1");
+		long revision = Long.parseLong(response[1]);
+		observeRevision(instance, revision, known + 1);
+		this.acknowledged.put(key, new Write(key, revision, sent, System.nanoTime()));
+		this.writes.incrementAndGet();
+		return true;
+	}
+
+	private void readRevision(Instance instance) {
+		long known = this.highestRevision.get();
+		String response = instance.call("revision");
+		if (!response.equals(FAILED)) {
+			observeRevision(instance, Long.parseLong(response), known);
+		}
+	}
+
+	/**
+	 * Revisions increase even across a loss of data. A lower revision therefore shows
+	 * that a data set has served a call that was sent after its successor had started to
+	 * serve.
+	 */
+	private void observeRevision(Instance instance, long revision, long minimum) {
+		assertThat(revision)
+			.as("revision from %s at %s, which decreases if two clusters serve", instance, Instant.now())
+			.isGreaterThanOrEqualTo(minimum);
+		long previous = this.highestRevision.getAndAccumulate(revision, Math::max);
+		if (previous > 0 && revision - previous > TAKEOVER_GAP) {
+			this.takeovers.incrementAndGet();
+		}
+	}
+
+	/** Returns the number of takeovers whose data set has served a call. */
+	long takeovers() {
+		return this.takeovers.get();
+	}
+
+	long acknowledgedWrites() {
+		return this.writes.get();
+	}
+
+	long highestRevision() {
+		return this.highestRevision.get();
+	}
+
+	/**
+	 * Returns the last time at which the data set of a revision is known to have served.
+	 */
+	long servedUntil(long revision) {
+		return this.acknowledged.values()
+			.stream()
+			.filter((write) -> write.isInDataSetOf(revision))
+			.mapToLong(Write::sent)
+			.max()
+			.orElse(Long.MIN_VALUE);
 	}
 
 	private void useSharedKey(Instance instance) {
@@ -118,6 +221,9 @@ final class InstanceWorkload {
 		finally {
 			this.recording.readLock().unlock();
 		}
+		if (ThreadLocalRandom.current().nextInt(4) == 0) {
+			readRevision(instance);
+		}
 	}
 
 	private void write(HistoryRecorder recorder, Instance instance, String key) {
@@ -131,19 +237,22 @@ final class InstanceWorkload {
 		}
 	}
 
-	private static void read(HistoryRecorder recorder, Instance instance, String key) {
+	private static boolean read(HistoryRecorder recorder, Instance instance, String key) {
 		HistoryRecorder.Read read = recorder.read(key);
 		String[] response = instance.call("get " + key).split(" ", -1);
 		if (!response[0].equals(FAILED)) {
 			read.answered((response.length > 1) ? response[1] : null, Long.parseLong(response[0]));
 		}
+		return !response[0].equals(FAILED);
 	}
 
 	/**
 	 * Fails if an instance holds a lock although a higher token was reported before the
 	 * request. Either the lock has two holders, or its tokens have decreased.
+	 * @return the names of the locks that the instance holds
 	 */
-	private void observeLocks(Instance instance) {
+	private Set<String> observeLocks(Instance instance) {
+		Set<String> names = new HashSet<>();
 		Map<String, Holder> before = new HashMap<>(this.holders);
 		for (String held : instance.call(("locks " + String.join(" ", this.lockNames)).strip()).split(" ", -1)) {
 			String[] parts = held.split("=", -1);
@@ -154,8 +263,10 @@ final class InstanceWorkload {
 					.as("lock %s is held by %s after %s", parts[0], holder, earlier)
 					.isTrue();
 				this.holders.merge(parts[0], holder, (one, other) -> (one.token() > other.token()) ? one : other);
+				names.add(parts[0]);
 			}
 		}
+		return names;
 	}
 
 	long highestToken() {
@@ -176,7 +287,12 @@ final class InstanceWorkload {
 	Duration longestPause(long since) {
 		long previous = since;
 		long longest = 0;
-		for (long time : this.acknowledged.values().stream().filter((nanos) -> nanos > since).sorted().toList()) {
+		for (long time : this.acknowledged.values()
+			.stream()
+			.map(Write::acknowledged)
+			.filter((nanos) -> nanos > since)
+			.sorted()
+			.toList()) {
 			longest = Math.max(longest, time - previous);
 			previous = time;
 		}
@@ -184,16 +300,40 @@ final class InstanceWorkload {
 	}
 
 	/**
-	 * Returns the acknowledgment times of the writes that have been lost since the last
-	 * call of this method.
+	 * Returns the writes that have been lost since the last call of this method. Fails
+	 * unless they were the last writes of their data set.
 	 */
-	List<Long> takeLostWrites(Instance instance) {
-		Map<String, Long> missing = new HashMap<>(this.acknowledged);
-		String keys = instance.call("keys unique/");
-		assertThat(keys).isNotEqualTo(FAILED);
-		List.of(keys.split(" ", -1)).forEach(missing::remove);
-		missing.keySet().forEach(this.acknowledged::remove);
+	List<Write> takeLostWrites(Instance instance) {
+		Map<String, Write> missing = new HashMap<>(this.acknowledged);
+		List<Write> kept = uniqueKeys(instance).stream().map(missing::remove).filter(Objects::nonNull).toList();
+		for (Write lost : missing.values()) {
+			assertThat(kept.stream()
+				.filter((write) -> write.isInDataSetOf(lost.revision()) && write.revision() > lost.revision())
+				.findAny()).as("a write that was kept although the earlier %s was lost", lost).isEmpty();
+			this.acknowledged.remove(lost.key());
+		}
 		return List.copyOf(missing.values());
+	}
+
+	private static List<String> uniqueKeys(Instance instance) {
+		String keys = await("the keys of " + instance).until(() -> instance.call("keys unique/"),
+				(response) -> !response.equals(FAILED));
+		return keys.isEmpty() ? List.of() : List.of(keys.split(" ", -1));
+	}
+
+	/**
+	 * Deletes all but the most recent unique keys, so that the store and its backups stay
+	 * small in a long test. If a deletion fails, the next call repeats it.
+	 */
+	void deleteOldKeys(Instance instance) {
+		List<String> old = uniqueKeys(instance).stream()
+			.sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()).reversed())
+			.skip(RETAINED_WRITES)
+			.toList();
+		old.forEach(this.acknowledged::remove);
+		for (int i = 0; i < old.size(); i += DELETIONS_PER_CALL) {
+			instance.call("delete " + String.join(" ", old.subList(i, Math.min(i + DELETIONS_PER_CALL, old.size()))));
+		}
 	}
 
 	void startHistory() {
@@ -203,14 +343,20 @@ final class InstanceWorkload {
 
 	/** Stops recording, and verifies that the recorded history is linearizable. */
 	void checkHistory(Instance instance) {
+		assertThat(finishHistory(instance).violations()).isEmpty();
+	}
+
+	/** Stops recording, and completes the history with a read of each key. */
+	HistoryRecorder finishHistory(Instance instance) {
 		this.recording.writeLock().lock();
 		try {
 			HistoryRecorder recorder = this.history;
 			this.history = null;
 			for (int key = 0; key < KEYS; key++) {
-				read(recorder, instance, this.prefix + key);
+				String name = this.prefix + key;
+				await("a read of " + name).until(() -> read(recorder, instance, name));
 			}
-			assertThat(recorder.violations()).isEmpty();
+			return recorder;
 		}
 		finally {
 			this.recording.writeLock().unlock();
@@ -225,8 +371,20 @@ final class InstanceWorkload {
 		assertNoFailures();
 	}
 
-	private void assertNoFailures() {
-		assertThat(this.failures).isEmpty();
+	void assertNoFailures() {
+		Throwable first = this.failures.peek();
+		if (first != null) {
+			throw new AssertionError(first.getMessage(), first);
+		}
+	}
+
+	/** An acknowledged write, whose times are values of {@link System#nanoTime()}. */
+	record Write(String key, long revision, long sent, long acknowledged) {
+
+		boolean isInDataSetOf(long otherRevision) {
+			return Math.abs(this.revision - otherRevision) < TAKEOVER_GAP;
+		}
+
 	}
 
 	private record Holder(Instance instance, long token) {

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -24,11 +27,13 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
+import org.springframework.util.FileSystemUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs processes of {@link DatabaseInstanceMain} in database mode. Each instance reaches
- * PostgreSQL through a separate {@link TcpProxy}.
+ * the database through a separate {@link TcpProxy}.
  */
 public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCallback {
 
@@ -40,6 +45,9 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 	private boolean proxied;
 
+	/** The zones of a partition. Instances that are not listed are in zone 0. */
+	private volatile Map<Instance, Integer> zones = Map.of();
+
 	@Override
 	public void beforeEach(ExtensionContext context) {
 		this.folder = TestFolder.create(context);
@@ -48,10 +56,7 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	@Override
 	public void afterEach(ExtensionContext context) throws IOException {
 		for (Instance instance : this.instances) {
-			instance.process.kill();
-			instance.database.close();
-			instance.clusterPort.close();
-			instance.disconnect();
+			instance.remove();
 		}
 		this.folder.close(context.getExecutionException().isPresent());
 	}
@@ -63,6 +68,16 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	 */
 	public void useClusterProxies() {
 		this.proxied = true;
+	}
+
+	/**
+	 * Holds back all traffic between instances in different zones. Instances that are not
+	 * listed are in zone 0, so an empty map heals the partition. Requires Linux and
+	 * {@link #useClusterProxies}.
+	 */
+	public void partition(Map<Instance, Integer> zones) {
+		this.zones = Map.copyOf(zones);
+		this.instances.forEach((instance) -> instance.clusterPort.partitionChanged());
 	}
 
 	/** Starts an instance with a new address and an empty disk, and does not wait. */
@@ -116,12 +131,31 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	}
 
 	public void dump(String url) {
-		run("pg_dump", "--clean", "--if-exists", "--file=dump.sql", "--dbname=" + uri(url));
+		if (url.startsWith("jdbc:mariadb:")) {
+			runMariaDbTool("mariadb-dump", url, "--result-file=dump.sql");
+		}
+		else {
+			run("pg_dump", "--clean", "--if-exists", "--file=dump.sql", "--dbname=" + uri(url));
+		}
 	}
 
-	/** Replaces the tables of a database with the last dump. */
+	/**
+	 * Replaces the tables of a database with the last dump. By default, the tools do not
+	 * use a transaction, so the instances see every intermediate state.
+	 */
 	public void restore(String url) {
-		run("psql", "--single-transaction", "--set=ON_ERROR_STOP=1", "--file=dump.sql", "--dbname=" + uri(url));
+		if (url.startsWith("jdbc:mariadb:")) {
+			runMariaDbTool("mariadb", url, "--binary-mode < dump.sql");
+		}
+		else {
+			run("psql", "--set=ON_ERROR_STOP=1", "--file=dump.sql", "--dbname=" + uri(url));
+		}
+	}
+
+	private void runMariaDbTool(String tool, String url, String arguments) {
+		URI uri = uri(url);
+		run("sh", "-c", "exec %s --no-defaults --host=%s --port=%s --%s %s %s".formatted(tool, uri.getHost(),
+				uri.getPort(), uri.getQuery().replace("&", " --"), uri.getPath().substring(1), arguments));
 	}
 
 	private void run(String... command) {
@@ -155,13 +189,18 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 		private final List<String> command;
 
+		/** The origins of the connections to the cluster port. Guarded by that proxy. */
+		private final Map<Socket, Optional<Instance>> callers = new WeakHashMap<>();
+
 		private volatile OwnedProcess process;
+
+		private volatile boolean removed;
 
 		private Instance(String name, String url, List<String> properties) throws IOException {
 			int port = FreePorts.next();
 			this.name = name;
 			this.database = new TcpProxy(uri(url).getPort());
-			this.clusterPort = new TcpProxy(port);
+			this.clusterPort = new TcpProxy(port, this::isPartitionedFrom);
 			this.address = "127.0.0.1:" + (DatabaseDeployment.this.proxied ? this.clusterPort.port() : port);
 			this.command = Jvm.withDatabase(Jvm.quickCommand(DatabaseInstanceMain.class,
 					"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
@@ -182,6 +221,40 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 		public void restart() throws IOException {
 			disconnect();
 			this.process = launch();
+		}
+
+		public void deleteDisk() throws IOException {
+			FileSystemUtils.deleteRecursively(file(this.name));
+		}
+
+		/** Kills the instance permanently, and releases everything except its log. */
+		public void remove() throws IOException {
+			this.removed = true;
+			this.process.kill();
+			this.database.close();
+			this.clusterPort.close();
+			disconnect();
+			deleteDisk();
+		}
+
+		public boolean isRemoved() {
+			return this.removed;
+		}
+
+		/**
+		 * A connection whose caller has already closed it waits for the partition to
+		 * heal.
+		 */
+		private boolean isPartitionedFrom(Socket accepted) {
+			Map<Instance, Integer> current = DatabaseDeployment.this.zones;
+			return !current.isEmpty() && this.callers.computeIfAbsent(accepted, this::findCaller)
+				.filter((caller) -> current.getOrDefault(caller, 0).equals(current.getOrDefault(this, 0)))
+				.isEmpty();
+		}
+
+		private Optional<Instance> findCaller(Socket accepted) {
+			return CallerSocket.of(accepted)
+				.flatMap((socket) -> running().stream().filter((other) -> socket.belongsTo(other.process)).findFirst());
 		}
 
 		private void disconnect() throws IOException {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -25,17 +26,22 @@ import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.MetadataEntry;
+import io.submarine.cluster.metadata.Transaction;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /**
  * A Spring Boot application with a data source. After startup, it executes one command
@@ -54,6 +60,12 @@ public class DatabaseInstanceMain {
 
 	/** Printed when the instance loses a lock, followed by the name of the lock. */
 	public static final String LOST = "instance lost the lock ";
+
+	/** The only lock that its holders release voluntarily, which they do after 200 ms. */
+	public static final String BRIEF_LOCK = "brief";
+
+	/** Printed by the job, followed by the scheduled time and the identity of the run. */
+	public static final String JOB_RUN = "job runs for ";
 
 	public static void main(String[] arguments) throws IOException {
 		TcpProxy.background(() -> {
@@ -89,6 +101,33 @@ public class DatabaseInstanceMain {
 	@Bean
 	Commands commands(Cluster cluster, ObjectProvider<JRaftClusterServer> server) {
 		return new Commands(cluster, server);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBooleanProperty("job")
+	@EnableAutoConfiguration
+	@EnableScheduling
+	static class Job {
+
+		private final Cluster cluster;
+
+		Job(Cluster cluster) {
+			this.cluster = cluster;
+		}
+
+		/**
+		 * Prints the current run, whose scheduled time only the job's record contains.
+		 */
+		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
+		void run() {
+			this.cluster.jobs()
+				.list()
+				.stream()
+				.flatMap((job) -> job.history().stream().limit(1))
+				.forEach((run) -> System.out.println(
+						JOB_RUN + "%s since %s with token %s.".formatted(run.planned(), run.started(), run.token())));
+		}
+
 	}
 
 	static final class Commands implements DisposableBean {
@@ -127,6 +166,9 @@ public class DatabaseInstanceMain {
 						.getEntry(words.get(1), String.class)
 						.map((entry) -> entry.version() + " " + entry.value())
 						.orElse("0");
+					case "create" -> create(words.get(1));
+					case "delete" -> delete(words.subList(1, words.size()));
+					case "revision" -> Long.toString(this.cluster.metadata().list("none/", String.class).revision());
 					case "keys" -> keys(words.get(1));
 					case "locks" -> heldLocks(words.subList(1, words.size()));
 					case "status" -> status(this.cluster.view());
@@ -137,6 +179,20 @@ public class DatabaseInstanceMain {
 			catch (ClusterException ex) {
 				return (ex instanceof NotAppliedException && words.get(0).equals("put")) ? NOT_APPLIED : FAILED;
 			}
+		}
+
+		private String create(String key) {
+			MetadataEntry<String> entry = this.cluster.metadata().put(key, "value");
+			return entry.version() + " " + entry.modRevision();
+		}
+
+		private String delete(List<String> keys) {
+			Transaction transaction = Transaction.create();
+			for (String key : keys) {
+				transaction = transaction.thenDelete(key);
+			}
+			this.cluster.metadata().commit(transaction);
+			return "deleted";
 		}
 
 		private String keys(String prefix) {
@@ -173,8 +229,9 @@ public class DatabaseInstanceMain {
 					this.locks.put(name, lock);
 					CountDownLatch lost = new CountDownLatch(1);
 					lock.onLost(lost::countDown);
-					lost.await();
-					System.out.println(LOST + name);
+					if (lost.await(name.equals(BRIEF_LOCK) ? 200 : Long.MAX_VALUE, TimeUnit.MILLISECONDS)) {
+						System.out.println(LOST + name);
+					}
 				}
 				catch (ClusterException ex) {
 					Thread.sleep(100);

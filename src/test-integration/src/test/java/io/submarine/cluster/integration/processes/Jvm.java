@@ -143,7 +143,7 @@ public final class Jvm {
 	}
 
 	private static boolean isForDatabase(String entry) {
-		return new File(entry).getName().matches("(h2|postgresql|HikariCP|spring-jdbc|spring-tx)-.*[.]jar");
+		return new File(entry).getName().matches("(h2|postgresql|mariadb|HikariCP|spring-jdbc|spring-tx)-.*[.]jar");
 	}
 
 	private static String classPath() {

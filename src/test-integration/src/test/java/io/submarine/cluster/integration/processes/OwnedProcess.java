@@ -169,6 +169,27 @@ public final class OwnedProcess {
 		run("prlimit", "--fsize=unlimited:unlimited", "--pid", Long.toString(this.process.pid()));
 	}
 
+	/**
+	 * Sends a signal to a process that may exit at any time.
+	 * @param signal the name of the signal, such as {@code STOP}
+	 */
+	public void signalIfAlive(String signal) {
+		try {
+			if (isAlive()) {
+				signal(signal);
+			}
+		}
+		catch (IllegalStateException ex) {
+			if (this.process.toHandle().isAlive()) {
+				throw ex;
+			}
+		}
+	}
+
+	long pid() {
+		return this.process.pid();
+	}
+
 	private void signal(String signal) {
 		run("kill", "-" + signal, Long.toString(this.process.pid()));
 	}

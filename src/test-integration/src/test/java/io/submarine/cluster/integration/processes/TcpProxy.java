@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import io.submarine.cluster.testing.FreePorts;
 
@@ -23,11 +24,23 @@ public final class TcpProxy implements AutoCloseable {
 
 	private final ServerSocket listener;
 
-	private final int target;
+	private final Predicate<Socket> partitioned;
+
+	private volatile int target;
 
 	private volatile State state = State.OPEN;
 
 	TcpProxy(int target) throws IOException {
+		this(target, (caller) -> false);
+	}
+
+	/**
+	 * Creates a proxy that also stalls individual connections.
+	 * @param partitioned whether the traffic of an accepted connection is currently held
+	 * back. Call {@link #partitionChanged} when the result changes
+	 */
+	TcpProxy(int target, Predicate<Socket> partitioned) throws IOException {
+		this.partitioned = partitioned;
 		this.target = target;
 		this.listener = new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
 		background(() -> {
@@ -63,31 +76,49 @@ public final class TcpProxy implements AutoCloseable {
 		notifyAll();
 	}
 
-	private synchronized boolean awaitOpen() throws InterruptedException {
-		while (this.state == State.STALLED) {
+	/** Closes the existing connections, and forwards new connections to another port. */
+	public synchronized void redirect(int port) {
+		if (port != this.target) {
+			State before = this.state;
+			this.target = port;
+			set(State.REJECTING);
+			set(before);
+		}
+	}
+
+	synchronized void partitionChanged() {
+		notifyAll();
+	}
+
+	private synchronized boolean awaitOpen(Socket caller) throws InterruptedException {
+		while (this.state == State.STALLED || (this.state == State.OPEN && this.partitioned.test(caller))) {
 			wait();
 		}
 		return this.state == State.OPEN;
 	}
 
 	private void forward(Socket caller) throws IOException, InterruptedException {
+		this.sockets.add(caller);
 		try (caller) {
-			if (awaitOpen()) {
+			if (awaitOpen(caller)) {
 				Socket callee = new Socket(InetAddress.getLoopbackAddress(), this.target);
-				background(() -> copy(callee, caller));
-				copy(caller, callee);
+				background(() -> copy(callee, caller, caller));
+				copy(caller, callee, caller);
 			}
+		}
+		finally {
+			this.sockets.remove(caller);
 		}
 	}
 
-	private void copy(Socket from, Socket to) throws IOException, InterruptedException {
+	private void copy(Socket from, Socket to, Socket caller) throws IOException, InterruptedException {
 		this.sockets.add(from);
 		try (from; to) {
 			to.setTcpNoDelay(true);
 			byte[] buffer = new byte[16_384];
 			int count = from.getInputStream().read(buffer);
 			// A stalled network does not deliver the end of the stream either.
-			while (awaitOpen() && count >= 0) {
+			while (awaitOpen(caller) && count >= 0) {
 				to.getOutputStream().write(buffer, 0, count);
 				count = from.getInputStream().read(buffer);
 			}
