@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanCreationException;
@@ -33,7 +33,7 @@ import org.springframework.util.ClassUtils;
  */
 final class ApplicationDatabase {
 
-	private static final Logger log = LoggerFactory.getLogger(ApplicationDatabase.class);
+	private static final Logger log = Loggers.get(ApplicationDatabase.class);
 
 	private static final String DETECTOR = "org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector";
 

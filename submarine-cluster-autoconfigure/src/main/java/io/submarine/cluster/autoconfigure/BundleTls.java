@@ -3,10 +3,10 @@ package io.submarine.cluster.autoconfigure;
 import java.util.List;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.TlsContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
@@ -22,7 +22,7 @@ import org.springframework.boot.ssl.SslOptions;
  */
 final class BundleTls implements Supplier<TlsContext> {
 
-	private static final Logger log = LoggerFactory.getLogger(BundleTls.class);
+	private static final Logger log = Loggers.get(BundleTls.class);
 
 	private static final List<String> PROTOCOLS = List.of("TLSv1.3");
 

@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 import io.submarine.cluster.internal.concurrent.LogQueue;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -29,7 +29,7 @@ final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 
 	private static final Duration LOG_FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterCloser.class);
+	private static final Logger log = Loggers.get(ClusterCloser.class);
 
 	/**
 	 * Resources to close, most recently added first. The order matters because the

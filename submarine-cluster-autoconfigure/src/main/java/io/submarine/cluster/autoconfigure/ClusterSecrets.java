@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Supplies the shared secrets of a cluster, which come from the configuration properties
@@ -33,7 +33,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterSecrets.class);
+	private static final Logger log = Loggers.get(ClusterSecrets.class);
 
 	private static final long READ_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Security.Mode;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.MutualTls;
@@ -15,7 +16,6 @@ import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.ssl.SslBundles;
 
@@ -26,7 +26,7 @@ import org.springframework.boot.ssl.SslBundles;
  */
 final class ClusterSecurity {
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterSecurity.class);
+	private static final Logger log = Loggers.get(ClusterSecurity.class);
 
 	private final ClusterName name;
 

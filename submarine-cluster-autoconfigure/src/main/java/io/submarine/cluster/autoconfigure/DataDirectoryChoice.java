@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.node.ClusterStartException;
@@ -25,7 +26,6 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -52,7 +52,7 @@ final class DataDirectoryChoice implements AutoCloseable {
 	 */
 	private static final String APPLICATION = "application";
 
-	private static final Logger log = LoggerFactory.getLogger(DataDirectoryChoice.class);
+	private static final Logger log = Loggers.get(DataDirectoryChoice.class);
 
 	private final Path path;
 

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
@@ -25,7 +26,6 @@ import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
@@ -39,7 +39,7 @@ import org.springframework.core.env.Environment;
  */
 final class DatabaseMode {
 
-	private static final Logger log = LoggerFactory.getLogger(DatabaseMode.class);
+	private static final Logger log = Loggers.get(DatabaseMode.class);
 
 	private static final Duration MIN_LEASE = Duration.ofSeconds(3);
 

@@ -8,11 +8,11 @@ import java.util.Locale;
 import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
  */
 final class DeploymentCheck {
 
-	private static final Logger log = LoggerFactory.getLogger(DeploymentCheck.class);
+	private static final Logger log = Loggers.get(DeploymentCheck.class);
 
 	private static final Duration DNS_CACHE = Duration.ofSeconds(30);
 

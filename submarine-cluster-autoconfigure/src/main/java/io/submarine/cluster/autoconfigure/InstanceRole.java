@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
@@ -14,7 +15,6 @@ import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.transport.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
  */
 final class InstanceRole {
 
-	private static final Logger log = LoggerFactory.getLogger(InstanceRole.class);
+	private static final Logger log = Loggers.get(InstanceRole.class);
 
 	/**
 	 * Addresses that are reserved for documentation, and are therefore reached through

@@ -4,9 +4,9 @@ import java.lang.reflect.Method;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -28,7 +28,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class IsolatingListenerFactory implements EventListenerFactory, Ordered {
 
-	private static final Logger log = LoggerFactory.getLogger(IsolatingListenerFactory.class);
+	private static final Logger log = Loggers.get(IsolatingListenerFactory.class);
 
 	@Override
 	public boolean supportsMethod(Method method) {

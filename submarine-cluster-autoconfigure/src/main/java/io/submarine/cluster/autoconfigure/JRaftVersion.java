@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the tested version of JRaft is on the class path, because an application's
@@ -26,7 +26,7 @@ final class JRaftVersion {
 
 	private static final String UNKNOWN = "unknown";
 
-	private static final Logger log = LoggerFactory.getLogger(JRaftVersion.class);
+	private static final Logger log = Loggers.get(JRaftVersion.class);
 
 	private JRaftVersion() {
 	}

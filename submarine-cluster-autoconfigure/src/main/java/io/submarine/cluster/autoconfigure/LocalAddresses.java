@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.HostNames;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves host names and determines which addresses belong to this machine.
@@ -189,8 +189,7 @@ interface LocalAddresses {
 				}
 			}
 			catch (IOException | UncheckedIOException | IllegalArgumentException ex) {
-				LoggerFactory.getLogger(LocalAddresses.class)
-					.debug("Cannot find a network route to server {}", server, ex);
+				Loggers.get(LocalAddresses.class).debug("Cannot find a network route to server {}", server, ex);
 			}
 		}
 		return InetAddress.getLoopbackAddress().getHostAddress();

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.transport.MovedServers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this machine has lost the IP address that the instance registered in the
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineRoutes implements Routes {
 
-	private static final Logger log = LoggerFactory.getLogger(MachineRoutes.class);
+	private static final Logger log = Loggers.get(MachineRoutes.class);
 
 	private final @Nullable ServerAddress detected;
 
@@ -55,7 +55,8 @@ final class MachineRoutes implements Routes {
 	}
 
 	/**
-	 * Binds a socket, because listing the network interfaces is slow on some systems. An IP address needs no DNS lookup.
+	 * Binds a socket, because listing the network interfaces is slow on some systems. An
+	 * IP address needs no DNS lookup.
 	 */
 	private static boolean isOwn(String ipAddress) {
 		try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(ipAddress, 0))) {

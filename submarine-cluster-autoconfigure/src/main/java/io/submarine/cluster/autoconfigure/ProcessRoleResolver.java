@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.node.QuorumWait;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.env.Environment;
 
@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
  */
 final class ProcessRoleResolver {
 
-	private static final Logger log = LoggerFactory.getLogger(ProcessRoleResolver.class);
+	private static final Logger log = Loggers.get(ProcessRoleResolver.class);
 
 	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
 

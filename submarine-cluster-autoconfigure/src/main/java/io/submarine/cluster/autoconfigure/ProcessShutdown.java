@@ -4,9 +4,9 @@ import java.util.function.IntConsumer;
 
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.SpringApplication;
@@ -17,7 +17,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 final class ProcessShutdown {
 
-	private static final Logger logger = LoggerFactory.getLogger(ProcessShutdown.class);
+	private static final Logger logger = Loggers.get(ProcessShutdown.class);
 
 	private final ConfigurableApplicationContext context;
 

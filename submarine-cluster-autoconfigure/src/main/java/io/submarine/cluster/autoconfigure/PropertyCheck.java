@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -36,7 +36,7 @@ import org.springframework.util.StringUtils;
  */
 final class PropertyCheck {
 
-	private static final Logger log = LoggerFactory.getLogger(PropertyCheck.class);
+	private static final Logger log = Loggers.get(PropertyCheck.class);
 
 	private static final List<String> PREFIXES = List.of("submarine.server.", "submarine.cluster.",
 			"submarine.interpreter.", "workbench.server.", "workbench.cluster.");

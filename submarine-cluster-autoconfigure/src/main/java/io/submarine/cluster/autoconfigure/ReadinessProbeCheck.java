@@ -3,10 +3,10 @@ package io.submarine.cluster.autoconfigure;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a Kubernetes Deployment without a readiness probe, from the fact that nothing
@@ -20,7 +20,7 @@ final class ReadinessProbeCheck {
 	 */
 	static final Duration LIMIT = Duration.ofMinutes(5);
 
-	private static final Logger log = LoggerFactory.getLogger(ReadinessProbeCheck.class);
+	private static final Logger log = Loggers.get(ReadinessProbeCheck.class);
 
 	private final AtomicBoolean settled = new AtomicBoolean();
 

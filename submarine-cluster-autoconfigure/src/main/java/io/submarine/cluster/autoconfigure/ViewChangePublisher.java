@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import org.springframework.context.ConfigurableApplicationContext;
@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 final class ViewChangePublisher {
 
-	private static final Logger logger = LoggerFactory.getLogger(ViewChangePublisher.class);
+	private static final Logger logger = Loggers.get(ViewChangePublisher.class);
 
 	private final ConfigurableApplicationContext context;
 

@@ -4,10 +4,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.IncrementResult;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -17,7 +17,7 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 final class CounterWarnings {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterMetadataOperations.class);
+	private static final Logger logger = Loggers.get(ClusterMetadataOperations.class);
 
 	private final AtomicBoolean serializerChecked = new AtomicBoolean();
 

@@ -8,13 +8,13 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.lease.LeaseKeeper;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link ClusterLease} implementation for leases that the application holds. A
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HeldLease implements ClusterLease {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLease.class);
+	private static final Logger logger = Loggers.get(ClusterLease.class);
 
 	private static final int RENEWALS = 3;
 

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.EntryDeleted;
 import io.submarine.cluster.internal.feed.EntryPut;
 import io.submarine.cluster.internal.feed.FeedCursor;
@@ -27,7 +28,6 @@ import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.metadata.MetadataChange.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -40,7 +40,7 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 final class MetadataWatch<T> extends FeedWatch implements Watch {
 
-	private static final Logger logger = LoggerFactory.getLogger(Watch.class);
+	private static final Logger logger = Loggers.get(Watch.class);
 
 	private final MetadataCalls metadataCalls;
 

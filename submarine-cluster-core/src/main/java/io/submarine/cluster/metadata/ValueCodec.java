@@ -14,12 +14,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
@@ -34,7 +34,7 @@ final class ValueCodec {
 
 	static final ParameterizedTypeReference<byte[]> BYTES = ParameterizedTypeReference.forType(byte[].class);
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterMetadataOperations.class);
+	private static final Logger logger = Loggers.get(ClusterMetadataOperations.class);
 
 	private static final int MAX_REPORTED = 1_000;
 

@@ -3,8 +3,8 @@ package io.submarine.cluster.metadata;
 import java.util.List;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Callback interface for receiving the changes or events of a {@link Watch}. Items are
@@ -92,7 +92,7 @@ public interface WatchListener<E> {
 	}
 
 	private static Logger logger() {
-		return LoggerFactory.getLogger(WatchListener.class);
+		return Loggers.get(WatchListener.class);
 	}
 
 }

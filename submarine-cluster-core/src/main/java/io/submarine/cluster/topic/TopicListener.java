@@ -1,6 +1,6 @@
 package io.submarine.cluster.topic;
 
-import org.slf4j.LoggerFactory;
+import io.submarine.cluster.internal.concurrent.Loggers;
 
 /**
  * Receives the messages of a topic. The calls for one subscription never overlap. They
@@ -30,7 +30,7 @@ public interface TopicListener<T> {
 	 * default implementation logs a warning.
 	 */
 	default void onGap() {
-		LoggerFactory.getLogger(TopicListener.class)
+		Loggers.get(TopicListener.class)
 			.warn("The topic listener {} may have missed messages, for example because it is too slow or a server "
 					+ "was unreachable. The messages will not be redelivered. Override TopicListener.onGap() "
 					+ "to reload the affected state.", getClass().getName());

@@ -10,9 +10,9 @@ import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.github.bucket4j.distributed.versioning.Versions;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The buckets that an instance uses while the cluster is unavailable. Only the most
@@ -23,7 +23,7 @@ final class LocalBuckets {
 
 	static final int MAX_BUCKETS = 10_000;
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterProxyManager.class);
+	private static final Logger logger = Loggers.get(ClusterProxyManager.class);
 
 	private static final long BYPASS_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -19,13 +19,13 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -45,7 +45,7 @@ import org.springframework.util.ClassUtils;
 final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean,
 		WatchListener<ClusterEvent<Eviction.Batch>> {
 
-	private static final Logger logger = LoggerFactory.getLogger(CacheEvictions.class);
+	private static final Logger logger = Loggers.get(CacheEvictions.class);
 
 	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
 			"org.springframework.transaction.support.TransactionSynchronizationManager",

@@ -14,11 +14,11 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
  */
 final class EvictionQueue {
 
-	private static final Logger logger = LoggerFactory.getLogger(EvictionQueue.class);
+	private static final Logger logger = Loggers.get(EvictionQueue.class);
 
 	private static final int MAX_WAITING = 10_000;
 

@@ -5,13 +5,13 @@ import java.util.Set;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -30,7 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 record CommitCheck(PlatformTransactionManager manager) implements TransactionExecutionListener {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {

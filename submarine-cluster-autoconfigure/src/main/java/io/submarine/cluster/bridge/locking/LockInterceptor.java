@@ -21,6 +21,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
@@ -30,7 +31,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -43,7 +43,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class LockInterceptor implements MethodInterceptor {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+	private static final Logger logger = Loggers.get(ClusterLocked.class);
 
 	private static final int MAX_THREADS = 256;
 

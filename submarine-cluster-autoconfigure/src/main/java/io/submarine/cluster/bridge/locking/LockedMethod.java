@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.KotlinDetector;
@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
  */
 final class LockedMethod {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+	private static final Logger logger = Loggers.get(ClusterLocked.class);
 
 	private static final String MONO = "reactor.core.publisher.Mono";
 

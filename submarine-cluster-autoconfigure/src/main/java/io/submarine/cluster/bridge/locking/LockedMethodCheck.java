@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -43,7 +43,7 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	static final String ADVISOR = "submarine.clusterLockedAdvisor";
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+	private static final Logger logger = Loggers.get(ClusterLocked.class);
 
 	private final Map<Class<?>, Set<Method>> checked = new ConcurrentHashMap<>();
 

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -33,7 +33,7 @@ import org.springframework.util.ClassUtils;
  */
 final class SelfCalls extends ClassVisitor {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+	private static final Logger logger = Loggers.get(ClusterLocked.class);
 
 	private final String owner;
 

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -27,7 +27,7 @@ import org.springframework.transaction.TransactionExecutionListener;
  */
 final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final TransactionExecutionListener REACTIVE = new ReactiveListener();
 

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.job.Attempt;
@@ -27,7 +28,6 @@ import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.node.ClusterNode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
@@ -42,7 +42,7 @@ import org.springframework.scheduling.support.TaskUtils;
  */
 final class ClusterScheduler implements TaskScheduler {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterScheduler.class);
+	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
 	private static final Instant EXAMPLE = Instant.parse("2020-01-01T00:00:00Z");
 

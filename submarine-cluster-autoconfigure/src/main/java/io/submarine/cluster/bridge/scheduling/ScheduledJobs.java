@@ -14,12 +14,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -69,7 +69,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	static final String QUALIFIER = "clusterScheduler";
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterScheduler.class);
+	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
 			ScheduledJobs.class.getClassLoader());

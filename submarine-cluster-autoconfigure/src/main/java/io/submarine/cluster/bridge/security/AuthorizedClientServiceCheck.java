@@ -3,8 +3,8 @@ package io.submarine.cluster.bridge.security;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -20,7 +20,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 record AuthorizedClientServiceCheck(ConfigurableListableBeanFactory beans,
 		Class<?> service) implements SmartInitializingSingleton {
 
-	private static final Logger log = LoggerFactory.getLogger(AuthorizedClientServiceCheck.class);
+	private static final Logger log = Loggers.get(AuthorizedClientServiceCheck.class);
 
 	@Override
 	public void afterSingletonsInstantiated() {

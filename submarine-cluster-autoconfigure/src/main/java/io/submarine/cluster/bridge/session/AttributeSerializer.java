@@ -9,9 +9,9 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.RateLimitedLog;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ConfigurableObjectInputStream;
 
@@ -27,7 +27,7 @@ final class AttributeSerializer {
 
 	private static final ObjectInputFilter LIMITS = ObjectInputFilter.Config.createFilter("maxdepth=" + MAX_DEPTH);
 
-	private final RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(AttributeSerializer.class));
+	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(AttributeSerializer.class));
 
 	private final @Nullable ClassLoader classLoader;
 

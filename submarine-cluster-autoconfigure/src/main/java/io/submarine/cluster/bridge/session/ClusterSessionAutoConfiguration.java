@@ -8,10 +8,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import jakarta.servlet.DispatcherType;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -83,7 +83,7 @@ final class ClusterSessionAutoConfiguration {
 	private static void warnAboutIgnoredSerializers(ApplicationContext context) {
 		for (String name : List.of("springSessionConversionService", "springSessionDefaultRedisSerializer")) {
 			if (context.containsBean(name)) {
-				LoggerFactory.getLogger(ClusterSessionAutoConfiguration.class)
+				Loggers.get(ClusterSessionAutoConfiguration.class)
 					.warn("The bean '{}' has no effect on HTTP sessions, because the cluster stores them with Java serialization. "
 							+ "Check that all session attributes implement java.io.Serializable, and remove the bean.",
 							name);

@@ -1,12 +1,12 @@
 package io.submarine.cluster.bridge.session;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.security.RateLimitedLog;
 import io.submarine.cluster.topic.TopicListener;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -25,7 +25,7 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	/** Starts before the web server, and stops after it. */
 	private static final int PHASE = DEFAULT_PHASE - 3072;
 
-	private final RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(SessionEvents.class));
+	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(SessionEvents.class));
 
 	private final SessionStore store;
 

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.topic.TopicListener;
@@ -19,7 +20,6 @@ import io.submarine.cluster.topic.TopicSubscription;
 import jakarta.servlet.http.HttpSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.http.server.ServerHttpRequest;
 import org.springframework.http.server.ServerHttpResponse;
@@ -40,7 +40,7 @@ import org.springframework.web.socket.server.HandshakeInterceptor;
  */
 final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteString>, AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(SessionSockets.class);
+	private static final Logger logger = Loggers.get(SessionSockets.class);
 
 	private static final String ATTRIBUTE = SessionSockets.class.getName();
 

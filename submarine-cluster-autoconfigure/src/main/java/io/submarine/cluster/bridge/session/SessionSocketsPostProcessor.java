@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -23,7 +23,7 @@ import org.springframework.web.socket.sockjs.transport.TransportHandlingSockJsSe
  */
 final class SessionSocketsPostProcessor implements BeanPostProcessor {
 
-	private static final Logger logger = LoggerFactory.getLogger(SessionSockets.class);
+	private static final Logger logger = Loggers.get(SessionSockets.class);
 
 	private final ObjectProvider<SessionSockets> sockets;
 

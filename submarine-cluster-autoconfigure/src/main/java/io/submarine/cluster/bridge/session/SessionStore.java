@@ -20,6 +20,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
@@ -33,7 +34,6 @@ import io.submarine.cluster.topic.TopicListener;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
@@ -50,7 +50,7 @@ import org.springframework.util.Assert;
  */
 final class SessionStore {
 
-	private static final Logger logger = LoggerFactory.getLogger(SessionStore.class);
+	private static final Logger logger = Loggers.get(SessionStore.class);
 
 	private static final String READ = "Reading an HTTP session";
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.ThreadLocks;
@@ -24,7 +25,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A ShedLock provider that holds a cluster lock while a task runs.
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterLockProvider implements ExtensibleLockProvider {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLockProvider.class);
+	private static final Logger logger = Loggers.get(ClusterLockProvider.class);
 
 	/**
 	 * How long the {@code lockAtLeastFor} entry is retained after that time has elapsed,

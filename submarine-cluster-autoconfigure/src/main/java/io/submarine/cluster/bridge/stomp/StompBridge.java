@@ -6,6 +6,7 @@ import java.util.Objects;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.StompHeader;
 import io.submarine.cluster.internal.protocol.StompMessage;
 import io.submarine.cluster.internal.topic.Topics;
@@ -13,7 +14,6 @@ import io.submarine.cluster.topic.TopicListener;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -32,7 +32,7 @@ import org.springframework.util.MimeType;
  */
 final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(StompBridge.class);
+	private static final Logger logger = Loggers.get(StompBridge.class);
 
 	/** Marks a received message. Browsers cannot set this header, as it is not native. */
 	private static final String FORWARDED = "submarineClusterForwarded";

@@ -3,11 +3,11 @@ package io.submarine.cluster.bridge.stomp;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -33,7 +33,7 @@ import org.springframework.web.socket.messaging.SessionConnectEvent;
 @ConditionalOnBooleanProperty(name = "submarine.cluster.stomp.enabled", matchIfMissing = true)
 final class StompBridgeAutoConfiguration {
 
-	private static final Logger logger = LoggerFactory.getLogger(StompBridge.class);
+	private static final Logger logger = Loggers.get(StompBridge.class);
 
 	/**
 	 * Creates the bridge if the application uses only the simple broker. A condition

@@ -8,6 +8,7 @@ import java.util.List;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ReplicaView.StoredEntry;
@@ -15,7 +16,6 @@ import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.WriteOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class Entries {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEndpoint.class);
+	private static final Logger logger = Loggers.get(ClusterEndpoint.class);
 
 	private static final int SCAN_PAGE = 1000;
 

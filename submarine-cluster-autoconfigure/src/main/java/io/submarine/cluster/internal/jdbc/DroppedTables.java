@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recreates tables that were dropped while the cluster was running, unless that could
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DroppedTables {
 
-	private static final Logger logger = LoggerFactory.getLogger(DroppedTables.class);
+	private static final Logger logger = Loggers.get(DroppedTables.class);
 
 	static final Duration QUIET_PERIOD = Duration.ofSeconds(15);
 

@@ -15,6 +15,7 @@ import javax.sql.DataSource;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
@@ -24,7 +25,6 @@ import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Registry} for PostgreSQL, MySQL, MariaDB and H2. Backups use a second
@@ -38,7 +38,7 @@ public final class JdbcRegistry implements Registry {
 	 */
 	public static final int MAX_NAME_LENGTH = 255;
 
-	private static final Logger logger = LoggerFactory.getLogger(JdbcRegistry.class);
+	private static final Logger logger = Loggers.get(JdbcRegistry.class);
 
 	private static final int TIMEOUT_SECONDS = 4;
 

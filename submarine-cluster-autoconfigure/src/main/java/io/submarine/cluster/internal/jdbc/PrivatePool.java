@@ -14,9 +14,9 @@ import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.Credentials;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A pool of one connection with the configuration of the application's Hikari pool. The
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PrivatePool implements ConnectionSource {
 
-	private static final Logger logger = LoggerFactory.getLogger(PrivatePool.class);
+	private static final Logger logger = Loggers.get(PrivatePool.class);
 
 	private static final long RECONNECT_MILLIS = 5_000;
 

@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.localstate.Checks.Check;
 import io.submarine.cluster.internal.node.ClusterNode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.EventListener;
@@ -26,7 +26,7 @@ public final class LocalStateReport {
 
 	static final String IGNORE = "submarine.cluster.local-state.ignore";
 
-	private static final Logger logger = LoggerFactory.getLogger(LocalStateReport.class);
+	private static final Logger logger = Loggers.get(LocalStateReport.class);
 
 	private final ConfigurableListableBeanFactory beans;
 

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -20,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class AfterCommit implements TransactionSynchronization {
 
-	private static final Logger logger = LoggerFactory.getLogger(AfterCommit.class);
+	private static final Logger logger = Loggers.get(AfterCommit.class);
 
 	private final List<Action> actions = new ArrayList<>();
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A warning that is logged once for each application method that causes it. If it were
@@ -22,7 +22,7 @@ public final class CallSiteWarning {
 	private final Logger logger;
 
 	public CallSiteWarning(Class<?> category) {
-		this.logger = LoggerFactory.getLogger(category);
+		this.logger = Loggers.get(category);
 	}
 
 	public void log(String message) {

@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.classpath;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
  */
 final class MissingStarterCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-	private static final Logger logger = LoggerFactory.getLogger(MissingStarterCheck.class);
+	private static final Logger logger = Loggers.get(MissingStarterCheck.class);
 
 	private static final String AUTO_CONFIGURATION = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration";
 

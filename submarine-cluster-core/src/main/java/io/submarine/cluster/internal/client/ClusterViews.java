@@ -13,13 +13,13 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  */
 final class ClusterViews {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterViews.class);
+	private static final Logger logger = Loggers.get(ClusterViews.class);
 
 	private final ClientSettings settings;
 

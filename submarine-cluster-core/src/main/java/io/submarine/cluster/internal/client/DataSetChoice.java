@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Selects the data set that the client works with. Every bootstrap, restore or recovery
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataSetChoice {
 
-	private static final Logger logger = LoggerFactory.getLogger(DataSetChoice.class);
+	private static final Logger logger = Loggers.get(DataSetChoice.class);
 
 	static final long WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 

@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
  */
 final class LeaderSearch {
 
-	private static final Logger logger = LoggerFactory.getLogger(LeaderSearch.class);
+	private static final Logger logger = Loggers.get(LeaderSearch.class);
 
 	/**
 	 * How long a leader with an older term is ignored. A deposed leader steps down well

@@ -5,10 +5,10 @@ import java.util.HashSet;
 import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.LinkException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that all servers reject this client, for example because of a wrong secret.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Rejections {
 
-	private static final Logger logger = LoggerFactory.getLogger(Rejections.class);
+	private static final Logger logger = Loggers.get(Rejections.class);
 
 	/**
 	 * How long all servers must keep rejecting the client before this is reported.

@@ -18,6 +18,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.retry.RetryQueue;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
@@ -33,7 +34,6 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates and holds the components of a running cluster client. A new object is created
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningClient implements Router.Listener, TopicTransport {
 
-	private static final Logger logger = LoggerFactory.getLogger(RunningClient.class);
+	private static final Logger logger = Loggers.get(RunningClient.class);
 
 	/**
 	 * How long shutdown waits for the leader to revoke the client's leases and close its

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client;
 import java.security.SecureRandom;
 import java.time.Duration;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.lease.LeaseKeeper;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -14,7 +15,6 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionOpen;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a session when a write needs one, and keeps renewing the session. If the response
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionKeeper {
 
-	private static final Logger logger = LoggerFactory.getLogger(SessionKeeper.class);
+	private static final Logger logger = Loggers.get(SessionKeeper.class);
 
 	private static final Duration OPEN_LIMIT = Duration.ofSeconds(2);
 

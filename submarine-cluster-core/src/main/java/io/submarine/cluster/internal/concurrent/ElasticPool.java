@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Pool} that grows on demand up to a maximum number of threads. While tasks are
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ElasticPool implements Pool {
 
-	private static final Logger logger = LoggerFactory.getLogger(ElasticPool.class);
+	private static final Logger logger = Loggers.get(ElasticPool.class);
 
 	private static final long IDLE_SECONDS = 10;
 

@@ -7,14 +7,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The production {@link Scheduler}, which uses the system clocks and real threads.
  */
 final class SystemScheduler implements Scheduler {
 
-	private static final Logger logger = LoggerFactory.getLogger(SystemScheduler.class);
+	private static final Logger logger = Loggers.get(SystemScheduler.class);
 
 	@Override
 	public Clock clock() {

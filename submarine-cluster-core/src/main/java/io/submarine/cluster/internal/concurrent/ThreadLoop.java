@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Loop} that runs on a dedicated daemon thread. The thread is started when the
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThreadLoop implements Loop {
 
-	private static final Logger logger = LoggerFactory.getLogger(ThreadLoop.class);
+	private static final Logger logger = Loggers.get(ThreadLoop.class);
 
 	private static final long IDLE_SECONDS = 10;
 

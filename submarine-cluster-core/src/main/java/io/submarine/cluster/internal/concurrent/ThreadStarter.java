@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the threads of one pool or loop, and retries while the JVM cannot create a
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ThreadStarter {
 
-	private static final Logger logger = LoggerFactory.getLogger(ThreadStarter.class);
+	private static final Logger logger = Loggers.get(ThreadStarter.class);
 
 	private static final Duration RETRY = Duration.ofMillis(200);
 

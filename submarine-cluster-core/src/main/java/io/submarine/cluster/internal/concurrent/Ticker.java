@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs all periodic checks of a server together in a single task, called a tick. Ticks
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Ticker {
 
-	private static final Logger logger = LoggerFactory.getLogger(Ticker.class);
+	private static final Logger logger = Loggers.get(Ticker.class);
 
 	private final Loop loop;
 

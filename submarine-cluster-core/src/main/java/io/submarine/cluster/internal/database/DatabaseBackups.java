@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the cluster state in the database, in the format of a snapshot, and loads it
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DatabaseBackups {
 
-	private static final Logger logger = LoggerFactory.getLogger(DatabaseBackups.class);
+	private static final Logger logger = Loggers.get(DatabaseBackups.class);
 
 	private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 

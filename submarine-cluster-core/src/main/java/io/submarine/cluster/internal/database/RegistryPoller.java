@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls the {@link Registry} for one instance. On a server or standby, the poller also
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegistryPoller {
 
-	private static final Logger logger = LoggerFactory.getLogger(RegistryPoller.class);
+	private static final Logger logger = Loggers.get(RegistryPoller.class);
 
 	/**
 	 * How long a change of the cluster row is treated as a sign of ongoing activity.

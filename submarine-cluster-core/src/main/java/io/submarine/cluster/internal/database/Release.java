@@ -5,10 +5,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the data of a server that has stopped gracefully. The last voter stores a final
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Release {
 
-	private static final Logger logger = LoggerFactory.getLogger(Release.class);
+	private static final Logger logger = Loggers.get(Release.class);
 
 	/**
 	 * How long failed statements are retried, which delays the exit of the process.

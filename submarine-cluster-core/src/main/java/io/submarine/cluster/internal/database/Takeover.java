@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes over the cluster with a new data set, which starts from the local log or from the
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Takeover {
 
-	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
+	private static final Logger logger = Loggers.get(Takeover.class);
 
 	/**
 	 * How long the compare-and-set is retried, and how long an instance leaves the

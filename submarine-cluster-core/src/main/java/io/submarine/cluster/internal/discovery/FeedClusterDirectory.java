@@ -28,11 +28,11 @@ import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -45,7 +45,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class FeedClusterDirectory implements ClusterDirectory {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterDirectory.class);
 
 	private static final Duration MAX_WAIT = Duration.ofHours(1);
 

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A bounded queue of the member events that a listener has not received yet. If the queue
@@ -25,7 +25,7 @@ final class MemberEventQueue {
 	 */
 	static final int LIMIT = 4_096;
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterDirectory.class);
 
 	private final Consumer<MemberEvent> listener;
 

@@ -14,6 +14,7 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedFollower;
@@ -32,7 +33,6 @@ import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -43,7 +43,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class MemberReader {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterDirectory.class);
 
 	private static final FeedFilter FILTER = FeedFilter.nothing()
 		.withEntries(MemberKeys.PREFIXES.toArray(String[]::new))

@@ -19,9 +19,9 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventListenerRegistry;
 import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -50,7 +50,7 @@ import org.springframework.util.ClassUtils;
 public final class ClusterEventListeners implements ClusterEventListenerRegistry, BeanPostProcessor, BeanFactoryAware,
 		ApplicationEventPublisherAware, SmartInitializingSingleton, SmartLifecycle {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private final int phase;
 

@@ -11,6 +11,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
@@ -18,7 +19,6 @@ import io.submarine.cluster.internal.feed.EventMessage;
 import io.submarine.cluster.internal.feed.EventPublished;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes a {@link DeadLetter} for each event that a listener failed to handle. The
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DeadLetters {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private static final Set<Reason> TEMPORARY = EnumSet.of(Reason.NO_QUORUM, Reason.SERVER_UNAVAILABLE,
 			Reason.QUEUE_FULL);

@@ -7,9 +7,9 @@ import java.util.List;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.EventMessage;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -25,7 +25,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class DeferredEvents implements TransactionSynchronization {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventPublisher.class);
+	private static final Logger logger = Loggers.get(ClusterEventPublisher.class);
 
 	private final List<Event> events = new ArrayList<>();
 

@@ -12,13 +12,13 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.observation.ClusterObservations;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.util.backoff.BackOffExecution;
 
@@ -30,7 +30,7 @@ import org.springframework.util.backoff.BackOffExecution;
  */
 final class EventDelivery {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	/**
 	 * The maximum number of unregistered event types for which a warning is logged. Each

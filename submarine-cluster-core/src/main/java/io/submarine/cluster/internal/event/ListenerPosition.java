@@ -13,12 +13,12 @@ import java.util.zip.CRC32C;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A listener's position in the change feed, which is the first revision that the listener
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ListenerPosition {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 

@@ -9,9 +9,9 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 
@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
  */
 final class ListenerResults {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
 

@@ -14,6 +14,7 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.feed.FeedCursor;
@@ -24,7 +25,6 @@ import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
@@ -36,7 +36,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  */
 final class ListenerRun implements FeedFollower.Reader {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private static final Duration IDLE = Duration.ofSeconds(10);
 

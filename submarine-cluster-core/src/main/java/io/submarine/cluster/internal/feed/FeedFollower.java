@@ -11,9 +11,9 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link Reader} up to date by reading its starting point (such as the current
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeedFollower {
 
-	private static final Logger logger = LoggerFactory.getLogger(FeedFollower.class);
+	private static final Logger logger = Loggers.get(FeedFollower.class);
 
 	private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 

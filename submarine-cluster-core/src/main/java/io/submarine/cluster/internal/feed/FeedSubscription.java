@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -17,7 +18,6 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the change feed for one listener until the subscription is closed or the client
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeedSubscription implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(FeedSubscription.class);
+	private static final Logger logger = Loggers.get(FeedSubscription.class);
 
 	private static final Duration RETRY = Duration.ofSeconds(2);
 

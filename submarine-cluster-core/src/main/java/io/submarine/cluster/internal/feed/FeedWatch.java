@@ -10,11 +10,11 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Base class for the watches that application code opens on the change feed. A watch
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class FeedWatch implements FeedFollower.Reader {
 
-	private static final Logger logger = LoggerFactory.getLogger(FeedWatch.class);
+	private static final Logger logger = Loggers.get(FeedWatch.class);
 
 	/**
 	 * The number of failed reads after which a warning is logged. A single failure is

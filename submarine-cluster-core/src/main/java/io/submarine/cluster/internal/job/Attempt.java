@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to run a job that appears to be due. The attempt acquires the job's lock
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Attempt {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private static final String LOCKS = "jobs/";
 

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Marks the record of a job that this instance disables with the cron expression
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DisabledJob {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private static final Duration PERIOD = Duration.ofSeconds(5);
 

@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.caller.CallSiteWarning;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.job.JobStore.Stored;
@@ -24,7 +25,6 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.job.JobInfo;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link ClusterJobs} by storing instructions in the job records. It does not
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JobControl implements ClusterJobs {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private final Jobs jobs;
 

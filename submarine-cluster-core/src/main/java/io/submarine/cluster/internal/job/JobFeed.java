@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.EntryPut;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
@@ -15,7 +16,6 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Query;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Follows the job records in the change feed while this instance is the leader of the job
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobFeed implements FeedFollower.Reader {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private final Jobs jobs;
 

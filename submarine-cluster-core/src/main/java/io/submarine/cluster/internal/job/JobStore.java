@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.protocol.Command;
@@ -27,7 +28,6 @@ import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.job.JobRun;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the record of one job in the key-value store. The returned futures
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobStore {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	/**
 	 * How long a record is retained beyond the job's next scheduled run, or beyond the

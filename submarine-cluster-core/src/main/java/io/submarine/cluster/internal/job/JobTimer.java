@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
@@ -24,7 +25,6 @@ import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Determines when one job is due and which scheduled run to start. While this instance is
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobTimer {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	/**
 	 * The delay before a failed request or attempt is retried. It is short enough for

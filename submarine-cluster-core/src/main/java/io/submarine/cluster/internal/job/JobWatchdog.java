@@ -3,11 +3,11 @@ package io.submarine.cluster.internal.job;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Withdraws this instance from one job election while the job loop does not respond. The
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobWatchdog {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private static final Duration PERIOD = Duration.ofSeconds(3);
 

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.RecoveringLoop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
@@ -30,7 +31,6 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages this instance's jobs in one cluster, and the election that decides which
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Jobs {
 
-	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
+	private static final Logger logger = Loggers.get(Jobs.class);
 
 	private static final int HASH_DIGITS = 16;
 

@@ -6,11 +6,11 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Renews a single lease periodically, and tracks whether the lease is guaranteed to still
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaseKeeper {
 
-	private static final Logger logger = LoggerFactory.getLogger(LeaseKeeper.class);
+	private static final Logger logger = Loggers.get(LeaseKeeper.class);
 
 	private final long id;
 

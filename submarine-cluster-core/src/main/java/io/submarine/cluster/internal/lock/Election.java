@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements a leader election by repeatedly queuing for a lock, and notifies a listener
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Election implements LeaderElection {
 
-	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
+	private static final Logger logger = Loggers.get(LeaderElection.class);
 
 	static final String PURPOSE = "election";
 

@@ -14,18 +14,18 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.CallbackPool;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link ClusterLock} that a caller receives after acquiring a lock.
  */
 final class HeldLock implements ClusterLock {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private final LockCalls lockCalls;
 

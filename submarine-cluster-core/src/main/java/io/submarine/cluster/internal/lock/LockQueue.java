@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -22,7 +23,6 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The callers in this instance that are waiting for one lock. They share a single ticket
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LockQueue {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private final String name;
 

@@ -10,12 +10,12 @@ import java.util.function.Function;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.internal.client.StartupWait;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out one call to {@link ClusterLocks#withLock}. The lock is passed only to the
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LockedWork<T extends @Nullable Object> {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private final CompletableFuture<T> result = new CompletableFuture<>();
 

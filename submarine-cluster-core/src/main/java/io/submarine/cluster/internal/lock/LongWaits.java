@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning if a thread waits for a lock for a long time. The cluster does not know
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LongWaits {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	static final Duration THRESHOLD = Duration.ofSeconds(30);
 

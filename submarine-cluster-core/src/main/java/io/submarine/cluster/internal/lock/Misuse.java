@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.lock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs warnings about lock calls that are probably programming errors. Each kind of
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Misuse {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private final Set<Kind> logged = ConcurrentHashMap.newKeySet();
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.EntryDeleted;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
@@ -16,7 +17,6 @@ import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports ticket deletions from the change feed to lock waiters and lock holders. They
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TicketFeed implements FeedFollower.Reader {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private final LockCalls lockCalls;
 

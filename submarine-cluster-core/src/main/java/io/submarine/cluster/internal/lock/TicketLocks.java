@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.Query;
@@ -41,7 +42,6 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages this instance's locks and elections in one cluster. No requests are sent until
@@ -55,7 +55,7 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public static final String JOB_ELECTIONS = "scheduled-tasks/";
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 

@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
@@ -58,7 +59,6 @@ import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -68,7 +68,7 @@ import org.slf4j.event.Level;
  */
 public final class ClusterNode implements EventSource {
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
+	private static final Logger log = Loggers.get(ClusterNode.class);
 
 	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
 

@@ -12,15 +12,15 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Blocks the startup of the application until the cluster has a Raft leader.
  */
 public final class QuorumWait {
 
-	private static final Logger logger = LoggerFactory.getLogger(QuorumWait.class);
+	private static final Logger logger = Loggers.get(QuorumWait.class);
 
 	static final long PERIOD = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -8,9 +8,9 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the calls of a starting application wait for the cluster. All calls share one
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StartupTimeout implements StartupWait {
 
-	private static final Logger logger = LoggerFactory.getLogger(StartupTimeout.class);
+	private static final Logger logger = Loggers.get(StartupTimeout.class);
 
 	private final Duration limit;
 

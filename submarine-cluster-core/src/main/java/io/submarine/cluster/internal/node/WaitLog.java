@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs periodically what the startup of the application is waiting for. The health
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WaitLog {
 
-	private static final Logger logger = LoggerFactory.getLogger(WaitLog.class);
+	private static final Logger logger = Loggers.get(WaitLog.class);
 
 	/**
 	 * How long a wait lasts before it is logged for the first time. A cluster whose

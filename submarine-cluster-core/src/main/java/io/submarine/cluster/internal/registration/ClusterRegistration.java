@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the registration of this instance as a member. The instance registers when it
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterRegistration {
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterRegistration.class);
+	private static final Logger log = Loggers.get(ClusterRegistration.class);
 
 	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 

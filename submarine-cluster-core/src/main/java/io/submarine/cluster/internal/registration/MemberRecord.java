@@ -16,10 +16,10 @@ import io.submarine.cluster.ClusterMember.Kind;
 import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -48,7 +48,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 	 */
 	public static final String HEARTBEAT = "HEARTBEAT";
 
-	private static final Logger logger = LoggerFactory.getLogger(MemberRecord.class);
+	private static final Logger logger = Loggers.get(MemberRecord.class);
 
 	private static final String HOST = "INTP_TSERVER_HOST";
 

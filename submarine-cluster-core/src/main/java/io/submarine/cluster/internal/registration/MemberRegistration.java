@@ -19,6 +19,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
@@ -27,7 +28,6 @@ import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Heartbeat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this instance registered as a member of its cluster. It writes the member record
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberRegistration {
 
-	private static final Logger logger = LoggerFactory.getLogger(MemberRegistration.class);
+	private static final Logger logger = Loggers.get(MemberRegistration.class);
 
 	private static final Duration THREAD_STOP_TIMEOUT = Duration.ofSeconds(1);
 

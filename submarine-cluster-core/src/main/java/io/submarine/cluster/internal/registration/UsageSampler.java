@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(UsageSampler.class);
+	private static final Logger logger = Loggers.get(UsageSampler.class);
 
 	private static final int MAX_SAMPLES = 10_000;
 

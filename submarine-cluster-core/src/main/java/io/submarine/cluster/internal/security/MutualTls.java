@@ -24,8 +24,8 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Secures connections with mutual TLS. Each side presents a certificate that the other
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MutualTls implements ConnectionSecurity {
 
-	private static final Logger log = LoggerFactory.getLogger(MutualTls.class);
+	private static final Logger log = Loggers.get(MutualTls.class);
 
 	/**
 	 * The reason that is reported if the cause of a handshake failure cannot be

@@ -28,11 +28,11 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.Handshake.Greeting;
 import io.submarine.cluster.internal.security.Handshake.Proofs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Secures connections with a shared secret. The connection is first encrypted with
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SharedSecret implements ConnectionSecurity {
 
-	private static final Logger log = LoggerFactory.getLogger(SharedSecret.class);
+	private static final Logger log = Loggers.get(SharedSecret.class);
 
 	/**
 	 * The first byte of the server's response if the client is accepted. It is followed

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Aborts the addition of a new voter that responds to heartbeats but makes no progress
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CatchUpMonitor {
 
-	private static final Logger logger = LoggerFactory.getLogger(CatchUpMonitor.class);
+	private static final Logger logger = Loggers.get(CatchUpMonitor.class);
 
 	/**
 	 * The number of stall timeouts to wait for progress. The wait is long because a new

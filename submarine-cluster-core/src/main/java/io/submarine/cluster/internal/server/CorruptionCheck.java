@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.StateChecksum;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
@@ -17,7 +18,6 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects state corruption by comparing a checksum of this server's state with the
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CorruptionCheck {
 
-	private static final Logger logger = LoggerFactory.getLogger(CorruptionCheck.class);
+	private static final Logger logger = Loggers.get(CorruptionCheck.class);
 
 	static final long MIN_PERIOD_MILLIS = 8_000;
 

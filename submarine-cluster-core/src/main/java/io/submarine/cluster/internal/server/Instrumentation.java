@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -12,7 +13,6 @@ import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerObserver.ChangeOutcome;
 import io.submarine.cluster.internal.stats.ServerObserver.Consistency;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports server activity to the {@link ServerObserver}. The clock is not read unless an
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Instrumentation {
 
-	private static final Logger logger = LoggerFactory.getLogger(Instrumentation.class);
+	private static final Logger logger = Loggers.get(Instrumentation.class);
 
 	private final AtomicBoolean failureLogged = new AtomicBoolean();
 

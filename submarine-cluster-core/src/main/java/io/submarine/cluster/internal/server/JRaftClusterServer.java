@@ -28,6 +28,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.LogPosition;
@@ -53,7 +54,6 @@ import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A cluster server implemented with SOFAJRaft.
@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JRaftClusterServer implements MonitoredServer {
 
-	private static final Logger logger = LoggerFactory.getLogger(JRaftClusterServer.class);
+	private static final Logger logger = Loggers.get(JRaftClusterServer.class);
 
 	private static final long RELEASE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -5,10 +5,10 @@ import java.math.BigDecimal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Initializes the libraries that a server needs on a separate thread while the
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Preloader {
 
-	private static final Logger logger = LoggerFactory.getLogger(Preloader.class);
+	private static final Logger logger = Loggers.get(Preloader.class);
 
 	private static final AtomicBoolean STARTED = new AtomicBoolean();
 

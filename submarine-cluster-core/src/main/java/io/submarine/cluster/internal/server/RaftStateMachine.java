@@ -20,6 +20,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -45,7 +46,6 @@ import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.state.EndedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine that JRaft drives. It applies the Raft log to the {@link Replica},
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftStateMachine extends StateMachineAdapter {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftStateMachine.class);
+	private static final Logger logger = Loggers.get(RaftStateMachine.class);
 
 	/**
 	 * The ratio between the size limit of the key-value store and the size limit of the

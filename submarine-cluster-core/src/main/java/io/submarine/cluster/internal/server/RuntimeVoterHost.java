@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -28,7 +29,6 @@ import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The production implementation of {@link VoterHost}. Gives a {@link VoterDriver} access
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RuntimeVoterHost implements VoterHost {
 
-	private static final Logger logger = LoggerFactory.getLogger(RuntimeVoterHost.class);
+	private static final Logger logger = Loggers.get(RuntimeVoterHost.class);
 
 	private final ServerRuntime server;
 

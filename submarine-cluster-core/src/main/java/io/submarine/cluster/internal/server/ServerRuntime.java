@@ -32,6 +32,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.Ticker;
@@ -77,7 +78,6 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the components of a server from one startup to the next shutdown or failure. Each
@@ -87,7 +87,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServerRuntime implements Supervisor.Server {
 
-	private static final Logger logger = LoggerFactory.getLogger(ServerRuntime.class);
+	private static final Logger logger = Loggers.get(ServerRuntime.class);
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -14,6 +14,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
@@ -21,7 +22,6 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -31,7 +31,7 @@ import org.slf4j.event.Level;
  */
 final class StatusTracker {
 
-	private static final Logger logger = LoggerFactory.getLogger(StatusTracker.class);
+	private static final Logger logger = Loggers.get(StatusTracker.class);
 
 	private static final String PAUSED = " is paused because it has no lease in the database (submarine.cluster.database.lease)";
 

@@ -8,10 +8,10 @@ import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes a failed or stalled server out of the cluster and restarts it in the same
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Supervisor<S extends Supervisor.Server> {
 
-	private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
+	private static final Logger logger = Loggers.get(Supervisor.class);
 
 	private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

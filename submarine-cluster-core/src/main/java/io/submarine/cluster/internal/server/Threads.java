@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.ThreadLoop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The threads and thread pools of one {@link ServerRuntime}. All threads are daemon
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Threads implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(Threads.class);
+	private static final Logger logger = Loggers.get(Threads.class);
 
 	private static final Duration IDLE = Duration.ofSeconds(5);
 

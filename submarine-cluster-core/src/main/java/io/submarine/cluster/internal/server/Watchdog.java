@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a component of a running server is hanging, such as the disk, the state
@@ -53,7 +53,7 @@ final class Watchdog {
 	 */
 	private static final int LATE_DISCOUNT = 10;
 
-	private static final Logger logger = LoggerFactory.getLogger(Watchdog.class);
+	private static final Logger logger = Loggers.get(Watchdog.class);
 
 	private final ServerSettings settings;
 

@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -22,7 +23,6 @@ import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the messages of this instance to every server, with one request in flight per
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TopicSender {
 
-	private static final Logger logger = LoggerFactory.getLogger(TopicSender.class);
+	private static final Logger logger = Loggers.get(TopicSender.class);
 
 	private static final long TICK = Duration.ofSeconds(1).toNanos();
 

@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.caller.CallSiteWarning;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.client.TopicTransport;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.TopicItem;
@@ -31,7 +32,6 @@ import io.submarine.cluster.topic.TopicListener;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The topics of one cluster. In addition to the public API, this class offers byte-level
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClusterTopics.class);
+	private static final Logger logger = Loggers.get(ClusterTopics.class);
 
 	private static final String RESERVED = "_cluster/";
 

@@ -2,13 +2,13 @@ package io.submarine.cluster.internal.transport;
 
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Replies;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.Requests;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends all of a client's requests to one server over a single gRPC stream. While flow
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> {
 
-	private static final Logger log = LoggerFactory.getLogger(CallStream.class);
+	private static final Logger log = Loggers.get(CallStream.class);
 
 	private final ServerAddress server;
 

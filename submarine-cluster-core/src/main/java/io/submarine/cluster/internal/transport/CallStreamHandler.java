@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.grpc.ServerCall;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -15,7 +16,6 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.Requests;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The server side of a {@link CallStream}. Passes each client request to the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CallStreamHandler extends RequestStreamHandler<Requests, Replies, CallReply> {
 
-	private static final Logger log = LoggerFactory.getLogger(CallStreamHandler.class);
+	private static final Logger log = Loggers.get(CallStreamHandler.class);
 
 	private final ClusterService service;
 

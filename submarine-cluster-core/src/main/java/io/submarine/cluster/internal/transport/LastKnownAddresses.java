@@ -10,10 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import io.netty.util.NetUtil;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.security.RateLimitedLog;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves the host names of servers, and falls back to the last successful result if a
@@ -25,7 +25,7 @@ final class LastKnownAddresses {
 
 	private static final Duration SLOW_LOOK_UP = Duration.ofMillis(500);
 
-	private final RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(LastKnownAddresses.class));
+	private final RateLimitedLog warnings = new RateLimitedLog(Loggers.get(LastKnownAddresses.class));
 
 	private final Function<String, List<InetAddress>> dns;
 

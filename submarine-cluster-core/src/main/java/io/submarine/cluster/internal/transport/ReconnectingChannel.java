@@ -27,13 +27,13 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.CallMetadata;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a server that is opened eagerly and reopened whenever it is lost. The
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReconnectingChannel {
 
-	private static final Logger log = LoggerFactory.getLogger(ReconnectingChannel.class);
+	private static final Logger log = Loggers.get(ReconnectingChannel.class);
 
 	/**
 	 * A decompressor registry that disables compression, so that a received message

@@ -10,9 +10,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Base class for the server-side listeners that handle the requests of a gRPC call. If a
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestListener.ParsedRequest<Q>> {
 
-	private static final Logger log = LoggerFactory.getLogger(RequestListener.class);
+	private static final Logger log = Loggers.get(RequestListener.class);
 
 	private final ServerCall<?, R> call;
 

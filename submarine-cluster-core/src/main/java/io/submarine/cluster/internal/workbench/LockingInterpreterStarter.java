@@ -14,6 +14,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -28,7 +29,6 @@ import io.submarine.cluster.workbench.ProcessLauncher;
 import io.submarine.cluster.workbench.ServerLoad;
 import io.submarine.cluster.workbench.ServerMeta;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An {@link InterpreterStarter} that holds the interpreter group's lock for the duration
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LockingInterpreterStarter implements InterpreterStarter {
 
-	private static final Logger logger = LoggerFactory.getLogger(InterpreterStarter.class);
+	private static final Logger logger = Loggers.get(InterpreterStarter.class);
 
 	private static final String LOCKS = "interpreter/";
 

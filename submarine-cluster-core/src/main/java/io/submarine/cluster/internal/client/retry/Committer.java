@@ -18,11 +18,11 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commits the writes in the retry queue in order, one batch at a time. New submissions
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Committer {
 
-	private static final Logger logger = LoggerFactory.getLogger(Committer.class);
+	private static final Logger logger = Loggers.get(Committer.class);
 
 	private static final Set<Reason> RETRIED = EnumSet.of(Reason.NO_QUORUM, Reason.QUEUE_FULL,
 			Reason.SERVER_UNAVAILABLE);

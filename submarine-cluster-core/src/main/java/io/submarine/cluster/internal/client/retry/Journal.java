@@ -12,12 +12,12 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.protocol.Operation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the submissions of a retry queue on disk so that they survive a restart or
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Journal implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(Journal.class);
+	private static final Logger logger = Loggers.get(Journal.class);
 
 	/**
 	 * The file size, in bytes, up to which the journal is never compacted.

@@ -13,13 +13,13 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queues submissions, which are writes that are committed in the background without the
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RetryQueue {
 
-	private static final Logger logger = LoggerFactory.getLogger(RetryQueue.class);
+	private static final Logger logger = Loggers.get(RetryQueue.class);
 
 	private final RetryQueueSettings settings;
 

@@ -1,8 +1,8 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Command;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes commands that originate on the leader itself, such as lease expirations, to
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 @FunctionalInterface
 public interface CommandLog {
 
-	Logger logger = LoggerFactory.getLogger(CommandLog.class);
+	Logger logger = Loggers.get(CommandLog.class);
 
 	/**
 	 * Proposes a command.

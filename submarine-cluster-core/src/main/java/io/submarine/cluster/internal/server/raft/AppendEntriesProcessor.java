@@ -11,9 +11,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.google.protobuf.Message;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the AppendEntries requests of a leader (log entries and heartbeats) to the JRaft
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
-	private static final Logger logger = LoggerFactory.getLogger(AppendEntriesProcessor.class);
+	private static final Logger logger = Loggers.get(AppendEntriesProcessor.class);
 
 	private final Executor blocking;
 

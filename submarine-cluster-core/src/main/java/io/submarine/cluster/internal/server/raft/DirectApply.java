@@ -17,10 +17,10 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.util.ThreadId;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Appends a log entry to the leader's log and sends it to the followers directly on the
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectApply {
 
-	private static final Logger logger = LoggerFactory.getLogger(DirectApply.class);
+	private static final Logger logger = Loggers.get(DirectApply.class);
 
 	/**
 	 * The maximum number of log entries that a follower may lag behind without forcing

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers Raft leadership to another server. A transfer is started on request.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeadershipTransfer {
 
-	private static final Logger logger = LoggerFactory.getLogger(LeadershipTransfer.class);
+	private static final Logger logger = Loggers.get(LeadershipTransfer.class);
 
 	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -18,7 +18,7 @@ import org.slf4j.event.Level;
  */
 public final class PeerMonitor {
 
-	private static final Logger logger = LoggerFactory.getLogger(PeerMonitor.class);
+	private static final Logger logger = Loggers.get(PeerMonitor.class);
 
 	private final ServerAddress self;
 

@@ -23,9 +23,9 @@ import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFac
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the JRaft settings and resources that are global to the JVM, such as system
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftEnvironment {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftEnvironment.class);
+	private static final Logger logger = Loggers.get(RaftEnvironment.class);
 
 	private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
 

@@ -31,6 +31,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -40,7 +41,6 @@ import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The server's facade for its JRaft node. Only {@link #start}, {@link #stop} and
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements ReadIndexSource {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
+	private static final Logger logger = Loggers.get(RaftNode.class);
 
 	private final JRaftNode node;
 

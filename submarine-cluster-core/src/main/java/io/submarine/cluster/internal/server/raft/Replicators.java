@@ -10,9 +10,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides access to the followers through JRaft's replicators, which only exist while
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replicators implements CommitNotifier.Followers {
 
-	private static final Logger logger = LoggerFactory.getLogger(Replicators.class);
+	private static final Logger logger = Loggers.get(Replicators.class);
 
 	private final RaftNode node;
 

@@ -5,13 +5,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Base class for streams with backpressure, which only send a part when the reader has
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 abstract class DemandStream<T> implements StreamCall {
 
-	private static final Logger logger = LoggerFactory.getLogger(DemandStream.class);
+	private static final Logger logger = Loggers.get(DemandStream.class);
 
 	private final StreamReceiver<T> receiver;
 

@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.server.read;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Refusal;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A read that is waiting until the server's state is recent enough. The read completes
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PendingRead {
 
-	private static final Logger logger = LoggerFactory.getLogger(PendingRead.class);
+	private static final Logger logger = Loggers.get(PendingRead.class);
 
 	private final long deadlineNanos;
 

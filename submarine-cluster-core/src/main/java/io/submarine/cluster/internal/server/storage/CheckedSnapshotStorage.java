@@ -12,9 +12,9 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Extends JRaft's snapshot storage to verify a snapshot received from the Raft leader
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
-	private static final Logger logger = LoggerFactory.getLogger(CheckedSnapshotStorage.class);
+	private static final Logger logger = Loggers.get(CheckedSnapshotStorage.class);
 
 	private final RaftOptions options;
 

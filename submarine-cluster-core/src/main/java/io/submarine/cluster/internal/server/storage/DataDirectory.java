@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
@@ -21,7 +22,6 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats.Disk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory that holds a server's files. The directory is locked while it is open, so
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
+	private static final Logger logger = Loggers.get(DataDirectory.class);
 
 	static final String META = "meta";
 

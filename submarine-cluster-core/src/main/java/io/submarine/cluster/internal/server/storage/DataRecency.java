@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Orders data directories by how recently they took part in a cluster, without opening
@@ -23,7 +23,7 @@ public record DataRecency(long dataSet, boolean voter, long modifiedMillis) {
 		.thenComparing(DataRecency::voter)
 		.thenComparingLong(DataRecency::modifiedMillis);
 
-	private static final Logger logger = LoggerFactory.getLogger(DataRecency.class);
+	private static final Logger logger = Loggers.get(DataRecency.class);
 
 	private static final DataRecency NONE = new DataRecency(0, false, 0);
 

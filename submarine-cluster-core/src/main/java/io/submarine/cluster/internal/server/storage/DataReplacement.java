@@ -13,11 +13,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces all files of a server with the files of a new data set in which that server is
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataReplacement {
 
-	private static final Logger logger = LoggerFactory.getLogger(DataReplacement.class);
+	private static final Logger logger = Loggers.get(DataReplacement.class);
 
 	static final String FOLDER = "next";
 

@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the free space on the disk that holds the data directory. A Raft node stops
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskMonitor {
 
-	private static final Logger logger = LoggerFactory.getLogger(DiskMonitor.class);
+	private static final Logger logger = Loggers.get(DiskMonitor.class);
 
 	private static final long MEGABYTE = 1L << 20;
 

@@ -13,9 +13,9 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts the {@link RaftLog} to JRaft's {@link LogStorage} interface. JRaft stops the
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JRaftLogStorage implements LogStorage {
 
-	private static final Logger logger = LoggerFactory.getLogger(JRaftLogStorage.class);
+	private static final Logger logger = Loggers.get(JRaftLogStorage.class);
 
 	private final RaftLog log;
 

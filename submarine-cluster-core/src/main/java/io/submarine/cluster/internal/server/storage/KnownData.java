@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A marker file with which a server that has no data remembers that other servers of its
@@ -18,7 +18,7 @@ public final class KnownData {
 
 	static final String NAME = "known-data";
 
-	private static final Logger logger = LoggerFactory.getLogger(KnownData.class);
+	private static final Logger logger = Loggers.get(KnownData.class);
 
 	private KnownData() {
 	}

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Remembers across restarts that another server lets holders trust their locks for longer
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LockTrustFile {
 
-	private static final Logger logger = LoggerFactory.getLogger(LockTrustFile.class);
+	private static final Logger logger = Loggers.get(LockTrustFile.class);
 
 	private static final String MILLIS = "millis";
 

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file that records how far the last log file has been written. The recorded offset
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogEnd implements Closeable {
 
-	private static final Logger logger = LoggerFactory.getLogger(LogEnd.class);
+	private static final Logger logger = Loggers.get(LogEnd.class);
 
 	static final String NAME = "end";
 

@@ -9,13 +9,13 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the data directory of a stopped server as if it were a backup. Used to restore a
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OldDirectory {
 
-	private static final Logger logger = LoggerFactory.getLogger(OldDirectory.class);
+	private static final Logger logger = Loggers.get(OldDirectory.class);
 
 	private static final String OVERRULED = "overruled";
 

@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import io.submarine.cluster.internal.server.storage.LogFormat.Frame;
 import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
 import io.submarine.cluster.internal.server.storage.LogIndex.Position;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The persistent Raft log. The log entries are stored in {@link LogFile}s, which are
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftLog implements Closeable {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftLog.class);
+	private static final Logger logger = Loggers.get(RaftLog.class);
 
 	/**
 	 * The size at which the log rolls to a new file. Because only whole files are

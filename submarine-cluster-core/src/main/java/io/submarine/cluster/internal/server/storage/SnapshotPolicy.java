@@ -13,8 +13,8 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when to write a snapshot. After each snapshot, JRaft deletes the log entries
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotPolicy {
 
-	private static final Logger logger = LoggerFactory.getLogger(SnapshotPolicy.class);
+	private static final Logger logger = Loggers.get(SnapshotPolicy.class);
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -10,13 +10,13 @@ import java.util.TreeSet;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds and holds the overview that operators see: a table of the servers, and a message
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Overviews {
 
-	private static final Logger logger = LoggerFactory.getLogger(Overviews.class);
+	private static final Logger logger = Loggers.get(Overviews.class);
 
 	private final String name;
 

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects the status reports that the other servers send about themselves, and discards
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerReports {
 
-	private static final Logger logger = LoggerFactory.getLogger(ServerReports.class);
+	private static final Logger logger = Loggers.get(ServerReports.class);
 
 	/**
 	 * How long a report remains valid after it was requested.

@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.LocalLog;
@@ -32,7 +33,6 @@ import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the membership logic of one server. The driver polls the other servers for their
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoterDriver {
 
-	private static final Logger logger = LoggerFactory.getLogger(VoterDriver.class);
+	private static final Logger logger = Loggers.get(VoterDriver.class);
 
 	/**
 	 * The interval between polling rounds while the cluster is stable.

@@ -2,11 +2,11 @@ package io.submarine.cluster.internal.server.write;
 
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A command that is waiting to be applied. The outcome is reported exactly once, through
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public record PendingCommand(Command command, long term, long flow, long deadlineNanos, Consumer<Reply> onApplied,
 		Consumer<Refusal> onRefused) {
 
-	private static final Logger logger = LoggerFactory.getLogger(PendingCommand.class);
+	private static final Logger logger = Loggers.get(PendingCommand.class);
 
 	int bytes() {
 		return this.command.getSerializedSize();

@@ -25,13 +25,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.RateLimitedLog;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Protects a cluster port from unauthenticated and misbehaving callers. The guard
@@ -50,7 +50,7 @@ public final class PortGuard {
 
 	private static final int SLOW_HANDSHAKES_WITHOUT_WARNING = 10;
 
-	private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
+	private static final Logger log = Loggers.get(PortGuard.class);
 
 	private final PortLimits limits;
 

@@ -25,13 +25,13 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.RequestListener;
 import io.submarine.cluster.internal.transport.RequestStreamHandler;
 import io.submarine.cluster.internal.transport.guard.AcceptedConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The JRaft {@link RpcServer} that dispatches requests from other Raft nodes to JRaft's
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GrpcRaftServer implements RpcServer {
 
-	private static final Logger log = LoggerFactory.getLogger(GrpcRaftServer.class);
+	private static final Logger log = Loggers.get(GrpcRaftServer.class);
 
 	private final ClusterPort port;
 

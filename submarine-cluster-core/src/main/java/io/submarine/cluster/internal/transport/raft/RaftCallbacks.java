@@ -10,9 +10,9 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.StatusTranslator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs JRaft's response callbacks on executors. The callbacks can block, so they must not
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftCallbacks {
 
-	private static final Logger log = LoggerFactory.getLogger(RaftCallbacks.class);
+	private static final Logger log = Loggers.get(RaftCallbacks.class);
 
 	/**
 	 * JRaft's shared thread pool. The pool has no queue and rejects tasks when all of its
