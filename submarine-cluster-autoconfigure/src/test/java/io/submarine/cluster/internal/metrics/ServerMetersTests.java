@@ -52,14 +52,18 @@ class ServerMetersTests {
 	@BeforeEach
 	void bind() {
 		given(this.server.address()).willReturn(SELF);
-		given(this.server.view()).willReturn(new ClusterView("submarine-server", "a:1", ClusterRole.LEADER,
-				ClusterStatus.AVAILABLE, SELF, 1, 1, 1, List.of(SELF, PEER), Duration.ZERO, null));
+		given(this.server.view()).willReturn(viewWith(PEER));
 		given(this.server.stats()).willReturn(new ServerStats(12, 10, 7, 2, Map.of(PEER, 5L),
 				new ServerStats.Writes(4, 400), new ServerStats.Feed(6, 60),
 				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
 				new ServerStats.Disk(40_000, 41, 42, Instant.now().plusSeconds(3600)),
 				new ServerStats.Port(50, Map.of(ConnectionRefusal.TOO_MANY, 51L), 52, 53)));
 		this.meters = new ServerMeters(this.server, new Meters(this.registry, Tags.empty()), () -> this.now);
+	}
+
+	private static ClusterView viewWith(ServerAddress peer) {
+		return new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE, SELF, 1, 1, 1,
+				List.of(SELF, peer), Duration.ZERO, null);
 	}
 
 	@Test
@@ -91,9 +95,8 @@ class ServerMetersTests {
 	void replicationLagFollowsTheVoters() {
 		ArgumentCaptor<BiConsumer<ClusterView, ClusterView>> listener = ArgumentCaptor.captor();
 		verify(this.server).addListener(listener.capture());
-		ClusterView before = this.server.view();
-		ClusterView after = new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE,
-				SELF, 1, 1, 1, List.of(SELF, new ServerAddress("c", 3)), Duration.ZERO, null);
+		ClusterView before = viewWith(PEER);
+		ClusterView after = viewWith(new ServerAddress("c", 3));
 		given(this.server.view()).willReturn(after);
 		listener.getValue().accept(before, after);
 		assertThat(this.registry.get("submarine.cluster.replication.lag").gauges())
