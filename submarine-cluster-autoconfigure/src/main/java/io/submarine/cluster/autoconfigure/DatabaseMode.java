@@ -89,8 +89,8 @@ final class DatabaseMode {
 						LockTrust.of(properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
 						database::runInitializers),
-				new MachineRoutes(detected ? role.self() : null,
-						new InstanceRole(name, LocalAddresses.ofThisMachine())::defaultHost));
+				new MachineRoutes(detected ? role.self() : null, new InstanceRole(name, LocalAddresses.ofThisMachine())
+					.hostDetector(detected ? databaseHost(context.getEnvironment()) : null)));
 	}
 
 	/**

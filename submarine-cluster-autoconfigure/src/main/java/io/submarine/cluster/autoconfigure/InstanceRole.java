@@ -2,7 +2,9 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -109,17 +111,27 @@ final class InstanceRole {
 	 * database on the loopback interface is no hint, because it may be a proxy.
 	 */
 	String detectHost(@Nullable String databaseHost) {
-		if (databaseHost != null) {
-			String source = this.local.sourceAddress(this.local.addresses(databaseHost), ServerAddress.DEFAULT_PORT);
-			if (isReachable(source) && !this.local.interfaceName(source).matches(HOST_ONLY_BRIDGES)) {
-				return source;
-			}
-		}
-		return this.local.addresses(LocalAddresses.hostName())
-			.stream()
-			.filter(this::isReachable)
-			.findFirst()
+		return routeTo(addressesOf(databaseHost))
+			.or(() -> this.local.addresses(LocalAddresses.hostName()).stream().filter(this::isReachable).findFirst())
 			.orElseGet(this::defaultHost);
+	}
+
+	/**
+	 * Resolves the host of the database now, and returns a function that detects the
+	 * address of this machine again without a DNS lookup.
+	 */
+	Supplier<String> hostDetector(@Nullable String databaseHost) {
+		List<String> database = addressesOf(databaseHost);
+		return () -> routeTo(database).orElseGet(this::defaultHost);
+	}
+
+	private List<String> addressesOf(@Nullable String host) {
+		return (host != null) ? this.local.addresses(host) : List.of();
+	}
+
+	private Optional<String> routeTo(List<String> database) {
+		return Optional.of(this.local.sourceAddress(database, ServerAddress.DEFAULT_PORT))
+			.filter((source) -> isReachable(source) && !this.local.interfaceName(source).matches(HOST_ONLY_BRIDGES));
 	}
 
 	/**
@@ -127,7 +139,7 @@ final class InstanceRole {
 	 * without a network uses the loopback address, because its database must be local
 	 * too.
 	 */
-	String defaultHost() {
+	private String defaultHost() {
 		return Stream.of(List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
 			.flatMap(List::stream)
 			.filter(this::isReachable)

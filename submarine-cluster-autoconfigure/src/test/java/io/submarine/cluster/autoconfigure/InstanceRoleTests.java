@@ -79,6 +79,12 @@ class InstanceRoleTests {
 	}
 
 	@Test
+	void movedInstanceAlsoPrefersTheNetworkOfTheDatabase() {
+		Machine machine = new Machine(List.of("10.0.0.1"), List.of("198.51.100.2", "10.0.0.2"));
+		assertThat(new InstanceRole(ClusterName.SUBMARINE, machine).hostDetector("shop").get()).isEqualTo("10.0.0.2");
+	}
+
+	@Test
 	void databaseInAContainerOfThisMachineIsNoHint() {
 		Machine machine = new Machine(List.of("172.17.0.5"), List.of("10.0.0.2", "172.17.0.1"));
 		assertThat(new InstanceRole(ClusterName.SUBMARINE, machine).detectHost("shop")).isEqualTo("10.0.0.2");

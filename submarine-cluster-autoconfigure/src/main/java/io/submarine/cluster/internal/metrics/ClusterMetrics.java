@@ -111,8 +111,8 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {
-				server.observe(
-						updates.defer(ServerObserver.class, new ServerMeters(server, meters, Clock.SYSTEM::nanoTime)));
+				server.observe(updates.defer(ServerObserver.class,
+						new ServerMeters(server, meters, updates, Clock.SYSTEM::nanoTime)));
 			}
 		}
 		updates.start();

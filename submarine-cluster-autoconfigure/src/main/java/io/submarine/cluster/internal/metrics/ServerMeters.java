@@ -63,7 +63,7 @@ final class ServerMeters implements ServerObserver {
 
 	private volatile @Nullable TimedStats latest;
 
-	ServerMeters(MonitoredServer server, Meters meters, LongSupplier clock) {
+	ServerMeters(MonitoredServer server, Meters meters, MeterUpdates updates, LongSupplier clock) {
 		this.server = server;
 		this.clock = clock;
 		for (ChangeOutcome outcome : ChangeOutcome.values()) {
@@ -105,6 +105,9 @@ final class ServerMeters implements ServerObserver {
 		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);
 		this.differentStates = meters.with("outcome", "DIFFERENT").counter("state.comparisons", compared);
 		bindLog(meters);
+		Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
+		server.addListener((before, now) -> rebind.run());
+		bindPeers(meters);
 		bindWork(meters);
 		bindStore(meters);
 		this.quotas = new QuotaMeters(server, meters, clock);
@@ -127,8 +130,6 @@ final class ServerMeters implements ServerObserver {
 		meters.gauge("peers.reachable",
 				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
 				() -> stats().reachablePeers());
-		this.server.addListener((before, now) -> bindPeers(meters));
-		bindPeers(meters);
 	}
 
 	/**

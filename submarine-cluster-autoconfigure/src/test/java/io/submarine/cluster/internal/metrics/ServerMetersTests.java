@@ -18,6 +18,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -45,6 +46,8 @@ class ServerMetersTests {
 
 	private final MonitoredServer server = mock(MonitoredServer.class);
 
+	private final MeterUpdates updates = new MeterUpdates(new SimulatedScheduler());
+
 	private long now = Long.MAX_VALUE - 10;
 
 	private ServerMeters meters;
@@ -58,7 +61,8 @@ class ServerMetersTests {
 				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
 				new ServerStats.Disk(40_000, 41, 42, Instant.now().plusSeconds(3600)),
 				new ServerStats.Port(50, Map.of(ConnectionRefusal.TOO_MANY, 51L), 52, 53)));
-		this.meters = new ServerMeters(this.server, new Meters(this.registry, Tags.empty()), () -> this.now);
+		this.meters = new ServerMeters(this.server, new Meters(this.registry, Tags.empty()), this.updates,
+				() -> this.now);
 	}
 
 	private static ClusterView viewWith(ServerAddress peer) {
@@ -99,11 +103,14 @@ class ServerMetersTests {
 		ClusterView after = viewWith(new ServerAddress("c", 3));
 		given(this.server.view()).willReturn(after);
 		listener.getValue().accept(before, after);
+		assertThat(gauge("replication.lag")).as("lag before the deferred update").isEqualTo(5);
+		this.updates.start();
 		assertThat(this.registry.get("submarine.cluster.replication.lag").gauges())
 			.extracting((gauge) -> gauge.getId().getTag("peer"))
 			.containsExactly("c:3");
 		given(this.server.view()).willReturn(before);
 		listener.getValue().accept(after, before);
+		this.updates.start();
 		assertThat(gauge("replication.lag")).isEqualTo(5);
 	}
 

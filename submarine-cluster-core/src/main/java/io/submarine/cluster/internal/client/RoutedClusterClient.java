@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
@@ -334,8 +335,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public CompletableFuture<Reply> resubmit(RequestId request, Duration timeout) {
 		RunningClient running = begun();
-		return (running != null) ? running.writes.resubmit(request, timeout)
-				: CompletableFuture.failedFuture(notApplied("request " + request));
+		return (running != null) ? running.writes.resubmit(request, timeout) : CompletableFuture
+			.failedFuture(new OutcomeUnknownException(
+					"Request %s cannot be resubmitted because the cluster client is not running. Its outcome remains unknown."
+						.formatted(request),
+					null, null));
 	}
 
 	@Override

@@ -234,7 +234,7 @@ public final class RegistryPoller {
 				this.renewalSeenNanos = now;
 			}
 		}
-		if (last != null && !row.secret().equals(last.row().secret())) {
+		if (last != null && row.dataSet() != last.row().dataSet() && !row.secret().equals(last.row().secret())) {
 			this.forgottenDataSet = last.row().dataSet();
 		}
 		this.tables = complete(row, others, server.waits(row));

@@ -217,7 +217,7 @@ class StopTests {
 		assertThat(Calls.failure(this.client.keepAlive(List.of(1L), Calls.LIMIT)))
 			.satisfies(notApplied(Reason.SERVER_UNAVAILABLE));
 		assertThat(Calls.failure(this.client.resubmit(new RequestId(1, 1), Calls.LIMIT)))
-			.satisfies(notApplied(Reason.SERVER_UNAVAILABLE));
+			.isInstanceOfSatisfying(OutcomeUnknownException.class, (ex) -> assertThat(ex.request()).isNull());
 	}
 
 	@Test

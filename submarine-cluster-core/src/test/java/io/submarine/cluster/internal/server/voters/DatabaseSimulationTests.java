@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.InstanceRow;
@@ -780,6 +781,18 @@ class DatabaseSimulationTests {
 			cluster.await(() -> cluster.served.size() == 2);
 			assertThat(cluster.lostWrites).isPositive();
 			assertThat(cluster.reportedLosses).isOne();
+		});
+	}
+
+	@Test
+	void secretThatAnOperatorReplacesIsNotMistakenForEmptiedTables() {
+		scenario((cluster) -> {
+			DatabaseProcess server = cluster.start(1).get(0);
+			ClusterRow row = cluster.tables.readCluster();
+			cluster.tables.replaceCluster(row.version(), new ClusterRow(row.dataSet(), row.version(), row.leaseMillis(),
+					row.lockMillis(), 0, LogPosition.NONE, row.revision(), "replaced"));
+			cluster.await(() -> server.poller.tables().row().secret().equals("replaced"));
+			assertThat(server.database.isUnknownToDatabase(row.dataSet())).isFalse();
 		});
 	}
 
