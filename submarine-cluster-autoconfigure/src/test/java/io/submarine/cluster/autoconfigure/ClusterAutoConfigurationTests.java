@@ -58,7 +58,7 @@ import static org.mockito.Mockito.mock;
 @Tag("server")
 class ClusterAutoConfigurationTests {
 
-	private static final String THREE = "submarine.server.addr=10.255.255.1, 10.255.255.2, 10.255.255.3";
+	private static final String THREE = "submarine.server.addr=233.252.0.1, 233.252.0.2, 233.252.0.3";
 
 	@TempDir
 	Path directory;
@@ -233,7 +233,7 @@ class ClusterAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(ClusterStartException.class)
-				.hasMessageContaining("10.255.255.1:6060")
+				.hasMessageContaining("233.252.0.1:6060")
 				.hasMessageContaining("127.0.0.1"));
 	}
 

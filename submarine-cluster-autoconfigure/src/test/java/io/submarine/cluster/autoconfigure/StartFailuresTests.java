@@ -51,10 +51,10 @@ class StartFailuresTests {
 
 	@Test
 	void noAddressIsLocal() {
-		FailureAnalysis analysis = fail("submarine.server.addr=10.255.255.1", "submarine.cluster.role=server");
+		FailureAnalysis analysis = fail("submarine.server.addr=233.252.0.1", "submarine.cluster.role=server");
 		assertThat(analysis.getDescription())
 			.startsWith("submarine.cluster.role is 'server', but none of the addresses in submarine.server.addr "
-					+ "(10.255.255.1:6060) belongs to this machine (")
+					+ "(233.252.0.1:6060) belongs to this machine (")
 			.contains("127.0.0.1");
 		assertThat(analysis.getAction()).startsWith("Add an address of this machine to submarine.server.addr.");
 	}
@@ -205,7 +205,7 @@ class StartFailuresTests {
 	@Test
 	void journalOfAnotherProcess() {
 		String journal = "submarine.cluster.retry-queue.journal=" + this.directory.resolve("journal");
-		String client = "submarine.server.addr=10.255.255.1";
+		String client = "submarine.server.addr=233.252.0.1";
 		runner(client, journal).run((running) -> {
 			assertThat(running).hasNotFailed();
 			FailureAnalysis analysis = fail(client, journal);

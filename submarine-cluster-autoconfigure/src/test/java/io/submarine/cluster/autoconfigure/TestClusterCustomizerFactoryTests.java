@@ -45,7 +45,7 @@ class TestClusterCustomizerFactoryTests {
 
 	@Test
 	void eachRunStartsWithoutDataAndFarFromTheServersOfTheApplication() throws Exception {
-		System.setProperty("submarine.server.addr", "10.255.255.1:6060, 10.255.255.2:6060, 10.255.255.3:6060");
+		System.setProperty("submarine.server.addr", "233.252.0.1:6060, 233.252.0.2:6060, 233.252.0.3:6060");
 		for (int run = 1; run <= 2; run++) {
 			TestContext test = new TestContextManager(UsersTests.class).getTestContext();
 			ApplicationContext context = test.getApplicationContext();
@@ -66,7 +66,7 @@ class TestClusterCustomizerFactoryTests {
 	void applicationInBothClustersHasBoth(Class<?> tests) throws Exception {
 		System.setProperty("submarine.server.addr", "${UNKNOWN_HERE}");
 		System.setProperty("submarine.cluster.security.secret", "${UNKNOWN_HERE}");
-		System.setProperty("workbench.server.addr", "10.255.255.1:6060");
+		System.setProperty("workbench.server.addr", "233.252.0.1:6060");
 		TestContext test = new TestContextManager(tests).getTestContext();
 		ApplicationContext context = test.getApplicationContext();
 		assertThat(context.getBean(Cluster.class).name()).isEqualTo("submarine-server");
@@ -77,7 +77,7 @@ class TestClusterCustomizerFactoryTests {
 
 	@Test
 	void applicationInTheWorkbenchClusterHasNoOther() throws Exception {
-		System.setProperty("workbench.server.addr", "10.255.255.1:6060");
+		System.setProperty("workbench.server.addr", "233.252.0.1:6060");
 		TestContext test = new TestContextManager(UsersTests.class).getTestContext();
 		assertThat(test.getApplicationContext().getBeanProvider(Cluster.class).stream()).extracting(Cluster::name)
 			.containsExactly("workbench-server");

@@ -101,13 +101,12 @@ class ClusterMetricsAutoConfigurationTests {
 
 	@Test
 	void clientHasTheMetersOfAClient() {
-		this.runner.withPropertyValues("submarine.server.addr=10.255.255.1, 10.255.255.2, 10.255.255.3")
-			.run((context) -> {
-				MeterRegistry registry = context.getBean(MeterRegistry.class);
-				assertThat(registry.get("submarine.cluster.status").tag("status", "STARTING").gauge().value()).isOne();
-				assertThat(registry.get("submarine.cluster.retry.depth").gauge().value()).isZero();
-				assertThat(registry.find("submarine.cluster.log.size").meter()).isNull();
-			});
+		this.runner.withPropertyValues("submarine.server.addr=233.252.0.1, 233.252.0.2, 233.252.0.3").run((context) -> {
+			MeterRegistry registry = context.getBean(MeterRegistry.class);
+			assertThat(registry.get("submarine.cluster.status").tag("status", "STARTING").gauge().value()).isOne();
+			assertThat(registry.get("submarine.cluster.retry.depth").gauge().value()).isZero();
+			assertThat(registry.find("submarine.cluster.log.size").meter()).isNull();
+		});
 	}
 
 	@Test

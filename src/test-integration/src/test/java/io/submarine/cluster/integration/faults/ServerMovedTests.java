@@ -97,7 +97,7 @@ class ServerMovedTests {
 	@Test
 	void clientWhoseNameTurnsOutToBeListedEndsAndStartsAgainAsThatServer() throws IOException {
 		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
-		name("203.0.113.1");
+		name("233.252.0.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
 		awaitLogged(PlainMain.class, "This instance is a client of cluster");
 
@@ -113,7 +113,7 @@ class ServerMovedTests {
 	@Test
 	void ownNameThatMeansLoopbackNeedsTheSecurityOfAnOpenPort() throws IOException {
 		name("127.0.1.1");
-		start(ListeningServerMain.class, "", NAME + ",203.0.113.1,203.0.113.2", "data");
+		start(ListeningServerMain.class, "", NAME + ",233.252.0.1,233.252.0.2", "data");
 		awaitLogged(
 				"listens on all network interfaces because its host name resolves to a loopback address on this machine");
 		awaitLogged("Anyone who can connect to 0.0.0.0:6060 could read and modify all data");
