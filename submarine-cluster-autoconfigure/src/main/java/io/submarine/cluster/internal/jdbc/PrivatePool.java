@@ -3,8 +3,12 @@ package io.submarine.cluster.internal.jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
@@ -30,6 +34,11 @@ final class PrivatePool implements ConnectionSource {
 	private static final Logger logger = Loggers.get(PrivatePool.class);
 
 	private static final long RECONNECT_MILLIS = 5_000;
+
+	/**
+	 * How long an abandoned login to PostgreSQL continues to wait for a response.
+	 */
+	private static final long LOGIN_MILLIS = 15_000;
 
 	private static final long VALIDATION_MILLIS = 3_000;
 
@@ -57,6 +66,12 @@ final class PrivatePool implements ConnectionSource {
 	private final Clock clock;
 
 	private @Nullable HikariPool pool;
+
+	/**
+	 * Receives the pool of the first attempt to reconnect that succeeds, even after its
+	 * timeout. A login that is always slow could otherwise never succeed.
+	 */
+	private CompletableFuture<HikariPool> next = new CompletableFuture<>();
 
 	private boolean hasConnected;
 
@@ -101,8 +116,8 @@ final class PrivatePool implements ConnectionSource {
 	 */
 	private void replaceIfOld() {
 		HikariPool old = this.pool;
-		if (old == null || this.lifetimeNanos == 0
-				|| this.clock.nanoTime() - this.connectedNanos < this.lifetimeNanos) {
+		boolean expired = this.lifetimeNanos != 0 && this.clock.nanoTime() - this.connectedNanos >= this.lifetimeNanos;
+		if (old == null || !(expired || this.next.isDone())) {
 			return;
 		}
 		try {
@@ -129,21 +144,56 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	/**
-	 * Connects on the calling thread, which reports the actual cause of a failure and
-	 * avoids Hikari's back-off.
+	 * Creates a new pool for each attempt, which reports the actual cause of a failure
+	 * and avoids Hikari's back-off.
 	 */
 	private HikariPool connect() throws SQLException {
 		this.connectedNanos = this.clock.nanoTime();
 		saveLoginTimeout();
 		try {
-			return new HikariPool(configuration());
+			return this.hasConnected ? reconnect(configuration()) : new HikariPool(configuration());
 		}
 		catch (RuntimeException ex) {
-			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex.getMessage(), ex);
+			throw unwrap(ex);
 		}
 		finally {
 			restoreLoginTimeout();
 		}
+	}
+
+	/**
+	 * Connects on another thread, because the timeouts of the drivers do not cover every
+	 * step, such as name resolution or a provider of credentials.
+	 */
+	private HikariPool reconnect(HikariConfig config) throws SQLException {
+		CompletableFuture<HikariPool> result = this.next;
+		try {
+			if (!result.isDone()) {
+				CompletableFuture<Void> attempt = CompletableFuture.runAsync(() -> {
+					HikariPool created = new HikariPool(config);
+					if (!result.complete(created)) {
+						shutDown(created);
+					}
+				}, (task) -> DaemonThreads.start(this.name, config.getThreadFactory(), task));
+				CompletableFuture.anyOf(result, attempt).get(RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+			}
+		}
+		catch (ExecutionException ex) {
+			throw unwrap(Objects.requireNonNull(ex.getCause()));
+		}
+		catch (TimeoutException ex) {
+			throw new SQLException("The login did not complete within %s s".formatted(RECONNECT_MILLIS / 1000), "08001", ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new SQLException("The login was interrupted", ex);
+		}
+		this.next = new CompletableFuture<>();
+		return result.join();
+	}
+
+	private static SQLException unwrap(Throwable failure) {
+		return (failure.getCause() instanceof SQLException cause) ? cause : new SQLException(failure.getMessage(), failure);
 	}
 
 	/**
@@ -198,17 +248,23 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	/**
-	 * Returns the standard isolation level of the database. MySQL and MariaDB reject
-	 * writes with READ COMMITTED if their binary log records statements.
+	 * Returns the isolation level, or {@code null} for the default of the database. MySQL
+	 * and MariaDB reject writes with READ COMMITTED if their binary log records
+	 * statements. No level is set elsewhere, because PgBouncer would pass the level on to
+	 * the application's transactions.
 	 */
-	private static String isolation(HikariConfig config) {
+	private static @Nullable String isolation(HikariConfig config) {
 		boolean mysql = String.valueOf(config.getJdbcUrl()).matches("jdbc[^/]*:(mysql|mariadb)[:+].*")
 				|| String.valueOf(config.getDataSourceClassName()).matches("(com\\.mysql|org\\.mariadb)\\..*");
-		return mysql ? "TRANSACTION_REPEATABLE_READ" : "TRANSACTION_READ_COMMITTED";
+		return mysql ? "TRANSACTION_REPEATABLE_READ" : null;
 	}
 
 	@Override
 	public void reset() {
+		if (!this.next.cancel(false)) {
+			shutDown(this.next.join());
+		}
+		this.next = new CompletableFuture<>();
 		HikariPool current = this.pool;
 		this.pool = null;
 		if (current != null) {
@@ -262,8 +318,11 @@ final class PrivatePool implements ConnectionSource {
 		public Properties getDataSourceProperties() {
 			Properties properties = new Properties();
 			properties.putAll(super.getDataSourceProperties());
-			if (String.valueOf(getJdbcUrl()).contains(":postgresql:")) {
+			if (String.valueOf(getJdbcUrl()).contains(":postgresql:")
+					|| String.valueOf(getDataSourceClassName()).startsWith("org.postgresql.")) {
 				properties.setProperty("prepareThreshold", "0");
+				// The driver ignores the JVM-wide login timeout, and would wait forever.
+				properties.setProperty("socketTimeout", Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));
 			}
 			return properties;
 		}

@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.jdbc;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -11,10 +14,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
@@ -22,6 +27,7 @@ import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
 import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +48,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
@@ -190,6 +197,72 @@ class PostgresTests {
 		Registry registry = open("shop", this.url);
 		this.admin.execute("DROP TABLE orders, submarine_cluster");
 		assertTablesStayMissing(registry);
+	}
+
+	@Test
+	void isolationLevelOfTheApplicationIsKeptBehindPgBouncer() {
+		assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
+		this.admin.execute("ALTER DATABASE %s SET default_transaction_isolation = 'serializable'"
+			.formatted(this.admin.queryForObject("SELECT current_database()", String.class)));
+		try (PgBouncer bouncer = new PgBouncer(this.url)) {
+			String location = bouncer.route(this.url);
+			open("shop", location).insertCluster(ROW);
+			JdbcTemplate application = new JdbcTemplate(new DriverManagerDataSource(location));
+			assertThat(application.queryForObject("SHOW transaction_isolation", String.class)).isEqualTo("serializable");
+		}
+	}
+
+	@Test
+	void unansweredLoginIsAbandonedAndItsSocketIsClosed() throws Exception {
+		HikariDataSource application = JdbcRegistryTests.pool(this.url);
+		PrivatePool pool = new PrivatePool(application, "test", this.clock);
+		pool.get().close();
+		pool.reset();
+		try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+			application.setJdbcUrl("jdbc:postgresql://127.0.0.1:%s/shop?sslmode=disable".formatted(silent.getLocalPort()));
+			assertTimeoutPreemptively(LIMIT, () -> {
+				assertThatExceptionOfType(SQLException.class).isThrownBy(pool::get);
+				try (Socket login = silent.accept()) {
+					assertThat(login.getInputStream().readAllBytes()).isNotEmpty();
+				}
+			});
+			application.setJdbcUrl(this.url);
+			pool.get().close();
+		}
+		finally {
+			pool.reset();
+		}
+	}
+
+	@Test
+	void slowCredentialsDoNotBlockTheCallerAndTheLateConnectionIsUsed() throws SQLException {
+		Semaphore logins = new Semaphore(1);
+		HikariDataSource application = new HikariDataSource();
+		application.setDataSource(new DriverManagerDataSource(this.url) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				logins.acquireUninterruptibly();
+				return super.getConnection();
+			}
+		});
+		PrivatePool pool = new PrivatePool(application, "test", this.clock);
+		pool.get().close();
+		pool.reset();
+		try {
+			assertTimeoutPreemptively(LIMIT, () -> assertThatExceptionOfType(SQLException.class).isThrownBy(pool::get)
+				.withMessageContaining("within 5 s"));
+			logins.release();
+			await().atMost(LIMIT).until(() -> logins.availablePermits() == 0);
+			pool.get().close();
+		}
+		finally {
+			pool.reset();
+			logins.release();
+		}
+		await().atMost(LIMIT)
+			.until(() -> !logins.hasQueuedThreads() && this.admin.queryForList(
+					"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
+				.isEmpty());
 	}
 
 	private void assertTablesStayMissing(Registry registry) {
