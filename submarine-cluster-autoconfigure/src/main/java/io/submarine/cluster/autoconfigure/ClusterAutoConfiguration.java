@@ -187,6 +187,12 @@ public final class ClusterAutoConfiguration {
 		});
 	}
 
+	@Bean("submarine.runningJobs")
+	ClusterLifecycle runningJobs(ListableBeanFactory beans) {
+		return new ClusterLifecycle(ClusterLifecycle.SCHEDULERS, beans, (cluster) -> {
+		}, ClusterNode::runsEnded);
+	}
+
 	@Bean("submarine.clusterRegistration")
 	ClusterLifecycle clusterRegistration(ListableBeanFactory beans, ReadinessProbeCheck probeCheck) {
 		// Only a SpringApplication calls application runners and then publishes an

@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.node.ClusterNode;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * A {@link SmartLifecycle} that runs one startup step and one shutdown step for every
@@ -30,6 +31,12 @@ final class ClusterLifecycle implements SmartLifecycle {
 	 * sending requests to this instance first.
 	 */
 	static final int LAST = SmartLifecycle.DEFAULT_PHASE;
+
+	/**
+	 * Phase in which Spring's task schedulers wait for their threads. If the library
+	 * waited for its jobs in another phase, one long run would use up two timeouts.
+	 */
+	static final int SCHEDULERS = ExecutorConfigurationSupport.DEFAULT_PHASE;
 
 	private final int phase;
 

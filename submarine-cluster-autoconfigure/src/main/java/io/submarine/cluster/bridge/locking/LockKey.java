@@ -1,6 +1,7 @@
 package io.submarine.cluster.bridge.locking;
 
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,11 @@ final class LockKey {
 	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
 	private static final Set<String> OF_THE_ROOT = Set.of("method", "methodName", "target", "targetClass", "args");
+
+	/**
+	 * Prevents an argument such as 1E999999999 from filling the heap with zeros.
+	 */
+	private static final int MAX_PLAIN_SCALE = 100;
 
 	private final Method method;
 
@@ -95,6 +101,10 @@ final class LockKey {
 		Object key = this.expression.getValue(context);
 		if (key instanceof Enum<?> constant) {
 			return constant.name();
+		}
+		if (key instanceof BigDecimal decimal && Math.abs((long) decimal.scale()) <= MAX_PLAIN_SCALE) {
+			// A database returns the ID 7 as 7.00 if its column has a scale.
+			return decimal.stripTrailingZeros().toPlainString();
 		}
 		if (key instanceof CharSequence || key instanceof Number || key instanceof UUID) {
 			return key.toString();

@@ -48,11 +48,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -129,6 +131,22 @@ class ClusterSchedulingTests {
 		assertThat(first.heldAtTheEnd).isTrue();
 		assertThat(first.begun).hasValue(1);
 		await().until(() -> next.begun.get() > 0);
+	}
+
+	@Test
+	void shutdownWaitsForARunOnlyInThePhaseOfTheSchedulers() {
+		ConfigurableApplicationContext context = this.instances.start(LongRun.class);
+		LongRun run = context.getBean(LongRun.class);
+		await().until(() -> run.begun.get() == 1);
+		DefaultLifecycleProcessor lifecycle = context.getBean(DefaultLifecycleProcessor.class);
+		lifecycle.setTimeoutPerShutdownPhase(Duration.ofHours(1).toMillis());
+		lifecycle.setTimeoutForShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE, 100);
+		try {
+			assertThat(CompletableFuture.runAsync(context::close, (task) -> new Thread(task).start())).succeedsWithin(Duration.ofSeconds(30));
+		}
+		finally {
+			run.finish.complete(null);
+		}
 	}
 
 	@Test

@@ -110,17 +110,19 @@ final class Election implements LeaderElection {
 	synchronized CompletableFuture<?> resign() {
 		this.candidate = false;
 		this.leadership = null;
-		Loop.Task warning = this.locks
-			.schedule(
-					() -> logger
-						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "
-								+ "returned after {} ms. Use a separate thread in the listener to perform long-running "
-								+ "work or to close the application context.", this.name, this.pause.toMillis()),
-					this.pause);
+		Loop.Task warning = scheduleListenerWarning();
 		return CompletableFuture.runAsync(this::stepDown, this.steps).thenCompose((down) -> {
 			warning.cancel();
 			return this.released;
 		});
+	}
+
+	private Loop.Task scheduleListenerWarning() {
+		return this.locks.schedule(() -> logger
+						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "
+								+ "returned after {} ms. Use a separate thread in the listener to perform long-running "
+								+ "work or to close the application context.", this.name, this.pause.toMillis()),
+					this.pause);
 	}
 
 	/**
@@ -165,7 +167,12 @@ final class Election implements LeaderElection {
 				stepDown();
 				campaign();
 			}
-		}, this.steps);
+		}, (step) -> {
+			// A listener that still handles the election delays the event about the loss.
+			Loop.Task warning = scheduleListenerWarning();
+			this.steps.execute(warning::cancel);
+			this.steps.execute(step);
+		});
 		if (lock.isHeld()) {
 			logger.info("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
 					lock.token(),

@@ -63,6 +63,8 @@ public final class TicketLocks implements ClusterLocks {
 
 	final AtomicLong lost = new AtomicLong();
 
+	private final UnstableNames unstableNames = new UnstableNames();
+
 	private final LockCalls lockCalls;
 
 	private final LongWaits longWaits;
@@ -357,6 +359,7 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	Waiter enqueue(Waiter waiter) {
+		this.unstableNames.check(waiter.name);
 		this.lockCalls.execute(() -> {
 			if (this.stopped) {
 				waiter.result.completeExceptionally(stoppedFailure());

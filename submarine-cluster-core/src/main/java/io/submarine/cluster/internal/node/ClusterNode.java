@@ -518,8 +518,7 @@ public final class ClusterNode implements EventSource {
 	 * Reverses {@link #join} by resigning from all leader elections and ending the member
 	 * registration. With DNS discovery, a server also starts to hand over its voter role
 	 * to another instance.
-	 * @return a future that completes when this instance has resigned and its running
-	 * jobs have finished
+	 * @return a future that completes when this instance has resigned
 	 */
 	public CompletableFuture<?> leave() {
 		this.startupTimeout.end();
@@ -529,19 +528,18 @@ public final class ClusterNode implements EventSource {
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {
 			this.joined = false;
-			resigned = resign();
+			resigned = this.locks.resign();
 		}
 		this.registration.stop();
 		return resigned;
 	}
 
 	/**
-	 * Resigns from all leader elections immediately, so that other instances can take
-	 * over. A job that is still running keeps only its own lock. The returned future also
-	 * waits for such runs to finish.
+	 * Returns a future that completes when the running jobs have finished. After this
+	 * instance has resigned, a job that is still running keeps only its own lock.
 	 */
-	private CompletableFuture<?> resign() {
-		return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded());
+	public CompletableFuture<?> runsEnded() {
+		return this.jobs.runsEnded();
 	}
 
 	@Override
@@ -552,7 +550,7 @@ public final class ClusterNode implements EventSource {
 		if (this.server != null) {
 			this.server.avoidLeadership(true);
 		}
-		Future<?> resigned = resign();
+		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), runsEnded());
 		this.registration.drain();
 		awaitJobs(resigned, timeout);
 		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "

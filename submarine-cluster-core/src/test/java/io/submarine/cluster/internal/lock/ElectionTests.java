@@ -100,6 +100,21 @@ class ElectionTests {
 	}
 
 	@Test
+	void listenerThatDelaysTheEventAboutALossIsReported(CapturedOutput output) {
+		CompletableFuture<Void> work = new CompletableFuture<>();
+		this.a.listener = (event) -> work.join();
+		try {
+			this.a.join(true);
+			this.client.expire(this.client.state().get(this.a.election.key().orElseThrow()).getLeaseId());
+			await().atMost(LONG).until(() -> output.toString().contains("a LeadershipEvent listener has not returned"));
+		}
+		finally {
+			work.complete(null);
+		}
+		this.a.awaitEvents(true, false, true);
+	}
+
+	@Test
 	void leaderWhoseListenerThrowsResignsAndTriesAgain() {
 		this.a.listener = (event) -> {
 			if (this.a.events.size() < 3) {

@@ -1,0 +1,35 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.submarine.cluster.internal.concurrent.Loggers;
+import org.slf4j.Logger;
+
+/**
+ * Warns once if a lock name contains the result of {@link Object#toString()}. The name is
+ * not rejected, because it may come from user input that only resembles such a result.
+ * This class is thread-safe.
+ */
+final class UnstableNames {
+
+	private static final Logger logger = Loggers.get(UnstableNames.class);
+
+	private static final Pattern IDENTITY = Pattern.compile("[.\\[][A-Z][\\w$]*+;?@[0-9a-f]{5,8}(?![\\w.])");
+
+	private final AtomicBoolean reported = new AtomicBoolean();
+
+	void check(String name) {
+		if (name.indexOf('@') < 0 || this.reported.get()) {
+			return;
+		}
+		Matcher identity = IDENTITY.matcher(name);
+		if (identity.find() && this.reported.compareAndSet(false, true)) {
+			logger.warn("A lock name contains '{}', which looks like an object without a toString() method. Equal objects "
+					+ "can then select different locks, which do not exclude each other. Build the name or the key from "
+					+ "the properties of the object. This warning is logged only once.", identity.group());
+		}
+	}
+
+}
