@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.concurrent.Loggers;
@@ -29,12 +28,6 @@ public final class Attempt {
 
 	private static final String LOCKS = "jobs/";
 
-	/**
-	 * How long an attempt waits for the task scheduler. The wait is shorter than the
-	 * shortest cron period, so that a busy scheduler does not cause missed runs.
-	 */
-	private static final Duration THREAD_WAIT = Duration.ofMillis(500);
-
 	private static final int MAX_MESSAGE_LENGTH = 500;
 
 	/**
@@ -47,6 +40,8 @@ public final class Attempt {
 	 */
 	final CompletableFuture<Stored> finished = new CompletableFuture<>();
 
+	final Dispatch dispatch;
+
 	private final Jobs jobs;
 
 	private final JobTimer timer;
@@ -55,16 +50,10 @@ public final class Attempt {
 
 	private final CompletableFuture<Result> ended = new CompletableFuture<>();
 
-	private final AtomicBoolean claimed = new AtomicBoolean();
-
-	/**
-	 * Whether the attempt has requested the job's lock. Accessed only on the loop.
-	 */
-	private boolean begun;
-
 	Attempt(Jobs jobs, JobTimer timer) {
 		this.jobs = jobs;
 		this.timer = timer;
+		this.dispatch = new Dispatch(jobs, timer, () -> timer.job.dispatcher().accept(this));
 		var unused = this.finished.whenComplete((stored, failure) -> this.started.complete(Optional.empty()));
 	}
 
@@ -75,12 +64,7 @@ public final class Attempt {
 	 * has an effect.
 	 */
 	public void ifSchedulerIsBusy(Runnable task) {
-		this.jobs.loop.schedule(() -> {
-			if (!this.claimed.get() && !this.finished.isDone()) {
-				this.timer.reportSpareThread();
-				this.jobs.spareThreads.execute(task);
-			}
-		}, THREAD_WAIT);
+		this.dispatch.ifSchedulerIsBusy(task);
 	}
 
 	/**
@@ -113,15 +97,14 @@ public final class Attempt {
 	 * {@link Start}, the caller must run the job and then call {@link #end}.
 	 */
 	CompletableFuture<Optional<Start>> begin() {
-		if (this.claimed.getAndSet(true)) {
+		if (!this.dispatch.claim()) {
 			return CompletableFuture.completedFuture(Optional.empty());
 		}
 		this.jobs.loop.execute(() -> {
-			if (this.finished.isDone() || !this.timer.isLeader()) {
+			if (!this.timer.isLeader()) {
 				this.finished.cancel(false);
 				return;
 			}
-			this.begun = true;
 			this.jobs.inFlight(this.finished);
 			var unused = this.jobs.locks
 				.withLock(LOCKS + this.timer.job.name(), Duration.ZERO, this.jobs.loop,
@@ -140,13 +123,12 @@ public final class Attempt {
 	}
 
 	/**
-	 * Fails this attempt because it could not be dispatched, unless the task scheduler
-	 * has started it nevertheless. If the task scheduler starts it later, it does
-	 * nothing.
+	 * Cancels this attempt unless a thread has claimed it. If the task scheduler starts
+	 * it later, it does nothing.
 	 */
-	void abandon(Throwable failure) {
-		if (!this.begun) {
-			this.finished.completeExceptionally(failure);
+	void cancel() {
+		if (this.dispatch.claim()) {
+			this.finished.cancel(false);
 		}
 	}
 

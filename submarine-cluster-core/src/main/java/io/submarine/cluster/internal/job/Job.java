@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  * @param schedule determines when the job is due
  * @param clock the wall clock against which the schedule is evaluated
  * @param dispatcher arranges for {@link Attempt#run} to be called on an application
- * thread. The dispatcher must not block, and must throw an exception if the attempt will
- * never be run.
+ * thread. The dispatcher must not block, and is called repeatedly with the same attempt
+ * until that happens.
  */
 public record Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher) {
 }

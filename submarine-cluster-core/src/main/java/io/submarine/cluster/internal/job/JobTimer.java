@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -102,6 +101,8 @@ final class JobTimer {
 
 	private boolean busy;
 
+	private @Nullable Attempt attempt;
+
 	private @Nullable CurrentRun currentRun;
 
 	private boolean withdrawn;
@@ -154,8 +155,27 @@ final class JobTimer {
 	void lead(@Nullable BooleanSupplier holds) {
 		this.leadership = (holds != null && !this.withdrawn) ? new Leadership(now(), holds) : null;
 		this.nextRun = null;
-		this.dueAt = null;
+		// An attempt that caused a resignation continues, to detect the recovery. Its run
+		// remains overdue, because there may be no other instance.
+		if (this.attempt == null || !this.attempt.dispatch.hasResigned()) {
+			this.dueAt = null;
+			cancelAttempt();
+		}
+		else if (this.leadership != null) {
+			this.attempt.dispatch.start();
+		}
 		read();
+	}
+
+	void stop() {
+		lead(null);
+		cancelAttempt();
+	}
+
+	private void cancelAttempt() {
+		if (this.attempt != null) {
+			this.attempt.cancel();
+		}
 	}
 
 	/**
@@ -219,7 +239,6 @@ final class JobTimer {
 		else {
 			reportCatchUp(before, run);
 		}
-		this.overdue.cancel();
 		this.dueAt = null;
 		Instant next = record.next();
 		this.currentRun = new CurrentRun(lock, next);
@@ -295,10 +314,9 @@ final class JobTimer {
 	void reportSpareThread() {
 		if (!this.spareThreadReported) {
 			this.spareThreadReported = true;
-			logger.info(
-					"Job '{}' uses a spare thread because the task scheduler has no free thread. You can add threads "
-							+ "with spring.task.scheduling.pool.size. This message is logged once for each job.",
-					this.job.name());
+			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time. If the "
+					+ "scheduler is busy, you can add threads with spring.task.scheduling.pool.size. This message "
+					+ "is logged once for each job.", this.job.name());
 		}
 	}
 
@@ -346,6 +364,10 @@ final class JobTimer {
 		this.busy = true;
 		var unused = call.whenComplete((stored, failure) -> this.loop.execute(() -> {
 			this.busy = false;
+			this.attempt = null;
+			if (this.leadership == null) {
+				this.dueAt = null;
+			}
 			this.overdue.cancel();
 			if (failure == null) {
 				know(stored);
@@ -364,18 +386,23 @@ final class JobTimer {
 
 	private void failed(Throwable failure) {
 		// Do not warn about transient failures. An unresponsive cluster is logged
-		// elsewhere, and the task scheduler is expected to reject tasks while the
-		// application shuts down.
-		boolean passing = failure instanceof CancellationException || failure instanceof RejectedExecutionException
+		// elsewhere.
+		boolean passing = failure instanceof CancellationException
 				|| (failure instanceof ClusterException && !JobStore.isPermanent(failure));
-		if (!passing && !this.failureReported) {
-			this.failureReported = true;
-			logger.warn("Job '{}' cannot run. This instance will keep retrying. Cause: {}", this.job.name(),
-					failure.toString());
+		if (!passing) {
+			reportFailure(failure);
 		}
 		logger.debug("An attempt to run job '{}' failed. Cause: {}", this.job.name(), failure.toString());
 		if (this.leadership != null) {
 			this.timer = this.loop.schedule(this::read, RETRY);
+		}
+	}
+
+	void reportFailure(Throwable failure) {
+		if (!this.failureReported) {
+			this.failureReported = true;
+			logger.warn("Job '{}' cannot run. This instance will keep retrying. Cause: {}", this.job.name(),
+					failure.toString());
 		}
 	}
 
@@ -419,23 +446,10 @@ final class JobTimer {
 	}
 
 	private void dispatch() {
-		Attempt attempt = new Attempt(this.jobs, this);
-		continueAfter(attempt.finished);
-		this.overdue = this.loop.schedule(() -> logger.warn(
-				"Job '{}' is overdue by {} s because neither the task scheduler nor a spare thread has started it. "
-						+ "Check the concurrency limit of the task scheduler and the thread limit of the process.",
-				this.job.name(), MAX_WAIT.toSeconds()), MAX_WAIT);
-		try {
-			this.job.dispatcher().accept(attempt);
-		}
-		catch (RuntimeException ex) {
-			attempt.abandon(ex);
-		}
-		catch (Error ex) {
-			// A scheduler that fails to start an additional thread has usually queued the
-			// attempt, and an existing thread may be about to run it.
-			this.loop.schedule(() -> attempt.abandon(ex), RETRY);
-		}
+		Attempt next = new Attempt(this.jobs, this);
+		this.attempt = next;
+		continueAfter(next.finished);
+		next.dispatch.start();
 	}
 
 	/**

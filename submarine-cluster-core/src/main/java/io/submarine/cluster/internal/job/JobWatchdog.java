@@ -30,6 +30,11 @@ final class JobWatchdog {
 	 */
 	private static final int MAX_CHECKS = 5;
 
+	/**
+	 * How long an instance that cannot start runs remains the election leader.
+	 */
+	static final Duration LIMIT = PERIOD.multipliedBy(MAX_CHECKS);
+
 	private final Jobs jobs;
 
 	private final Loop loop;
@@ -74,7 +79,7 @@ final class JobWatchdog {
 					+ "responded for {} s. The instance resigns from election '{}' so that another instance can run "
 					+ "the jobs, and becomes a candidate again when the thread responds. Use a thread dump to check "
 					+ "whether the thread is missing, or is blocked in your TaskScheduler or in a Trigger.",
-					PERIOD.multipliedBy(MAX_CHECKS).toSeconds(), event.election());
+					LIMIT.toSeconds(), event.election());
 		}
 	}
 

@@ -58,8 +58,7 @@ public final class Jobs {
 	final Duration timeout;
 
 	/**
-	 * Runs jobs while the task scheduler is busy. Each job uses at most one thread, and
-	 * idle threads exit.
+	 * Runs jobs while the task scheduler is busy. Idle threads exit.
 	 */
 	final Executor spareThreads;
 
@@ -193,7 +192,7 @@ public final class Jobs {
 		this.definitions.removeAll(removed);
 		this.loop.execute(() -> {
 			removed.forEach((job) -> timersOf(job).forEach((timer) -> {
-				timer.lead(null);
+				timer.stop();
 				this.timers.remove(timer);
 			}));
 			moveElection(List.of());

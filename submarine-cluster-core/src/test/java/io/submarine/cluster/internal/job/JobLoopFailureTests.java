@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -22,15 +24,21 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
@@ -47,6 +55,8 @@ class JobLoopFailureTests {
 
 	private final ExecutorService taskScheduler = Executors.newCachedThreadPool();
 
+	private final ThreadPoolTaskScheduler pool = new ThreadPoolTaskScheduler();
+
 	private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
 
 	private final List<Instance> instances = new CopyOnWriteArrayList<>();
@@ -60,6 +70,7 @@ class JobLoopFailureTests {
 			instance.locks.stop();
 		}
 		this.taskScheduler.shutdownNow();
+		this.pool.shutdown();
 		this.cluster.stop();
 	}
 
@@ -84,7 +95,7 @@ class JobLoopFailureTests {
 				queued.add(attempt);
 				throw new OutOfMemoryError("unable to create native thread");
 			}
-			// The abandoned attempt must not take the job's lock when it finally runs.
+			// Only one of the tasks of an attempt may take the job's lock.
 			this.taskScheduler.execute(() -> {
 				queued.get(0).run();
 				attempt.run();
@@ -150,6 +161,36 @@ class JobLoopFailureTests {
 		assertThat(overdue.get(1)).as("after the delay of one retry").isGreaterThanOrEqualTo(Duration.ofMillis(500));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "throws", "skips", "blocks" })
+	void jobRunsAfterATaskDecoratorHasLostItsTask(String fault) {
+		Instance instance = new Instance("a").withShortDelays();
+		AtomicInteger tasks = new AtomicInteger();
+		instance.startWith(fault, () -> tasks.incrementAndGet() == 1);
+		instance.awaitRuns(2);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "throws, tenant lookup failed", "rejects, TaskRejectedException", "skips, accepted the task",
+			"blocks, accepted the task" })
+	void instanceThatCannotStartRunsResignsUntilItRecovers(String fault, String cause, CapturedOutput output) {
+		Instance broken = new Instance("broken").withShortDelays();
+		AtomicBoolean failing = new AtomicBoolean(true);
+		broken.startWith(fault, failing::get);
+		await().atMost(LIMIT).until(() -> !broken.jobs.overdue("job").isZero());
+		Instance healthy = new Instance("healthy");
+		healthy.start(InstantSource.system(), this.taskScheduler::execute);
+		healthy.awaitRuns(2);
+		assertThat(output).containsPattern("has not started it for 15 s.*resigns.*" + cause);
+		assertThat(broken.jobs.overdue("job")).isPositive();
+		failing.set(false);
+		this.unblocked.complete(null);
+		await().atMost(LIMIT).until(() -> broken.jobs.overdue("job").isZero());
+		assertThat(broken.runs).hasValue(0);
+		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
+		broken.awaitRuns(1);
+	}
+
 	@Test
 	void respondingInstanceKeepsTheElection(CapturedOutput output) throws InterruptedException {
 		Instance instance = new Instance("a");
@@ -190,15 +231,57 @@ class JobLoopFailureTests {
 			doReturn(scheduler).when(this.client).scheduler();
 		}
 
+		/**
+		 * Shortens the delays between retries, but not the request timeouts.
+		 */
+		Instance withShortDelays() {
+			Loop real = Scheduler.SYSTEM.newLoop("the jobs", Scheduler.SYSTEM.newPool("cluster-jobs", 1));
+			Loop fast = mock(Loop.class, delegatesTo(real));
+			doAnswer((call) -> {
+				long nanos = call.getArgument(1);
+				return real.schedule(call.getArgument(0), (nanos < LIMIT.toNanos() / 2) ? nanos / 40 : nanos);
+			}).when(fast).schedule(any(), anyLong());
+			Scheduler scheduler = this.client.scheduler();
+			doReturn(fast).when(scheduler).newLoop(eq("the jobs"), any());
+			return this;
+		}
+
+		void startWith(String fault, BooleanSupplier failing) {
+			ThreadPoolTaskScheduler pool = JobLoopFailureTests.this.pool;
+			pool.setTaskDecorator((task) -> !failing.getAsBoolean() ? task : switch (fault) {
+				case "rejects" -> throw new RejectedExecutionException("of the test");
+				case "throws" -> () -> {
+					throw new IllegalStateException("tenant lookup failed");
+				};
+				case "blocks" -> JobLoopFailureTests.this.unblocked::join;
+				default -> () -> {
+				};
+			});
+			pool.setThreadFactory((worker) -> {
+				Thread thread = new Thread(worker);
+				// Awaitility would fail the test because of the decorator's exception.
+				thread.setUncaughtExceptionHandler((failed, ex) -> {
+				});
+				return thread;
+			});
+			pool.initialize();
+			addJob(InstantSource.system(), (attempt) -> attempt.ifSchedulerIsBusy((Runnable) pool
+				.schedule(() -> attempt.run(this.runs::incrementAndGet), pool.getClock().instant())));
+		}
+
 		void start(InstantSource clock, Consumer<Runnable> dispatcher) {
+			addJob(clock, (attempt) -> dispatcher.accept(() -> attempt.run(this.runs::incrementAndGet)));
+		}
+
+		private void addJob(InstantSource clock, Consumer<Attempt> dispatcher) {
 			this.locks = new TicketLocks(this.client, () -> this.id, Duration.ofHours(1), LIMIT, (event) -> {
 			});
 			this.jobs = new Jobs(this.client, this.locks, () -> this.id, LIMIT, Duration.ofMinutes(15),
 					Duration.ofMinutes(15));
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
-			this.jobs.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock,
-					(attempt) -> dispatcher.accept(() -> attempt.run(this.runs::incrementAndGet)))));
+			this.jobs.add(List
+				.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock, dispatcher)));
 		}
 
 		void awaitRuns(int count) {
