@@ -64,10 +64,12 @@ import java.lang.annotation.Target;
  * to a supported value</li>
  * </ul>
  * <b>Startup checks.</b> The application fails to start if an attribute is invalid, if
- * the method is private, final or static, or if the method returns a reactive type other
- * than {@code Mono}, such as {@code Flux}. A call on {@code this} bypasses the proxy and
- * does not acquire the lock. At startup, the library logs a warning for each such call
- * that it detects. If the application context has no cluster, as in a test slice,
+ * the method is private, final or static, or if it is an initialization, destruction or
+ * injection callback, such as a {@code @PostConstruct} method. Startup also fails if the
+ * work of the result would run after the lock has been released, as with a {@code Flux},
+ * {@code Callable} or {@code DeferredResult}. A call on {@code this} bypasses the proxy
+ * and does not acquire the lock. At startup, the library logs a warning for each such
+ * call that it detects. If the application context has no cluster, as in a test slice,
  * annotated methods run without a lock and a single warning is logged.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })

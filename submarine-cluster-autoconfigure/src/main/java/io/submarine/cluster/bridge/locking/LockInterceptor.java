@@ -143,6 +143,7 @@ final class LockInterceptor implements MethodInterceptor {
 
 	private @Nullable Object holdForResult(@Nullable Object result, Class<?> declared, LockedMethod method, Hold hold) {
 		if (result instanceof Future<?> future && future.isDone()) {
+			method.checkValue(result);
 			return result;
 		}
 		if (result instanceof CompletionStage<?> stage && declared.isAssignableFrom(CompletableFuture.class)) {
@@ -155,6 +156,7 @@ final class LockInterceptor implements MethodInterceptor {
 					copy.completeExceptionally(failure);
 				}
 				else {
+					method.checkValue(value);
 					copy.complete(value);
 				}
 			}, this.releases);
@@ -163,6 +165,9 @@ final class LockInterceptor implements MethodInterceptor {
 		if (result instanceof Future<?>) {
 			method.warnOnce("The method returned a Future that has not completed, but its lock is released now. To "
 					+ "hold the lock until the work has finished, return a CompletableFuture.");
+		}
+		else {
+			method.checkValue(result);
 		}
 		return result;
 	}

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
-import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationPredicates;
@@ -127,18 +127,33 @@ final class LockedMethod {
 					"The method is a suspending function, which requires kotlinx-coroutines-reactor. Add "
 							+ "that dependency.");
 		}
-		Class<?> result = new MethodParameter(method, -1).getParameterType();
+		MethodParameter returned = new MethodParameter(method, -1);
+		Class<?> result = returned.getParameterType();
 		boolean stage = CompletionStage.class.isAssignableFrom(result);
 		boolean supported = !suspends
 				&& (stage ? result.isAssignableFrom(CompletableFuture.class) : result.getName().equals(MONO));
-		if (!supported && (stage || (isPresent("org.reactivestreams.Publisher")
-				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null))) {
-			throw new IllegalArgumentException(
-					("The method returns a %s, whose work would continue after the lock has been released. "
-							+ "Return a plain value, a CompletableFuture or a Mono instead, for example by calling "
-							+ "collectList().")
-						.formatted(result.getSimpleName()));
+		ResolvableType declared = ResolvableType.forMethodParameter(returned);
+		Class<?> deferred = DeferredWork.inType(supported ? declared.getGeneric() : declared);
+		if (deferred != null) {
+			throw new IllegalArgumentException(deferredWorkProblem(deferred));
 		}
+	}
+
+	/**
+	 * Warns about deferred work that the declared return type did not reveal at startup.
+	 */
+	void checkValue(@Nullable Object value) {
+		Class<?> deferred = DeferredWork.inValue(value);
+		if (deferred != null) {
+			warnOnce(deferredWorkProblem(deferred));
+		}
+	}
+
+	private static String deferredWorkProblem(Class<?> type) {
+		return ("The method returns a %s, whose work can continue after the lock has been released. Declare a plain "
+				+ "value, or a CompletableFuture or Mono of a plain value, as the return type. Alternatively, call a "
+				+ "locked method of a different bean from that work.")
+			.formatted(ClassUtils.getShortName(type));
 	}
 
 	private static boolean isPresent(String type) {

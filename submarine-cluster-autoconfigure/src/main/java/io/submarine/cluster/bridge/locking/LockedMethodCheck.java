@@ -23,6 +23,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -47,6 +49,11 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	private final Map<Class<?>, Set<Method>> checked = new ConcurrentHashMap<>();
 
+	/**
+	 * The inferred destroy methods that have been reported.
+	 */
+	private final Set<Method> destroyMethods = ConcurrentHashMap.newKeySet();
+
 	private final AtomicBoolean warned = new AtomicBoolean();
 
 	private @Nullable ConfigurableListableBeanFactory beanFactory;
@@ -62,8 +69,30 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {
-		this.checked.computeIfAbsent(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)), this::check);
+		Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+		this.checked.computeIfAbsent(type, this::check).forEach((method) -> checkCallback(beanName, type, method));
 		return bean;
+	}
+
+	private void checkCallback(String name, Class<?> type, Method method) {
+		AbstractBeanDefinition definition = (beans().containsBeanDefinition(name)
+				&& beans().getMergedBeanDefinition(name) instanceof AbstractBeanDefinition merged) ? merged
+						: new RootBeanDefinition(type);
+		String reason = ContainerCallbacks.reason(method, type, definition);
+		if (reason != null) {
+			throw new IllegalStateException(LockedMethod.problem(method,
+					("The method %s, so Spring calls it in a way that bypasses the proxy and does not acquire the "
+							+ "lock. Move the work to an @EventListener method for ApplicationReadyEvent or "
+							+ "ContextClosedEvent, or to a locked method of a different bean.")
+						.formatted(reason)));
+		}
+		// Only warn, because the method may be intended for calls through the proxy.
+		if (ContainerCallbacks.isInferredDestroyMethod(method, type, definition) && this.destroyMethods.add(method)) {
+			logger.warn(LockedMethod.problem(method,
+					("Spring calls this method when it destroys bean '%s'. That call bypasses the proxy and does not "
+							+ "acquire the lock. Move the work to a method with a different name.")
+						.formatted(name)));
+		}
 	}
 
 	private static Set<Method> lockedMethods(Class<?> type) {

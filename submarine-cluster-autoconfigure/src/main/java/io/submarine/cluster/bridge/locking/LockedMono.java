@@ -108,7 +108,9 @@ final class LockedMono {
 
 	private CompletableFuture<?> run(ClusterLock lock, ContextView context) {
 		LockScope scope = new LockScope(this.locks, this.name, lock);
-		CompletableFuture<?> result = proceed(this.invocation).contextWrite(scope.addTo(context)).toFuture();
+		CompletableFuture<?> result = proceed(this.invocation).doOnNext(this.method::checkValue)
+			.contextWrite(scope.addTo(context))
+			.toFuture();
 		return result.handle((value, failure) -> scope)
 			.thenCompose((ended) -> ended.close())
 			.thenCompose((closed) -> result);
