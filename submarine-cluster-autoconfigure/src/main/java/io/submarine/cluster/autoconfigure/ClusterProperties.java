@@ -377,19 +377,19 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is
 	 * on the class path.
 	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
-	 * When the limit is reached, new logins fail. Defaults to one quarter of the maximum
+	 * When the limit is reached, sessions are evicted. Defaults to half of the maximum
 	 * store size, and is additional to it. The value configured on the Raft leader
 	 * applies to the whole cluster.
 	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
-	 * authenticated user. When the limit is reached, the sessions that expire first are
-	 * evicted. Defaults to one sixteenth of the maximum store size, and is additional to
-	 * it. The value configured on the Raft leader applies to the whole cluster.
+	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
+	 * half of the maximum store size, and is additional to it. The value configured on
+	 * the Raft leader applies to the whole cluster.
 	 * @param maxStaleness Maximum time without contact with a Raft leader during which
 	 * sessions are read from a server's local data. A partitioned instance can accept a
 	 * revoked login for this long. Set to 0 to disable local reads.
 	 * @param finalBackupMaxSize Maximum total size of the sessions that are saved in the
 	 * database when the last instance stops in database mode. If the sessions are larger,
-	 * none are saved. Set to 0 to never store sessions in the database.
+	 * some are omitted. Set to 0 to never store sessions in the database.
 	 */
 	record Sessions(@DefaultValue("true") boolean enabled, @Nullable DataSize maxSize,
 			@Nullable DataSize anonymousMaxSize, @DefaultValue("30s") Duration maxStaleness,
@@ -402,8 +402,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 *
 	 * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
 	 * class path.
-	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached, the
-	 * buckets that are closest to being refilled are evicted. Defaults to one sixteenth
+	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached,
+	 * buckets are evicted and only their consumption is retained. Defaults to one eighth
 	 * of the maximum store size, and is additional to it. The value configured on the
 	 * Raft leader applies to the whole cluster.
 	 * @param timeout Maximum time for which a call to a bucket waits for the cluster

@@ -60,7 +60,7 @@ final class Layers {
 			entry("bridge.locking", plus(API, "internal.caller", "internal.lock")),
 			entry("internal.lock",
 					plus(ENGINE, ROOT, "lock", "internal.feed", "internal.registration", "internal.caller")),
-			entry("bridge.bucket4j", plus(ENGINE, ROOT, "internal.node", "internal.quota")),
+			entry("bridge.bucket4j", plus(ENGINE, ROOT, "internal.node", "internal.quota", "internal.security")),
 			entry("internal.localstate", plus(API, "internal.node", "internal.discovery")),
 			entry("bridge.cache", plus(API, "internal.caller", "internal.event", "internal.node")),
 			entry("bridge.cloud", plus(API, "internal.client")),

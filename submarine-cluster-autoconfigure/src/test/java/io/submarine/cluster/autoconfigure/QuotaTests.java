@@ -70,7 +70,7 @@ class QuotaTests {
 		server.withPropertyValues("submarine.cluster.sessions.max-size=1000B",
 				"submarine.cluster.sessions.anonymous-max-size=2000B", "submarine.cluster.rate-limits.max-size=3000B")
 			.run((context) -> awaitSizes(context, 1_000L, 2_000L, 3_000L));
-		server.run((context) -> awaitSizes(context, 400_000L, 100_000L, 100_000L));
+		server.run((context) -> awaitSizes(context, 800_000L, 800_000L, 200_000L));
 	}
 
 	private static void awaitSizes(ApplicationContext context, Long... sizes) {

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  * buckets in the cluster, so that all instances of an application share one rate limit
  * for each key. A key can be any string. Only its hash is stored.
  * <p>
- * A bucket is deleted ten seconds after it would be full again, or earlier if the buckets
- * exceed {@code submarine.cluster.rate-limits.max-size}. Refills are calculated with the
- * system clock of the calling instance.
+ * A bucket is deleted ten seconds after it would be full again. If the buckets exceed
+ * {@code submarine.cluster.rate-limits.max-size}, the cluster retains only the
+ * consumption of the least recently used buckets. If there is no room for that either,
+ * those buckets are reset. Refills are calculated with the system clock of the calling
+ * instance.
  * <p>
  * If the cluster fails or does not respond within
  * {@code submarine.cluster.rate-limits.timeout}, a call uses a bucket in this instance's
@@ -57,6 +59,10 @@ public final class ClusterProxyManager extends AbstractProxyManager<String> {
 	 * its calls fail with a {@link ClusterException}. After an
 	 * {@link OutcomeUnknownException}, the tokens may have been consumed. After any other
 	 * exception, they have not.
+	 * <p>
+	 * A full quota never resets a bucket that is used only through the returned manager.
+	 * If the cluster cannot track all keys, an unknown key starts with the highest
+	 * consumption among the discarded keys of similar limits.
 	 * @return a manager that fails instead of falling back
 	 */
 	public ClusterProxyManager withoutFallback() {
@@ -93,6 +99,10 @@ public final class ClusterProxyManager extends AbstractProxyManager<String> {
 		return forApplication(remove(key));
 	}
 
+	long overflows() {
+		return (this.shared != null) ? this.shared.overflows() : 0;
+	}
+
 	long fallbacks() {
 		return this.local.calls();
 	}
@@ -102,7 +112,7 @@ public final class ClusterProxyManager extends AbstractProxyManager<String> {
 		if (this.shared == null || (this.fallback && this.local.hasJustFailed(hash))) {
 			return CompletableFuture.completedFuture(this.local.execute(hash, command));
 		}
-		SharedBuckets.Call<T> call = this.shared.submit(hash, command);
+		SharedBuckets.Call<T> call = this.shared.submit(hash, command, !this.fallback);
 		if (!this.fallback) {
 			return call.result;
 		}

@@ -67,11 +67,17 @@ final class ClusterProxyManagerAutoConfiguration {
 
 		@Bean("submarine.rateLimitMeters")
 		MeterBinder rateLimitMeters(ClusterProxyManager manager, Cluster cluster) {
-			return (registry) -> FunctionCounter
-				.builder("submarine.cluster.buckets.fallbacks", manager, ClusterProxyManager::fallbacks)
-				.tag("cluster", String.valueOf(cluster.name()))
-				.description("Number of calls that used a local bucket because the cluster was unavailable")
-				.register(registry);
+			return (registry) -> {
+				FunctionCounter.builder("submarine.cluster.buckets.fallbacks", manager, ClusterProxyManager::fallbacks)
+					.tag("cluster", String.valueOf(cluster.name()))
+					.description("Number of calls that used a local bucket because the cluster was unavailable")
+					.register(registry);
+				FunctionCounter.builder("submarine.cluster.buckets.overflows", manager, ClusterProxyManager::overflows)
+					.tag("cluster", String.valueOf(cluster.name()))
+					.description(
+							"Number of buckets that were created while their limit had more keys than the cluster can track")
+					.register(registry);
+			};
 		}
 
 	}

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
 import com.google.protobuf.ByteString;
@@ -22,13 +23,17 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import io.submarine.cluster.internal.quota.TransientEntries;
+import io.submarine.cluster.internal.security.RateLimitedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +54,10 @@ final class SharedBuckets {
 		.basedOnTimeForRefillingBucketUpToMax(Duration.ofSeconds(10));
 
 	private static final long MAX_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+	private final RateLimitedLog overflowLog = new RateLimitedLog(Loggers.get(ClusterProxyManager.class));
+
+	private final LongAdder overflows = new LongAdder();
 
 	private final TransientEntries entries;
 
@@ -71,7 +80,7 @@ final class SharedBuckets {
 
 	SharedBuckets(TransientEntries entries, String namespace, Duration timeout, ClientSideConfig config) {
 		this.entries = entries;
-		this.prefix = Keys.TRANSIENT + "buckets/" + TransientEntries.segment(namespace) + "/";
+		this.prefix = Keys.BUCKETS + TransientEntries.segment(namespace) + "/";
 		this.timeout = timeout;
 		this.config = config;
 		this.clock = entries.scheduler().clock();
@@ -82,8 +91,12 @@ final class SharedBuckets {
 		return this.entries.callbacks();
 	}
 
-	<T> Call<T> submit(String hash, RemoteCommand<T> command) {
-		Call<T> call = new Call<>(command);
+	long overflows() {
+		return this.overflows.sum();
+	}
+
+	<T> Call<T> submit(String hash, RemoteCommand<T> command, boolean strict) {
+		Call<T> call = new Call<>(command, strict);
 		Loop.Task timer = this.entries.scheduler()
 			.schedule(() -> call.timeOut(this.timeout), this.timeout, this.entries.steps());
 		var unused = call.result.whenComplete((result, failure) -> timer.cancel());
@@ -99,7 +112,12 @@ final class SharedBuckets {
 	}
 
 	CompletableFuture<Void> remove(String hash) {
-		Transaction delete = Transaction.newBuilder().addSuccess(TransientEntries.delete(this.prefix + hash)).build();
+		// The put discards the consumption that the cluster retains for an evicted
+		// bucket.
+		Transaction delete = Transaction.newBuilder()
+			.addSuccess(TransientEntries.put(this.prefix + hash, ByteString.EMPTY, Quota.RATE_LIMITS, Duration.ZERO))
+			.addSuccess(TransientEntries.delete(this.prefix + hash))
+			.build();
 		return this.entries.commit(WHAT, Quota.RATE_LIMITS, delete, this.timeout).thenRun(() -> {
 		});
 	}
@@ -113,8 +131,8 @@ final class SharedBuckets {
 		String key = this.prefix + hash;
 		// The read is part of the chain, so that the round also ends if it throws.
 		var unused = CompletableFuture.completedFuture(key)
-			.thenCompose((same) -> this.entries.get(WHAT, key, this.timeout))
-			.thenComposeAsync((found) -> update(key, found.orElse(null), calls), this.entries.steps())
+			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
+			.thenComposeAsync((found) -> update(key, found, calls), this.entries.steps())
 			.whenCompleteAsync((applied, failure) -> {
 				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
 				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), cause));
@@ -150,24 +168,34 @@ final class SharedBuckets {
 	 * Applies the calls to a bucket. The result is {@code false} if another instance has
 	 * changed the bucket since it was read.
 	 */
-	private CompletableFuture<Boolean> update(String key, @Nullable Entry found, List<Call<?>> calls) {
+	private CompletableFuture<Boolean> update(String key, GetResult read, List<Call<?>> calls) {
+		Entry found = read.hasEntry() ? read.getEntry() : null;
 		byte[] state = (found != null) ? found.getValue().toByteArray() : null;
-		MutableBucketEntry bucket = new MutableBucketEntry(state);
 		long now = TimeUnit.MILLISECONDS.toNanos(this.clock.wallMillis());
+		StoredBucket bucket = new StoredBucket(read, calls.stream().anyMatch((call) -> call.strict), now);
 		calls.forEach((call) -> call.apply(state, bucket, now));
+		if (bucket.overflowed()) {
+			this.overflows.increment();
+			this.overflowLog
+				.warn("A rate limit has more keys than the cluster can track. With withoutFallback(), unknown keys "
+						+ "start with the highest consumption among the discarded keys, so their requests can be denied. Otherwise, the "
+						+ "limits of the least recently used keys are reset. Limit the requests at your proxy, or increase "
+						+ "submarine.cluster.rate-limits.max-size.");
+		}
 		if (!bucket.isStateModified()) {
 			return CompletableFuture.completedFuture(true);
 		}
 		long ttl = this.config.getExpirationAfterWriteStrategy()
 			.orElse(UNTIL_REFILLED)
 			.calculateTimeToLiveMillis(bucket.get(), now);
+		Operation put = TransientEntries.put(key,
+				ByteString.copyFrom(bucket.getStateBytes(this.config.getBackwardCompatibilityVersion())),
+				Quota.RATE_LIMITS, (ttl < 0) ? TransientEntries.MAX_TTL : Duration.ofMillis(ttl));
 		// Compare the value, because the version restarts when a bucket is evicted.
 		Transaction write = Transaction.newBuilder()
 			.addCompare((found != null) ? TransientEntries.valueIs(key, found.getValue())
 					: TransientEntries.versionIs(key, 0))
-			.addSuccess(TransientEntries.put(key,
-					ByteString.copyFrom(bucket.getStateBytes(this.config.getBackwardCompatibilityVersion())),
-					Quota.RATE_LIMITS, (ttl < 0) ? TransientEntries.MAX_TTL : Duration.ofMillis(ttl)))
+			.addSuccess(TransientEntries.charge(put, bucket.owner(), Duration.ZERO, bucket.usedTokens()))
 			.build();
 		return this.entries.commit(WHAT, Quota.RATE_LIMITS, write, this.timeout)
 			.thenApply(TransactionResult::getSucceeded);
@@ -188,13 +216,16 @@ final class SharedBuckets {
 
 		private final RemoteCommand<T> command;
 
+		private final boolean strict;
+
 		/**
 		 * The result that is valid if the write of the current round succeeds.
 		 */
 		private @Nullable CommandResult<T> tentative;
 
-		private Call(RemoteCommand<T> command) {
+		private Call(RemoteCommand<T> command, boolean strict) {
 			this.command = command;
+			this.strict = strict;
 		}
 
 		private synchronized void apply(byte @Nullable [] state, MutableBucketEntry bucket, long now) {

@@ -33,7 +33,7 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 		.toList();
 
 	/** The attribute that {@code SessionInformation.expireNow()} adds. */
-	private static final String REVOKED = "org.springframework.session.security.SpringSessionBackedSessionInformation.EXPIRED";
+	static final String REVOKED = "org.springframework.session.security.SpringSessionBackedSessionInformation.EXPIRED";
 
 	static boolean affectPrincipal(Map<String, ByteString> before, Map<String, ByteString> after) {
 		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> !Objects.equals(before.get(name), after.get(name)));

@@ -50,6 +50,10 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return min(this.timeout.plus(renewalInterval()).minus(idle), TransientEntries.MAX_TTL);
 	}
 
+	boolean isRevoked() {
+		return this.attributes.containsKey(SessionChanges.REVOKED);
+	}
+
 	boolean isExpired(Instant now) {
 		return timeToLive(now).compareTo(Duration.ZERO) <= 0;
 	}
@@ -73,7 +77,7 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 
 	/**
 	 * Encodes the record. The times have a fixed width, so that a renewal never adds
-	 * data, which a full quota would reject.
+	 * data, which would cause an eviction from a full quota.
 	 */
 	ByteString encode() {
 		ByteString.Output bytes = ByteString.newOutput();

@@ -3,6 +3,7 @@ package io.submarine.cluster.bridge.session;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,6 +65,15 @@ final class SessionStore {
 	 */
 	private static final int HIGHEST_VALUE_LIMIT = 1 << 20;
 
+	/**
+	 * The number of requests that one search by user has in flight, so that a user with
+	 * thousands of sessions cannot exhaust the reads of this instance.
+	 */
+	private static final int SEARCH_BATCH = 32;
+
+	/** The number of revoked sessions that are kept for each user. */
+	private static final int MAX_REVOKED = 10;
+
 	private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
 	private final RateLimitedLog failureLog = new RateLimitedLog(logger);
@@ -101,7 +111,7 @@ final class SessionStore {
 		this.clock = clock;
 		String namespace = TransientEntries.segment(settings.namespace());
 		this.sessionPrefix = Keys.HTTP_SESSIONS + namespace + "/";
-		this.indexPrefix = Keys.TRANSIENT + "principals/" + namespace + "/";
+		this.indexPrefix = Keys.PRINCIPALS + namespace + "/";
 	}
 
 	ClusterSession create() {
@@ -194,15 +204,50 @@ final class SessionStore {
 		}
 		String prefix = indexPrefix(principal);
 		return this.entries.list("Listing the HTTP sessions of a user", prefix, timeout()).thenCompose((listed) -> {
-			List<CompletableFuture<Optional<StoredSession>>> reads = listed.stream()
-				.map((entry) -> read(this.sessionPrefix + entry.getKey().substring(prefix.length())))
+			List<String> keys = listed.stream()
+				.map((entry) -> this.sessionPrefix + entry.getKey().substring(prefix.length()))
 				.toList();
-			return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-				.thenApply((done) -> reads.stream()
-					.flatMap((read) -> read.join().stream())
-					.filter((stored) -> principal.equals(stored.record().principal()))
-					.toList());
-		});
+			return readAll(keys);
+		})
+			.thenCompose((found) -> trimRevoked(
+					found.stream().filter((stored) -> principal.equals(stored.record().principal())).toList()));
+	}
+
+	private CompletableFuture<List<StoredSession>> readAll(List<String> keys) {
+		CompletableFuture<List<StoredSession>> result = CompletableFuture.completedFuture(new ArrayList<>());
+		for (int start = 0; start < keys.size(); start += SEARCH_BATCH) {
+			List<String> batch = keys.subList(start, Math.min(keys.size(), start + SEARCH_BATCH));
+			result = result.thenCompose((found) -> {
+				List<CompletableFuture<Optional<StoredSession>>> reads = batch.stream().map(this::read).toList();
+				return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)).thenApply((done) -> {
+					reads.forEach((read) -> read.join().ifPresent(found::add));
+					return found;
+				});
+			});
+		}
+		return result;
+	}
+
+	/**
+	 * Deletes the older revoked sessions of a user, and returns the remaining sessions.
+	 * With {@code maximumSessions}, every login searches the sessions of its user, so
+	 * replaced sessions cannot accumulate. The latest ones are kept, because Spring
+	 * Security needs them to notify their browsers and to delete the remember-me cookies.
+	 */
+	private CompletableFuture<List<StoredSession>> trimRevoked(List<StoredSession> sessions) {
+		List<StoredSession> excess = sessions.stream()
+			.filter((stored) -> stored.record().isRevoked())
+			.sorted(Comparator.comparing((StoredSession stored) -> stored.record().accessed()).reversed())
+			.skip(MAX_REVOKED)
+			.limit(SEARCH_BATCH)
+			.toList();
+		return CompletableFuture
+			.allOf(excess.stream()
+				.map((stored) -> remove(stored.record(),
+						TransientEntries.versionIs(key(stored.record().id()), stored.version()),
+						HttpSessionEvent.EXPIRED))
+				.toArray(CompletableFuture<?>[]::new))
+			.thenApply((done) -> sessions.stream().filter((stored) -> !excess.contains(stored)).toList());
 	}
 
 	CompletableFuture<?> save(Session session) {
@@ -350,12 +395,20 @@ final class SessionStore {
 		SessionRecord before = current.record();
 		String key = key(after.id());
 		String index = indexKey(after);
+		ByteString value = after.encode();
+		String owner = owner(after, value.size(), current.isNew());
+		// Nobody can use a revoked session, so a full quota evicts it before idle
+		// sessions.
+		Duration idle = after.isRevoked() ? TransientEntries.MAX_TTL
+				: Duration.between(after.accessed(), this.clock.instant());
 		boolean moves = !current.isNew() && !before.id().equals(after.id());
 		Transaction.Builder transaction = Transaction.newBuilder()
 			.addCompare(TransientEntries.versionIs(key, moves ? 0 : current.version()))
-			.addSuccess(TransientEntries.put(key, after.encode(), quota(after), timeToLive));
+			.addSuccess(TransientEntries.charge(TransientEntries.put(key, value, quota(after), timeToLive), owner, idle,
+					0));
 		if (index != null) {
-			transaction.addSuccess(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive));
+			transaction.addSuccess(TransientEntries
+				.charge(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive), owner, idle, 0));
 		}
 		if (moves) {
 			transaction.addCompare(TransientEntries.versionIs(key(before.id()), current.version()))
@@ -505,6 +558,17 @@ final class SessionStore {
 	private @Nullable String indexKey(SessionRecord session) {
 		String principal = session.principal();
 		return (principal != null) ? indexPrefix(principal) + TransientEntries.hash(session.id()) : null;
+	}
+
+	/**
+	 * Returns the party that is charged for a session. Anonymous visitors cannot be told
+	 * apart, so their sessions are grouped by size, in powers of two, and by whether they
+	 * have been saved again. A flood then displaces only sessions that resemble its own.
+	 */
+	private static String owner(SessionRecord session, int bytes, boolean isNew) {
+		String principal = session.principal();
+		return (principal != null) ? TransientEntries.hash(principal)
+				: (isNew ? "n" : "u") + Integer.highestOneBit(bytes);
 	}
 
 	private static Quota quota(SessionRecord session) {

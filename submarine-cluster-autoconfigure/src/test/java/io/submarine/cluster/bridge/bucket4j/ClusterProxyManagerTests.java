@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.bucket4j.BucketConfiguration;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.withSettings;
 
 /**
  * Runs the backend against the real state machine, with a simulated clock and network.
@@ -92,7 +94,7 @@ class ClusterProxyManagerTests {
 		Entry entry = this.state.list(Keys.TRANSIENT, "", 0).getEntries(0);
 		assertThat(entry.getKey()).doesNotContain("alice");
 		assertThat(entry.getExpiresAtMillis() - this.state.timeMillis()).isEqualTo(3_610_000);
-		assertThat(this.state.quota(Quota.RATE_LIMITS).bytes()).isBetween(425L, 475L);
+		assertThat(this.state.quota(Quota.RATE_LIMITS).bytes()).isBetween(560L, 610L);
 	}
 
 	@Test
@@ -150,6 +152,81 @@ class ClusterProxyManagerTests {
 		assertThat(local.getProxyConfiguration("key0")).isEmpty();
 	}
 
+	@Test
+	void fullQuotaNeitherResetsALimitNorLocksOutOtherKeys() {
+		for (ClusterProxyManager buckets : List.of(this.manager, this.manager.withoutFallback())) {
+			useQuota(20_000);
+			take(buckets, "drained", limit(5), 5);
+			take(buckets, "used", limit(5), 2);
+			take(buckets, "removed", limit(5), 5);
+			flood(buckets, limit(5), 80);
+			allowed(List.of(buckets.asAsync().removeProxy("removed").thenApply((done) -> true)));
+			assertThat(Stream.of("drained", "used", "removed", "new").map((key) -> take(buckets, key, limit(5), 9)))
+				.containsExactly(0L, 3L, 5L, 5L);
+			assertThat(buckets.overflows()).isZero();
+		}
+	}
+
+	@Test
+	void evictedBucketKeepsRefillingEachOfItsLimits() {
+		useQuota(20_000);
+		BucketConfiguration limits = BucketConfiguration.builder()
+			.addLimit((limit) -> limit.capacity(5).refillGreedy(5, Duration.ofMinutes(5)))
+			.addLimit((limit) -> limit.capacity(18).refillIntervally(18, Duration.ofDays(1)))
+			.build();
+		for (int i = 0; i < 3; i++) {
+			this.scheduler.advance(Duration.ofMinutes(6));
+			assertThat(take(this.manager, "alice", limits, 9)).isEqualTo(5);
+		}
+		flood(this.manager, limits, 50);
+		this.scheduler.advance(Duration.ofSeconds(150));
+		assertThat(take(this.manager, "alice", limits, 9)).isEqualTo(2);
+		this.scheduler.advance(Duration.ofHours(1));
+		assertThat(take(this.manager, "alice", limits, 9)).isOne();
+	}
+
+	@Test
+	void overflowWithoutFallbackDeniesOnlyTheFloodedLimitUntilItsRefill(CapturedOutput log) {
+		useQuota(8_000);
+		ClusterProxyManager strict = this.manager.withoutFallback();
+		take(strict, "victim", limit(5), 5);
+		take(strict, "customer", limit(100), 40);
+		flood(strict, limit(5), 150);
+		assertThat(take(strict, "victim", limit(5), 5)).isZero();
+		assertThat(take(strict, "customer", limit(100), 100)).isEqualTo(60);
+		assertThat(take(strict, "new customer", limit(100), 100)).isEqualTo(100);
+		assertThat(strict.overflows()).isPositive();
+		assertThat(log).containsOnlyOnce("has more keys than the cluster can track");
+		this.scheduler.advance(Duration.ofHours(1));
+		assertThat(take(strict, "new", limit(5), 5)).isEqualTo(5);
+	}
+
+	@Test
+	void overflowWithFallbackIsReportedAndLocksNobodyOut(CapturedOutput log) {
+		useQuota(8_000);
+		flood(this.manager, limit(5), 150);
+		assertThat(IntStream.range(0, 40).mapToLong((i) -> take(this.manager, "new" + i % 2, limit(5), 1)).sum())
+			.isEqualTo(10);
+		assertThat(log).containsOnlyOnce("has more keys than the cluster can track");
+	}
+
+	private void useQuota(int bytes) {
+		this.state = ClusterState.empty("test", DefaultLimits.limits().toBuilder().setRateLimitsBytes(bytes).build());
+	}
+
+	private void flood(ClusterProxyManager buckets, BucketConfiguration limit, int keys) {
+		IntStream.range(0, keys).forEach((i) -> take(buckets, "invented" + i, limit, 5));
+		assertThat(this.state.quota(Quota.RATE_LIMITS).evictions()).isPositive();
+	}
+
+	private long take(ClusterProxyManager buckets, String key, BucketConfiguration limit, int tokens) {
+		CompletableFuture<Long> taken = buckets.asAsync()
+			.getProxy(key, () -> CompletableFuture.completedFuture(limit))
+			.tryConsumeAsMuchAsPossible(tokens);
+		assertThat(this.scheduler.advance(TIMEOUT, taken::isDone)).isTrue();
+		return taken.join();
+	}
+
 	private long allowed(List<CompletableFuture<Boolean>> calls) {
 		assertThat(this.scheduler.advance(Duration.ofSeconds(10),
 				() -> calls.stream().allMatch(CompletableFuture::isDone)))
@@ -173,7 +250,7 @@ class ClusterProxyManagerTests {
 	}
 
 	private ClusterProxyManager instance(int latencyMillis) {
-		ClusterClient client = mock(ClusterClient.class);
+		ClusterClient client = mock(ClusterClient.class, withSettings().stubOnly());
 		Executor network = (task) -> this.scheduler.schedule(task, Duration.ofMillis(latencyMillis), Runnable::run);
 		given(client.scheduler()).willReturn(this.scheduler);
 		given(client.callbacks()).willReturn(Runnable::run);

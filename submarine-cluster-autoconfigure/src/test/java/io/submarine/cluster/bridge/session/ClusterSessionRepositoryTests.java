@@ -44,7 +44,6 @@ import org.springframework.web.server.session.DefaultWebSessionManager;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Uses the repositories of a server and a client, which share a controllable clock. */
@@ -289,14 +288,40 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void fullQuotaRejectsLoginsButNotLogouts() {
+	void oneAccountCannotBlockOrEndTheLoginsOfOthers(CapturedOutput output) {
 		Session existing = save(PRINCIPAL, "alice");
-		assertThatExceptionOfType(SessionUnavailableException.class)
-			.isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))))
-			.havingCause()
-			.withMessageContaining("submarine.cluster.sessions.max-size");
-		this.second.deleteById(existing.getId());
-		assertThat(load(existing)).isNull();
+		String mallory = "x".repeat(10_000);
+		IntStream.range(0, 60).forEach((i) -> save(PRINCIPAL, mallory));
+		assertThat(load(save(PRINCIPAL, "bob"))).isNotNull();
+		assertThat(load(existing)).isNotNull();
+		assertThat(this.second.findByPrincipalName(mallory)).hasSize(entries().size() / 2 - 2);
+		assertThat(output).containsOnlyOnce("The quota 'sessions' has reached its limit of 1048576 bytes");
+	}
+
+	@Test
+	void replacedSessionsDoNotAccumulate() {
+		SpringSessionBackedSessionRegistry<?> registry = new SpringSessionBackedSessionRegistry<>(this.second);
+		List<String> ids = new ArrayList<>();
+		for (int i = 0; i < 20; i++) {
+			this.now = this.now.plusSeconds(1);
+			registry.getAllSessions("mallory", false).forEach((session) -> session.expireNow());
+			ids.add(save(PRINCIPAL, "mallory").getId());
+		}
+		assertThat(this.first.findByPrincipalName("mallory")).containsOnlyKeys(ids.subList(9, 20));
+		assertThat(entries()).hasSize(2 * 11);
+	}
+
+	@Test
+	void floodEvictsOnlyAnonymousSessionsThatResembleItsOwn() {
+		Session small = save("token", 1);
+		Session returned = save("request", new byte[50_000]);
+		returned.setAttribute("token", 1);
+		this.first.save(returned);
+		Session similar = save("request", new byte[50_000]);
+		IntStream.range(0, 30).forEach((i) -> save("request", new byte[50_000]));
+		assertThat(load(similar)).isNull();
+		assertThat(load(small)).isNotNull();
+		assertThat(load(returned)).isNotNull();
 	}
 
 	@Test
@@ -308,14 +333,14 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void fullQuotaDoesNotPreventARevocation() {
-		Session revoked = save(PRINCIPAL, "alice");
-		Session filler = save(PRINCIPAL, "bob");
-		assertThatExceptionOfType(SessionUnavailableException.class)
-			.isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))));
-		growUntilRejected(filler, SessionUnavailableException.class);
+	void fullQuotaEvictsRevokedSessionsBeforeIdleSessions() {
+		List<Session> sessions = IntStream.range(0, 20)
+			.mapToObj((i) -> save(PRINCIPAL, i + "x".repeat(25_000)))
+			.toList();
+		Session revoked = sessions.get(10);
 		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
-		assertThat(load(revoked)).isNull();
+		save(PRINCIPAL, "y".repeat(25_000));
+		assertThat(sessions).filteredOn((session) -> load(session) == null).containsExactly(revoked);
 	}
 
 	@Test

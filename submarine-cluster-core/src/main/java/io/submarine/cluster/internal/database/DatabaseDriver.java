@@ -149,7 +149,7 @@ public final class DatabaseDriver {
 	 * the server was its last voter. Blocks until that has succeeded or failed.
 	 * @param last the state of the server just before it stopped, or {@code null} if the
 	 * server had failed
-	 * @param maxSessionBytes the size above which the final backup omits the HTTP
+	 * @param maxSessionBytes the size above which the final backup omits some HTTP
 	 * sessions
 	 */
 	public void release(@Nullable ServerState last, DatabaseHost.StoppedServer stopped, long maxSessionBytes) {

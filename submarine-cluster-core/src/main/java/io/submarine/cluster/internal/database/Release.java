@@ -77,7 +77,7 @@ final class Release {
 		long begun = this.poller.scheduler.clock().nanoTime();
 		long sessionBytes = state.quota(Quota.SESSIONS).bytes();
 		if (maxSessionBytes > 0 && sessionBytes > maxSessionBytes) {
-			logger.warn("The final backup of cluster '{}' omits the HTTP sessions, so users will have to log in again. "
+			logger.warn("The final backup of cluster '{}' omits some HTTP sessions, so their users must log in again. "
 					+ "The sessions use {} bytes, but submarine.cluster.sessions.final-backup-max-size is {} bytes.",
 					state.cluster(), sessionBytes, maxSessionBytes);
 		}

@@ -104,9 +104,10 @@ public final class FailureText {
 					+ "exceeds the %s bytes reserved for them. Delete entries, release locks, or increase the "
 					+ "limit")
 				.formatted(MAX_STORE, actual, bound);
-			case TRANSIENT_ENTRY -> ("an entry under '%s' must have a quota and a time to live but no lease, and other "
-					+ "entries must not have a quota")
-				.formatted(Keys.TRANSIENT);
+			case TRANSIENT_ENTRY ->
+				("an entry under '%s' must have a quota and a time to live but no lease, its owner must be a short key segment, and other "
+						+ "entries must not have a quota")
+					.formatted(Keys.TRANSIENT);
 			case QUOTA_SIZE ->
 				("the quota is full. Its entries would use %s bytes of memory, which exceeds the limit of "
 						+ "%s bytes (%s). Increase both the limit and the heap size on every server")

@@ -51,6 +51,17 @@ public final class Keys {
 	public static final String HTTP_SESSIONS = TRANSIENT + "sessions/";
 
 	/**
+	 * The key prefix of the index of HTTP sessions by user. The session
+	 * {@code <application>/<id>} has the index entry {@code <application>/<owner>/<id>}.
+	 */
+	public static final String PRINCIPALS = TRANSIENT + "principals/";
+
+	/**
+	 * The key prefix of the transient entries that store rate limit buckets.
+	 */
+	public static final String BUCKETS = TRANSIENT + "buckets/";
+
+	/**
 	 * The key that records the last takeover in database mode that may have lost writes.
 	 * The value is a JSON object with the system time of the takeover in
 	 * {@code takeoverMillis}, and the system time of the restored state in

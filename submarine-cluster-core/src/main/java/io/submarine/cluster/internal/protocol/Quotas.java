@@ -29,7 +29,7 @@ public final class Quotas {
 			case NO_QUOTA, UNRECOGNIZED -> throw new IllegalArgumentException(quota + " is not a quota");
 		};
 		return (configured != 0) ? configured
-				: Math.max(1, limits.getMaxStoreBytes() / ((quota == Quota.SESSIONS) ? 4 : 16));
+				: Math.max(1, limits.getMaxStoreBytes() / ((quota == Quota.RATE_LIMITS) ? 8 : 2));
 	}
 
 	/**
@@ -43,7 +43,7 @@ public final class Quotas {
 	 * Returns the property that configures the quota with the given name, or the name
 	 * itself if only a newer release knows that quota.
 	 */
-	static String property(String name) {
+	public static String property(String name) {
 		return switch (name) {
 			case "SESSIONS" -> "submarine.cluster.sessions.max-size";
 			case "ANONYMOUS_SESSIONS" -> "submarine.cluster.sessions.anonymous-max-size";

@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
@@ -77,9 +78,15 @@ public final class TransientEntries {
 	 * has not been deleted yet.
 	 */
 	public CompletableFuture<Optional<Entry>> get(String what, String key, Duration timeout) {
-		return this.client.query(what, query(key).build(), timeout)
-			.thenApply(
-					(reply) -> reply.getGet().hasEntry() ? Optional.of(reply.getGet().getEntry()) : Optional.empty());
+		return lookUp(what, key, timeout)
+			.thenApply((found) -> found.hasEntry() ? Optional.of(found.getEntry()) : Optional.empty());
+	}
+
+	/**
+	 * Performs a linearizable read whose result also describes an evicted bucket.
+	 */
+	public CompletableFuture<GetResult> lookUp(String what, String key, Duration timeout) {
+		return this.client.query(what, query(key).build(), timeout).thenApply(QueryReply::getGet);
 	}
 
 	/**
@@ -111,8 +118,9 @@ public final class TransientEntries {
 	public CompletableFuture<TransactionResult> commit(String what, Quota quota, Transaction transaction,
 			Duration timeout) {
 		Command command = Command.newBuilder().setReservedKeys(true).setTransaction(transaction).build();
+		String owner = (transaction.getSuccessCount() > 0) ? transaction.getSuccess(0).getPut().getOwner() : "";
 		return Objects.requireNonNull(this.windows.get(quota))
-			.write(what, command, timeout)
+			.write(what, owner, command, timeout)
 			.thenApply(Reply::getTransaction);
 	}
 
@@ -147,6 +155,18 @@ public final class TransientEntries {
 		long millis = Math.max(1, ((ttl.compareTo(MAX_TTL) > 0) ? MAX_TTL : ttl).toMillis());
 		return Operation.newBuilder()
 			.setPut(Put.newBuilder().setKey(key).setValue(value).setQuota(quota).setTtlMillis(millis))
+			.build();
+	}
+
+	/**
+	 * Adds the information to a put by which a full quota chooses the entries to evict.
+	 * @param owner the party that is charged for the entry
+	 * @param idle the time since the owner last used the entry
+	 * @param usedTokens the number of tokens that a bucket lacks, or 0 for other entries
+	 */
+	public static Operation charge(Operation put, String owner, Duration idle, int usedTokens) {
+		return Operation.newBuilder()
+			.setPut(put.getPut().toBuilder().setOwner(owner).setIdleMillis(idle.toMillis()).setUsedTokens(usedTokens))
 			.build();
 	}
 

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.quota;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * occupies several slots, which protects the leader's queue as well.
  * <p>
  * Further writes wait in a bounded queue for up to half their timeout. Without that
- * margin, an overloaded instance would send only writes that are about to time out. This
- * class is thread-safe.
+ * margin, an overloaded instance would send only writes that are about to time out. The
+ * owners of the waiting writes take turns, and no owner can occupy more of the queue than
+ * remains free. This class is thread-safe.
  */
 final class WriteWindow {
 
@@ -36,7 +39,8 @@ final class WriteWindow {
 
 	private final int size;
 
-	private final Set<Write> waiting = new LinkedHashSet<>();
+	/** The waiting writes by owner, in the order of the owners' turns. */
+	private final Map<String, Backlog> waiting = new LinkedHashMap<>();
 
 	private long waitingBytes;
 
@@ -48,16 +52,19 @@ final class WriteWindow {
 		this.size = size;
 	}
 
-	CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
-		Write write = new Write(what, command, now() + timeout.toNanos());
+	CompletableFuture<Reply> write(String what, String owner, Command command, Duration timeout) {
+		Write write = new Write(what, owner, command, now() + timeout.toNanos());
 		synchronized (this) {
-			if (this.waitingBytes >= MAX_WAITING_BYTES) {
+			Backlog backlog = this.waiting.getOrDefault(owner, new Backlog());
+			if (this.waitingBytes + backlog.bytes >= MAX_WAITING_BYTES) {
 				return CompletableFuture.failedFuture(overloaded(write));
 			}
 			if (this.inFlight >= this.size || !this.waiting.isEmpty()) {
 				write.timer = this.client.scheduler()
 					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.callbacks(CallbackPool.WEB));
-				this.waiting.add(write);
+				this.waiting.put(owner, backlog);
+				backlog.writes.add(write);
+				backlog.bytes += write.bytes;
 				this.waitingBytes += write.bytes;
 				return write.result;
 			}
@@ -105,18 +112,27 @@ final class WriteWindow {
 		if (this.waiting.isEmpty() || this.inFlight >= this.size) {
 			return null;
 		}
-		Write next = this.waiting.iterator().next();
+		Backlog backlog = this.waiting.values().iterator().next();
+		Write next = backlog.writes.iterator().next();
+		// Move the owner behind all other owners.
+		this.waiting.remove(next.owner);
+		this.waiting.put(next.owner, backlog);
 		dequeue(next);
 		this.inFlight += next.slots();
 		return next;
 	}
 
 	private synchronized boolean dequeue(Write write) {
-		boolean removed = this.waiting.remove(write);
-		if (removed) {
-			this.waitingBytes -= write.bytes;
+		Backlog backlog = this.waiting.get(write.owner);
+		if (backlog == null || !backlog.writes.remove(write)) {
+			return false;
 		}
-		return removed;
+		backlog.bytes -= write.bytes;
+		this.waitingBytes -= write.bytes;
+		if (backlog.writes.isEmpty()) {
+			this.waiting.remove(write.owner);
+		}
+		return true;
 	}
 
 	private void timeOut(Write write) {
@@ -135,9 +151,19 @@ final class WriteWindow {
 		return this.client.scheduler().clock().nanoTime();
 	}
 
+	private static final class Backlog {
+
+		final Set<Write> writes = new LinkedHashSet<>();
+
+		long bytes;
+
+	}
+
 	private static final class Write {
 
 		final String what;
+
+		final String owner;
 
 		final Command command;
 
@@ -149,8 +175,9 @@ final class WriteWindow {
 
 		Loop.Task timer = Loop.Task.DROPPED;
 
-		Write(String what, Command command, long deadline) {
+		Write(String what, String owner, Command command, long deadline) {
 			this.what = what;
+			this.owner = owner;
 			this.command = command;
 			this.deadline = deadline;
 			this.bytes = WRITE_BYTES + command.getSerializedSize();

@@ -71,6 +71,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	private final ServerRuntime server;
 
+	private final EvictionWarnings evictionWarnings = new EvictionWarnings(logger::warn);
+
 	private final AtomicBoolean catchingUp = new AtomicBoolean();
 
 	/**
@@ -152,6 +154,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 		this.server.replica.publish(applied.state(), entry.getIndex());
 		this.server.corruption.applied(applied.state(), entry.getIndex());
 		announceEndedSessions(applied);
+		if (this.server.status.hasCaughtUp()) {
+			this.evictionWarnings.applied(before, applied.state());
+		}
 		if (proposed != null) {
 			appliedAsLeader(applied.replies());
 			proposed.applied(applied.replies());

@@ -235,16 +235,19 @@ public final class ClusterState {
 	/**
 	 * Returns the state for the backup of a cluster that accepts no further writes. Its
 	 * only transient entries are the sessions of authenticated users.
-	 * @param maxSessionBytes the usage of {@link Quota#SESSIONS} above which all sessions
-	 * are omitted
+	 * @param maxSessionBytes the size to which the sessions are reduced, in the same way
+	 * as in a full quota
 	 * @return the state to write to the backup
 	 */
 	public ClusterState forFinalBackup(long maxSessionBytes) {
 		Draft draft = new Draft(this);
 		draft.transients = TransientStore.EMPTY;
-		TransientStore.Usage usage = this.transients.usage(Quota.SESSIONS);
-		if (usage.bytes() <= maxSessionBytes) {
-			usage.expiries().forEach((expiry) -> draft.replace(expiry.key(), null, get(expiry.key())));
+		if (maxSessionBytes > 0) {
+			Draft reduced = new Draft(this);
+			TransientOperations.evict(reduced, Quota.SESSIONS, maxSessionBytes, Integer.MAX_VALUE);
+			reduced.transients.usage(Quota.SESSIONS)
+				.expiries()
+				.forEach((expiry) -> draft.replace(expiry.key(), null, get(expiry.key())));
 		}
 		return new ClusterState(draft);
 	}
@@ -258,6 +261,15 @@ public final class ClusterState {
 		TransientStore.Usage usage = this.transients.usage(quota);
 		return new QuotaUsage(Quotas.label(quota), usage.expiries().size(), usage.bytes(),
 				Quotas.maxBytes(quota, this.limits), usage.evictions(), usage.rejections());
+	}
+
+	/**
+	 * Returns the number of entries that have been evicted from a quota.
+	 * @param quota one of {@link Quotas#ALL}
+	 * @return the number of evictions
+	 */
+	public long evictions(Quota quota) {
+		return this.transients.usage(quota).evictions();
 	}
 
 	/**

@@ -35,8 +35,11 @@ final class Queries {
 		try {
 			switch (query.getQueryCase()) {
 				case GET -> {
-					EntryOperations.checkKey(query.getGet().getKey());
-					reply.setGet(get(state.get(query.getGet().getKey())));
+					String key = query.getGet().getKey();
+					EntryOperations.checkKey(key);
+					Entry entry = state.get(key);
+					reply.setGet((entry == null && key.startsWith(Keys.BUCKETS)) ? EvictedBuckets.get(state, key)
+							: get(entry));
 				}
 				case LIST -> {
 					ListQuery list = query.getList();

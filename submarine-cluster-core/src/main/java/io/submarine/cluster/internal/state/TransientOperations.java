@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.QuotaUse;
 import io.submarine.cluster.internal.protocol.Quotas;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransientOperations {
 
+	private static final int MAX_OWNER_LENGTH = 64;
+
+	/**
+	 * How many times as much as the longest idle user another user may hold in a full
+	 * quota. Users legitimately differ in their number of devices. The owners in the
+	 * other quotas are classes of entries, which get equal parts.
+	 */
+	private static final int USER_TOLERANCE = 8;
+
 	private TransientOperations() {
 	}
 
 	static void check(Put put) {
 		boolean valid = Keys.isTransient(put.getKey()) ? Quotas.ALL.contains(put.getQuota()) && put.getTtlMillis() != 0
 				&& put.getLeaseId() == 0 && !put.getKeepLease() : put.getQuota() == Quota.NO_QUOTA;
-		if (!valid) {
+		if (!valid || put.getOwner().length() > MAX_OWNER_LENGTH || put.getOwner().contains("/")) {
 			throw RejectedException.invalid(Rule.TRANSIENT_ENTRY, put.getKey());
 		}
 	}
@@ -41,7 +51,14 @@ final class TransientOperations {
 			.setExpiresAtMillis(draft.timeMillis + put.getTtlMillis())
 			.setExpiryWallOffsetMillis(draft.wallOffsetMillis)
 			.setQuota(put.getQuota())
+			.setUse(QuotaUse.newBuilder()
+				.setOwner(put.getOwner())
+				.setAtMillis(draft.timeMillis - Math.max(0, put.getIdleMillis()))
+				.setTokens(put.getUsedTokens()))
 			.build();
+		if (present == null && key.startsWith(Keys.BUCKETS)) {
+			EvictedBuckets.deleteRecord(draft, key);
+		}
 		draft.replace(key, present, entry);
 		draft.writtenTransients.add(key);
 		return PutResult.newBuilder()
@@ -60,7 +77,7 @@ final class TransientOperations {
 			if (next == null || next.atMillis() > draft.timeMillis) {
 				return;
 			}
-			end(draft, next);
+			end(draft, Objects.requireNonNull(draft.get(next.key())));
 		}
 	}
 
@@ -76,8 +93,8 @@ final class TransientOperations {
 		for (Quota quota : Quotas.ALL) {
 			long limit = Quotas.maxBytes(quota, draft.limits);
 			long allowed = Math.max(limit, draft.quotaBytesBefore(quota));
-			if (quota != Quota.SESSIONS && draft.transients.usage(quota).bytes() > allowed) {
-				evict(draft, quota, limit);
+			if (draft.transients.usage(quota).bytes() > allowed) {
+				evict(draft, quota, limit, Expiry.BATCH);
 			}
 			long bytes = draft.transients.usage(quota).bytes();
 			if (bytes > allowed) {
@@ -86,25 +103,46 @@ final class TransientOperations {
 		}
 	}
 
-	private static void evict(Draft draft, Quota quota, long limit) {
-		int evicted = 0;
-		for (Expiry next : draft.transients.usage(quota).expiries()) {
-			if (evicted == Expiry.BATCH || draft.transients.usage(quota).bytes() <= limit) {
+	/**
+	 * Evicts entries until a quota fits into a limit. The application that holds the most
+	 * always pays, so each of n applications can rely on one n-th of the quota.
+	 */
+	static void evict(Draft draft, Quota quota, long limit, int maxEvictions) {
+		int tolerance = (quota == Quota.SESSIONS) ? USER_TOLERANCE : 1;
+		for (int i = 0; i < maxEvictions && draft.transients.usage(quota).bytes() > limit; i++) {
+			Entry victim = draft.transients.usage(quota).largestShare().victim(tolerance, draft.writtenTransients);
+			if (victim == null) {
 				return;
 			}
-			if (!draft.writtenTransients.contains(next.key())) {
-				end(draft, next);
-				evicted++;
+			end(draft, victim);
+			Entry companion = companion(draft, victim);
+			if (companion != null && companion.getUse().getOwner().equals(victim.getUse().getOwner())) {
+				end(draft, companion);
 			}
 		}
 	}
 
-	private static void end(Draft draft, Expiry expiry) {
-		Entry entry = Objects.requireNonNull(draft.get(expiry.key()));
+	/**
+	 * Returns the index entry of a session, or the session of an index entry. They are
+	 * evicted together, because a session that is missing from the index would survive
+	 * when its user is logged out everywhere.
+	 */
+	private static @Nullable Entry companion(Draft draft, Entry entry) {
+		String key = entry.getKey();
+		String application = TransientStore.application(key);
+		String id = key.substring(key.lastIndexOf('/'));
+		if (key.startsWith(Keys.HTTP_SESSIONS)) {
+			return draft.get(Keys.PRINCIPALS + application + "/" + entry.getUse().getOwner() + id);
+		}
+		return key.startsWith(Keys.PRINCIPALS) ? draft.get(Keys.HTTP_SESSIONS + application + id) : null;
+	}
+
+	private static void end(Draft draft, Entry entry) {
 		draft.replace(entry.getKey(), entry, null);
-		boolean evicted = expiry.atMillis() > draft.timeMillis;
-		if (evicted) {
+		boolean evicted = entry.getExpiresAtMillis() > draft.timeMillis;
+		if (evicted && !entry.getKey().startsWith(Keys.PRINCIPALS)) {
 			draft.transients = draft.transients.count(entry.getQuota(), 1, 0);
+			EvictedBuckets.retain(draft, entry);
 		}
 		if (entry.getKey().startsWith(Keys.HTTP_SESSIONS)) {
 			long number = draft.transients.endedSessions() + 1;

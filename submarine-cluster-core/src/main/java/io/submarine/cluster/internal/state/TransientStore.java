@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Quotas;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,28 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 
 	/**
 	 * The heap usage of an entry in addition to its key and value, including its place in
-	 * the expiry index.
+	 * the indexes for expiry and eviction.
 	 */
-	private static final long OVERHEAD = StoreCost.OVERHEAD + 64;
+	private static final long OVERHEAD = StoreCost.OVERHEAD + 192;
+
+	/**
+	 * Returns the cost of an entry. The encoded size is unsuitable because it grows with
+	 * the version, so some renewals would cause an eviction.
+	 */
+	static long cost(Entry entry) {
+		return OVERHEAD + entry.getKey().length() + entry.getUse().getOwner().length() + entry.getValue().size();
+	}
+
+	/**
+	 * Returns the application in a key of the form
+	 * {@code _cluster/transient/<kind>/<application>/<name>}, or an empty string if the
+	 * key has fewer segments.
+	 */
+	static String application(String key) {
+		int start = key.indexOf('/', Keys.TRANSIENT.length()) + 1;
+		int end = key.indexOf('/', start);
+		return (start > 0 && end > 0) ? key.substring(start, end) : "";
+	}
 
 	Usage usage(Quota quota) {
 		return this.quotas.getOrDefault(quota, Usage.UNUSED);
@@ -57,9 +77,9 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 				(next != null) ? this.entries.plus(key, next) : this.entries.minus(key), this.quotas,
 				this.endedSessions);
 		if (present != null) {
-			store = store.with(present.getQuota(), store.usage(present.getQuota()).minus(present));
+			store = store.with(present.getQuota(), store.usage(present.getQuota()).with(present, false));
 		}
-		return (next != null) ? store.with(next.getQuota(), store.usage(next.getQuota()).plus(next)) : store;
+		return (next != null) ? store.with(next.getQuota(), store.usage(next.getQuota()).with(next, true)) : store;
 	}
 
 	/**
@@ -67,7 +87,7 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 	 */
 	TransientStore count(Quota quota, long evictions, long rejections) {
 		Usage usage = usage(quota);
-		return with(quota, new Usage(usage.bytes(), usage.expiries(), usage.evictions() + evictions,
+		return with(quota, new Usage(usage.bytes(), usage.expiries(), usage.shares(), usage.evictions() + evictions,
 				usage.rejections() + rejections));
 	}
 
@@ -82,32 +102,39 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 	}
 
 	/**
-	 * The size, the expiry index and the counters of one quota.
+	 * The size, the expiry index, the shares by application and the counters of one
+	 * quota.
 	 */
-	record Usage(long bytes, TreePSet<Expiry> expiries, long evictions, long rejections) {
+	record Usage(long bytes, TreePSet<Expiry> expiries, TreePMap<String, Share> shares, long evictions,
+			long rejections) {
 
-		static final Usage UNUSED = new Usage(0, TreePSet.empty(), 0, 0);
-
-		private Usage plus(Entry entry) {
-			return new Usage(this.bytes + cost(entry), this.expiries.plus(expiry(entry)), this.evictions,
-					this.rejections);
-		}
-
-		private Usage minus(Entry entry) {
-			return new Usage(this.bytes - cost(entry), this.expiries.minus(expiry(entry)), this.evictions,
-					this.rejections);
-		}
-
-		private static Expiry expiry(Entry entry) {
-			return new Expiry(entry.getExpiresAtMillis(), entry.getKey());
-		}
+		static final Usage UNUSED = new Usage(0, TreePSet.empty(), TreePMap.empty(), 0, 0);
 
 		/**
-		 * Returns the cost of an entry. The encoded size is unsuitable because it grows
-		 * with the version, so a full quota would reject some renewals.
+		 * Returns the largest share, and the first by name if several are equally large.
 		 */
-		private static long cost(Entry entry) {
-			return OVERHEAD + entry.getKey().length() + entry.getValue().size();
+		Share largestShare() {
+			Share largest = Share.EMPTY;
+			for (Share share : this.shares.values()) {
+				if (share.bytes() > largest.bytes()) {
+					largest = share;
+				}
+			}
+			return largest;
+		}
+
+		private Usage with(Entry entry, boolean add) {
+			Expiry expiry = new Expiry(entry.getExpiresAtMillis(), entry.getKey());
+			return new Usage(this.bytes + (add ? cost(entry) : -cost(entry)),
+					add ? this.expiries.plus(expiry) : this.expiries.minus(expiry),
+					EvictedBuckets.isOverflow(entry) ? this.shares : sharesWith(entry, add), this.evictions,
+					this.rejections);
+		}
+
+		private TreePMap<String, Share> sharesWith(Entry entry, boolean add) {
+			String application = application(entry.getKey());
+			Share share = this.shares.getOrDefault(application, Share.EMPTY).with(entry, add);
+			return share.owners().isEmpty() ? this.shares.minus(application) : this.shares.plus(application, share);
 		}
 
 	}

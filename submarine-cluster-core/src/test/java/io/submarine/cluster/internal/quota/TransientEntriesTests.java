@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
@@ -97,11 +98,23 @@ class TransientEntriesTests {
 			.limit(12)
 			.toList();
 		assertThat(this.sent).hasSize(1);
-		assertThat(writes).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(3);
+		assertThat(writes).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(7);
 		this.scheduler.advance(Duration.ofSeconds(3));
 		commit(Quota.ANONYMOUS_SESSIONS, 100);
 		this.sent.get(0).complete(Reply.getDefaultInstance());
 		assertThat(this.sent).hasSize(1 + 64);
+	}
+
+	@Test
+	void ownerWithABacklogNeitherExcludesNorDelaysOtherOwners() {
+		assertThat(commit(Quota.SESSIONS, 10_000).get(9_999)).isCompletedExceptionally();
+		Duration timeout = this.entries.operationTimeout();
+		Operation put = TransientEntries.put("key", ByteString.EMPTY, Quota.SESSIONS, timeout);
+		CompletableFuture<TransactionResult> login = this.entries.commit("write", Quota.SESSIONS,
+				Transaction.newBuilder().addSuccess(TransientEntries.charge(put, "alice", Duration.ZERO, 0)).build(),
+				timeout);
+		List.of(0, 1, 65).forEach((i) -> this.sent.get(i).complete(Reply.getDefaultInstance()));
+		assertThat(login).isCompleted();
 	}
 
 	@Test

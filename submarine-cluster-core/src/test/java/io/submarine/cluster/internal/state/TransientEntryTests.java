@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
@@ -25,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TransientEntryTests {
 
 	/** The cost of a session with a one-letter name and a value of 100 bytes. */
-	private static final int COST = 256 + Keys.HTTP_SESSIONS.length() + 1 + 100;
+	private static final int COST = 384 + Keys.HTTP_SESSIONS.length() + 1 + 100;
 
 	private static final Command EXPIRE = Trace.command("expire { }");
 
@@ -72,26 +71,25 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void fullSessionQuotaRejectsLoginsButAcceptsRenewals() {
+	void fullSessionQuotaEvictsForLoginsButNotForRenewals() {
 		apply(put("a", Quota.SESSIONS, 10));
 		apply(put("b", Quota.SESSIONS, 10));
 		apply(put("c", Quota.ANONYMOUS_SESSIONS, 10));
-		assertThat(FailureText.of(apply(put("c", Quota.SESSIONS, 10)).getFailure()))
-			.contains("submarine.cluster.sessions.max-size", 2L * COST + " bytes");
+		this.time++;
 		for (int i = 0; i < 200; i++) {
 			assertThat(apply(put("a", Quota.SESSIONS, 10)).hasPut()).isTrue();
 		}
-		apply(delete("b"));
+		assertThat(this.ended).isEmpty();
 		assertThat(apply(put("c", Quota.SESSIONS, 10)).getPut().getVersion()).isEqualTo(2);
 		assertThat(this.state.quota(Quota.ANONYMOUS_SESSIONS).bytes()).isZero();
-		assertThat(this.state.quota(Quota.SESSIONS).rejections()).isOne();
-		assertThat(this.ended).isEmpty();
+		assertThat(names()).containsExactly("a", "c");
 	}
 
 	@Test
-	void evictionRemovesTheEarliestExpiryButNeverTheWrittenEntry() {
-		apply(put("a", Quota.ANONYMOUS_SESSIONS, 30));
-		apply(put("b", Quota.ANONYMOUS_SESSIONS, 20));
+	void evictionRemovesTheLeastRecentlyUsedEntryRegardlessOfItsExpiry() {
+		apply(put("b", Quota.ANONYMOUS_SESSIONS, 30));
+		this.time++;
+		apply(put("a", Quota.ANONYMOUS_SESSIONS, 20));
 		apply(put("c", Quota.ANONYMOUS_SESSIONS, 10));
 		assertThat(names()).containsExactly("a", "c");
 		this.state = Snapshots.reloaded(this.state);
@@ -105,8 +103,9 @@ class TransientEntryTests {
 	@Test
 	void entryThatExceedsTheWholeQuotaEvictsNothing() {
 		apply(put("a", Quota.ANONYMOUS_SESSIONS, 10));
-		assertThat(apply(put("b".repeat(450), Quota.ANONYMOUS_SESSIONS, 10)).getFailure().getRule())
-			.isEqualTo(Rule.QUOTA_SIZE);
+		assertThat(FailureText.of(apply(put("b", Quota.ANONYMOUS_SESSIONS, 10, 2 * COST)).getFailure()))
+			.contains("submarine.cluster.sessions.anonymous-max-size", 2L * COST + " bytes");
+		assertThat(this.state.quota(Quota.ANONYMOUS_SESSIONS).rejections()).isOne();
 		assertThat(names()).containsExactly("a");
 		assertThat(this.ended).isEmpty();
 		assertThat(this.state.endedSessionCount()).isZero();
@@ -116,7 +115,7 @@ class TransientEntryTests {
 	void loweredQuotaShrinksInLimitedSteps() {
 		apply(Trace.command("configure { limits { rate_limits_bytes: 10000000 } }"));
 		IntStream.range(0, 1_500).forEach((i) -> apply(put("k" + i, Quota.RATE_LIMITS, 10)));
-		apply(Trace.command("configure { limits { rate_limits_bytes: 500 } }"));
+		apply(Trace.command("configure { limits { rate_limits_bytes: 600 } }"));
 		assertThat(apply(put("a", Quota.RATE_LIMITS, 10)).hasPut()).isTrue();
 		assertThat(names()).hasSize(501);
 		apply(put("b", Quota.RATE_LIMITS, 10));
@@ -127,7 +126,7 @@ class TransientEntryTests {
 	void invalidPutsAreRejected() {
 		String key = "key: '_cluster/transient/a' ";
 		for (String put : List.of(key + "ttl_millis: 1", key + "quota: SESSIONS",
-				key + "quota: SESSIONS ttl_millis: 1 lease_id: 1",
+				key + "quota: SESSIONS ttl_millis: 1 owner: 'a/b'", key + "quota: SESSIONS ttl_millis: 1 lease_id: 1",
 				key + "quota: SESSIONS ttl_millis: 1 keep_lease: true", "key: 'a' quota: SESSIONS ttl_millis: 1")) {
 			assertThat(FailureText.of(apply(Trace.command("reserved_keys: true put { " + put + " }")).getFailure()))
 				.contains("must have a quota and a time to live");
@@ -155,11 +154,12 @@ class TransientEntryTests {
 			this.time += 5;
 			CommandBatch.Builder batch = CommandBatch.newBuilder().setTimeMillis(this.time);
 			for (int i = 0; i < 10; i++) {
-				String name = "k".repeat((random.nextInt(10) == 0) ? 450 : 1 + random.nextInt(8));
+				String name = "k".repeat(1 + random.nextInt(8));
 				Command command = switch (random.nextInt(8)) {
 					case 0 -> EXPIRE;
 					case 1 -> delete(name);
-					default -> put(name, Quotas.ALL.get(random.nextInt(3)), 1 + random.nextInt(20));
+					default -> put(name, Quotas.ALL.get(random.nextInt(3)), 1 + random.nextInt(20),
+							(random.nextInt(10) == 0) ? 2 * COST : 90);
 				};
 				batch.addCommands(command);
 				this.state = Snapshots.reloaded(this.state);
@@ -198,10 +198,15 @@ class TransientEntryTests {
 	}
 
 	private static Command put(String name, Quota quota, int ttlMillis) {
+		return put(name, quota, ttlMillis, 100);
+	}
+
+	private static Command put(String name, Quota quota, int ttlMillis, int bytes) {
 		return Command.newBuilder()
 			.setReservedKeys(true)
 			.setPut(TransientEntries
-				.put(Keys.HTTP_SESSIONS + name, ByteString.copyFrom(new byte[100]), quota, Duration.ofMillis(ttlMillis))
+				.put(Keys.HTTP_SESSIONS + name, ByteString.copyFrom(new byte[bytes]), quota,
+						Duration.ofMillis(ttlMillis))
 				.getPut())
 			.build();
 	}

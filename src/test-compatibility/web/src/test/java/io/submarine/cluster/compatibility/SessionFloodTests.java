@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The processes use the default quotas and timeouts.
  */
 @EnabledIfSystemProperty(named = "flood.requests", matches = "[1-9]\\d*",
-		disabledReason = "runs with -Pfull,long-faults or -Dflood.requests=20000")
+		disabledReason = "runs with -Pfull,long-faults or -Dflood.requests=100000")
 class SessionFloodTests {
 
 	private static final int REQUESTS = Integer.getInteger("flood.requests", 0);
