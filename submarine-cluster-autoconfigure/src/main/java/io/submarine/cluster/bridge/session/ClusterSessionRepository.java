@@ -55,7 +55,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * repository, is too large, or has an attribute that is not serializable. Nothing was
 	 * saved
 	 * @throws SessionUnavailableException if the cluster is unavailable or the session
-	 * quota is full
+	 * exceeds the application's share of the quota
 	 */
 	@Override
 	public void save(Session session) {

@@ -20,7 +20,7 @@ public final class CommandText {
 	 */
 	public static boolean isValid(Command command) {
 		return switch (command.getOperationCase()) {
-			case PUT -> isValid(command.getPut().getKey());
+			case PUT -> isValid(command.getPut());
 			case INCREMENT -> isValid(command.getIncrement().getKey());
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
@@ -36,8 +36,12 @@ public final class CommandText {
 	}
 
 	private static boolean isValid(Operation operation) {
-		return isValid(operation.getPut().getKey()) && isValid(operation.getDelete().getKey())
+		return isValid(operation.getPut()) && isValid(operation.getDelete().getKey())
 				&& isValid(operation.getGet().getKey()) && isValid(operation.getPublish().getEvent());
+	}
+
+	private static boolean isValid(Put put) {
+		return isValid(put.getKey()) && isValid(put.getOwner());
 	}
 
 	private static boolean isValid(Event event) {
