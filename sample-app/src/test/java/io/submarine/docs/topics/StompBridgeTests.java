@@ -142,6 +142,33 @@ class StompBridgeTests {
 	}
 
 	@Test
+	void sockJsClientWithACopiedIdDoesNotReceiveTheMessagesForThatConnection() throws InterruptedException {
+		// These messages follow the announcement of Alice's ID.
+		assertReceivedOnlyBy();
+		try (BrowserSocket copy = new BrowserSocket(second, "/sockjs/1/" + this.alice.session + "/websocket",
+				"mallory")) {
+			assertThat(copy.next()).isEqualTo("o");
+			sendWithSockJs(copy, "CONNECT\naccept-version:1.2");
+			assertThat(copy.next()).contains("CONNECTED");
+			sendWithSockJs(copy, "SUBSCRIBE\nid:1\ndestination:/user/queue/inbox");
+			sendWithSockJs(copy, "SEND\ndestination:/app/session");
+			assertThat(copy.next()).contains("MESSAGE");
+			SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create(SimpMessageType.MESSAGE);
+			headers.setSessionId(this.alice.session);
+			headers.setLeaveMutable(true);
+			template(second).convertAndSendToUser(this.alice.session, "/queue/inbox", "Hello",
+					headers.getMessageHeaders());
+			sendWithSockJs(copy, "SEND\ndestination:/app/session");
+			assertThat(copy.next()).contains("MESSAGE").doesNotContain("Hello");
+			assertReceivedOnlyBy(this.alice);
+		}
+	}
+
+	private static void sendWithSockJs(BrowserSocket socket, String frame) {
+		socket.send("[\"" + frame.replace("\n", "\\n") + "\\n\\n\\u0000\"]");
+	}
+
+	@Test
 	void messageThatSpringSecurityRejectsIsNotForwarded() throws InterruptedException {
 		this.anonymous.send("/topic/chat");
 		assertThat(this.anonymous.socket.next()).startsWith("ERROR");
@@ -239,6 +266,7 @@ class StompBridgeTests {
 
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
+			registry.addEndpoint("/sockjs").withSockJS();
 			// With this option, Spring itself reaches only one of a user's local tabs.
 			registry.setPreserveReceiveOrder(this.ordered);
 		}

@@ -282,8 +282,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 *
 	 * @param enabled Whether to forward the messages of Spring's simple STOMP broker to
 	 * the other instances of the application.
-	 * @param closeOnGap Whether to close the STOMP connections of this instance after it
-	 * has missed messages, so that browsers reconnect and reload their state.
+	 * @param closeOnGap Whether to close the STOMP connections that may have missed
+	 * messages, so that browsers reconnect and reload their state.
 	 */
 	record Stomp(@DefaultValue("true") boolean enabled, @DefaultValue("true") boolean closeOnGap) {
 	}

@@ -24,8 +24,8 @@ public interface ClusterTopics {
 	 * Inside a Spring-managed database transaction, the message is serialized
 	 * immediately, published after the commit, and discarded after a rollback. Reactive
 	 * transactions do not defer messages.
-	 * @param topic the topic name, which has 1 to 255 characters and does not start with
-	 * {@code _cluster/}
+	 * @param topic the topic name, which has 1 to 255 characters other than U+0000 and
+	 * does not start with {@code _cluster/}
 	 * @param message the message, which is serialized like a value of the key-value
 	 * store. A {@code byte[]} is sent unchanged
 	 * @throws IllegalArgumentException if the topic name is invalid

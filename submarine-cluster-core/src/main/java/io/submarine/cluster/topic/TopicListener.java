@@ -21,10 +21,10 @@ public interface TopicListener<T> {
 
 	/**
 	 * Called when this subscription may have missed messages, before any later message of
-	 * the same publisher is delivered. The causes are a connection outage, a listener
-	 * that is too slow, a message that cannot be deserialized, and a replacement of the
-	 * cluster's data. Messages that were lost between instances may have belonged to
-	 * another topic.
+	 * the same publisher is delivered. The causes are a connection outage, a burst, a
+	 * listener that is too slow, a message that cannot be deserialized, and a replacement
+	 * of the cluster's data. A burst on another topic normally causes no gap. However, if
+	 * very many topics lose messages, topics with similar names can also be notified.
 	 * <p>
 	 * Override this method to reload the state that the messages keep up to date. The
 	 * default implementation logs a warning.

@@ -10,7 +10,6 @@ import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.StompHeader;
 import io.submarine.cluster.internal.protocol.StompMessage;
 import io.submarine.cluster.internal.topic.Topics;
-import io.submarine.cluster.topic.TopicListener;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +29,7 @@ import org.springframework.util.MimeType;
  * messages to the local broker. The bridge subscribes to Spring's channels as a handler,
  * because an interceptor could see messages that Spring Security then rejects.
  */
-final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
+final class StompBridge implements AutoCloseable {
 
 	private static final Logger logger = Loggers.get(StompBridge.class);
 
@@ -47,18 +46,18 @@ final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 
 	private final StompConnections connections;
 
-	private final boolean closeOnGap;
+	private final StompGaps gaps;
 
 	private volatile @Nullable TopicSubscription subscription;
 
 	StompBridge(Topics topics, String namespace, AbstractBrokerMessageHandler broker, UserDestinationResolver users,
-			StompConnections connections, boolean closeOnGap) {
+			StompConnections connections, StompGaps gaps) {
 		this.topics = topics;
 		this.topic = "_cluster/stomp/" + namespace;
 		this.broker = broker;
 		this.users = users;
 		this.connections = connections;
-		this.closeOnGap = closeOnGap;
+		this.gaps = gaps;
 	}
 
 	/**
@@ -66,11 +65,15 @@ final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 	 * channels rely on a constant number of handlers while a connection is open.
 	 */
 	void start() {
-		this.subscription = this.topics.subscribeBytes(this.topic, this);
+		this.subscription = this.topics.subscribeBytes(this.topic, this::onMessage, this.gaps::onGap);
 		// A client's SEND to a broker destination never passes through the broker
 		// channel.
-		this.broker.getClientInboundChannel().subscribe(this::forward);
+		this.broker.getClientInboundChannel().subscribe((message) -> {
+			this.gaps.track(message);
+			forward(message);
+		});
 		this.broker.getBrokerChannel().subscribe((message) -> {
+			this.gaps.track(message);
 			boolean resolved = SimpMessageHeaderAccessor
 				.getFirstNativeHeader(SimpMessageHeaderAccessor.ORIGINAL_DESTINATION, message.getHeaders()) != null;
 			if (!resolved && !message.getHeaders().containsKey(FORWARDED)) {
@@ -116,7 +119,7 @@ final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 			.forEach((name, values) -> values
 				.forEach((value) -> forwarded.addHeaders(StompHeader.newBuilder().setName(name).setValue(value))));
 		try {
-			this.topics.publishToOthers(this.topic, forwarded.build().toByteString());
+			this.topics.publishToOthers(this.topic, destination, forwarded.build().toByteString());
 		}
 		catch (NotAppliedException ex) {
 			// An exception would also prevent the delivery to local browsers.
@@ -130,8 +133,7 @@ final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 				destination, reason);
 	}
 
-	@Override
-	public void onMessage(ByteString payload) {
+	private void onMessage(ByteString payload) {
 		StompMessage message;
 		try {
 			message = StompMessage.parseFrom(payload);
@@ -151,18 +153,6 @@ final class StompBridge implements TopicListener<ByteString>, AutoCloseable {
 		message.getHeadersList().forEach((header) -> headers.addNativeHeader(header.getName(), header.getValue()));
 		this.broker.getBrokerChannel()
 			.send(MessageBuilder.createMessage(message.getPayload().toByteArray(), headers.getMessageHeaders()));
-	}
-
-	@Override
-	public void onGap() {
-		logger.warn(
-				"This instance may have missed STOMP messages from other instances, because it was overloaded or "
-						+ "a server was unreachable. {} (see submarine.cluster.stomp.close-on-gap).",
-				this.closeOnGap ? "Its STOMP connections will be closed, so that browsers reconnect"
-						: "Browsers are not notified");
-		if (this.closeOnGap) {
-			this.connections.closeAll(this.broker.getClientOutboundChannel());
-		}
 	}
 
 	@Override

@@ -21,6 +21,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
+import org.springframework.messaging.simp.user.UserDestinationResolver;
 import org.springframework.util.StringUtils;
 import org.springframework.web.socket.messaging.SessionConnectEvent;
 
@@ -44,7 +45,7 @@ final class StompBridgeAutoConfiguration {
 	@Lazy(false)
 	@Nullable StompBridge stompBridge(Cluster cluster, ObjectProvider<ClusterNode> nodes,
 			ObjectProvider<AbstractBrokerMessageHandler> handlers, ObjectProvider<UserDestinationMessageHandler> users,
-			StompConnections connections, Environment environment) {
+			StompConnections connections, StompSessionIds sessionIds, Environment environment) {
 		List<AbstractBrokerMessageHandler> brokers = handlers.stream().toList();
 		ClusterNode node = ClusterNode.find(nodes, cluster).orElse(null);
 		if (node == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
@@ -58,11 +59,14 @@ final class StompBridgeAutoConfiguration {
 		}
 		String configured = environment.getProperty("submarine.cluster.web.namespace", "");
 		String namespace = StringUtils.hasText(configured) ? configured : node.applicationName();
-		StompBridge bridge = new StompBridge(node.topics(), namespace, brokers.get(0),
-				users.getObject().getUserDestinationResolver(), connections,
-				Binder.get(environment)
-					.bind("submarine.cluster.stomp.close-on-gap", Boolean.class)
-					.orElseGet(() -> true));
+		SimpleBrokerMessageHandler broker = (SimpleBrokerMessageHandler) brokers.get(0);
+		UserDestinationResolver resolver = users.getObject().getUserDestinationResolver();
+		boolean closeOnGap = Binder.get(environment)
+			.bind("submarine.cluster.stomp.close-on-gap", Boolean.class)
+			.orElseGet(() -> true);
+		StompBridge bridge = new StompBridge(node.topics(), namespace, broker, resolver, connections,
+				new StompGaps(broker, resolver, connections, closeOnGap, Scheduler.SYSTEM));
+		sessionIds.start(node.topics(), namespace);
 		bridge.start();
 		logger.info(
 				"The simple STOMP broker is shared with the other instances in namespace '{}'. If the "
@@ -74,6 +78,11 @@ final class StompBridgeAutoConfiguration {
 	@Bean("submarine.stompConnections")
 	StompConnections stompConnections() {
 		return new StompConnections(Scheduler.SYSTEM);
+	}
+
+	@Bean("submarine.stompSessionIds")
+	StompSessionIds stompSessionIds() {
+		return new StompSessionIds(Scheduler.SYSTEM);
 	}
 
 }

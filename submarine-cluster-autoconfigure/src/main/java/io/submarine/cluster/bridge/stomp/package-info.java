@@ -4,7 +4,7 @@
  * <p>
  * Messages are forwarded on the threads of Spring's channels, and received on a dedicated
  * thread. A failure to forward is logged and does not affect local delivery. An instance
- * that has missed messages closes its STOMP connections.
+ * that has missed messages closes the connections that have subscribed to them.
  */
 @NullMarked
 package io.submarine.cluster.bridge.stomp;

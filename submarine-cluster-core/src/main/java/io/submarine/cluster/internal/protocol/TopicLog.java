@@ -1,25 +1,31 @@
 package io.submarine.cluster.internal.protocol;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The buffer of recent topic messages in a publisher or a relay. A reader holds only a
- * cursor, so a slow reader consumes no memory. The log remembers the last message that it
- * has dropped for each publisher, and a reader whose cursor has fallen out of the buffer
- * receives a marker for that message.
+ * cursor, so a slow reader consumes no memory.
  * <p>
- * Anonymous requests can cause any number of session events. A full log therefore drops
- * either its oldest session event or its oldest other message, depending on which kind
- * uses more space. Not thread-safe.
+ * A full log drops the oldest messages of the publishers, topics and destinations that
+ * exceed their {@link BufferShares share}. A marker with the {@link LostNames names} of
+ * the dropped messages takes their place, so the numbers of a series remain consecutive,
+ * and a reader learns what it has missed before it reads a later message. After the
+ * retention time, all items of a series are merged into one marker that names only
+ * topics. Not thread-safe.
  */
 public final class TopicLog {
 
@@ -44,18 +50,33 @@ public final class TopicLog {
 	/** The estimated heap usage of an item without its topic and payload. */
 	private static final int ITEM_BYTES = 160;
 
+	/**
+	 * Adjacent markers are merged only within periods of this length. A marker that kept
+	 * growing during a long burst would never expire, and probes would not report it.
+	 */
+	private static final long MERGE_PERIOD = Duration.ofSeconds(1).toNanos();
+
+	/** The number of series for which the topics of expired messages are remembered. */
+	private static final int MAX_NAMED_SERIES = 256;
+
+	private static final int EXPIRED_NAMES_BYTES = 4 << 10;
+
 	private final long capacity;
 
 	private final NavigableMap<Long, Slot> slots = new TreeMap<>();
 
-	private final Partition messages = new Partition();
+	private final BufferShares shares = new BufferShares();
 
-	private final Partition sessionEvents = new Partition();
+	/** The known series, least recently active first. */
+	private final Map<Long, Series> series = new LinkedHashMap<>(16, 0.75f, true);
 
-	/** The last sequence number of each series, least recently active first. */
-	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
+	/** The topics of each series' expired messages, least recently changed first. */
+	private final Set<LostNames> expiredNames = new LinkedHashSet<>();
 
-	private final Map<Long, Markers> dropped = new HashMap<>();
+	/** The size of the names in all slots. */
+	private long nameBytes;
+
+	private long expiredEnd;
 
 	private long droppedEnd;
 
@@ -76,60 +97,147 @@ public final class TopicLog {
 
 	/** Returns the number of bytes that an item occupies in a buffer or a queue. */
 	public static int cost(TopicItem item) {
-		return ITEM_BYTES + item.getTopic().length() + item.getPayload().size();
+		int cost = ITEM_BYTES + item.getTopic().length() + item.getDestination().length() + item.getPayload().size();
+		for (TopicLoss loss : item.getLossesList()) {
+			cost += LostNames.cost(loss.getPrefix());
+		}
+		return cost;
+	}
+
+	/** Returns the number of the first message that an item contains or replaces. */
+	public static long firstSequence(TopicItem item) {
+		return isMarker(item) ? item.getFirstSequence() : item.getSequence();
+	}
+
+	/** Returns the losses of a marker. A marker without names covers every name. */
+	public static List<TopicLoss> losses(TopicItem marker) {
+		return (marker.getLossesCount() > 0) ? marker.getLossesList()
+				: List.of(TopicLoss.newBuilder().setSequence(marker.getSequence()).build());
 	}
 
 	/** Appends an item, unless it is a duplicate. */
 	public void add(TopicItem item, long now) {
-		if (item.getSequence() <= this.sequences.getOrDefault(series(item), 0L)) {
+		Series owner = this.series.computeIfAbsent(series(item), Series::new);
+		if (this.series.size() > MAX_PUBLISHERS) {
+			this.series.remove(this.series.keySet().iterator().next());
+		}
+		if (item.getSequence() <= owner.sequence) {
 			return;
 		}
-		this.sequences.put(series(item), item.getSequence());
-		if (this.sequences.size() > MAX_PUBLISHERS) {
-			Long eldest = this.sequences.keySet().iterator().next();
-			this.sequences.remove(eldest);
-			this.dropped.remove(eldest);
-		}
+		owner.sequence = item.getSequence();
+		Slot slot = new Slot(this.end++, owner, item, now);
+		this.slots.put(slot.index, slot);
+		owner.link(slot);
 		// An item that listeners cannot receive would break their streams repeatedly.
-		TopicItem kept = (item.getSerializedSize() > MAX_PAYLOAD_BYTES + BATCH_BYTES) ? marker(item) : item;
-		Slot slot = new Slot(this.end++, kept, now);
-		this.slots.put(slot.index(), slot);
-		Partition partition = kept.getSessionEvent() ? this.sessionEvents : this.messages;
-		partition.slots.add(slot);
-		partition.bytes += cost(kept);
-		while (this.messages.bytes + this.sessionEvents.bytes > this.capacity) {
-			dropFirst((this.messages.bytes > this.sessionEvents.bytes) ? this.messages : this.sessionEvents);
+		if (isMarker(item) || item.getSerializedSize() > MAX_PAYLOAD_BYTES + BATCH_BYTES) {
+			drop(slot);
+		}
+		else {
+			slot.account = this.shares.charge(owner.name + LostNames.nameOf(item), cost(item));
+		}
+		if (this.shares.bytes() > this.capacity) {
+			makeRoom();
+		}
+		limitMarkers();
+	}
+
+	/** Frees an eighth of the buffer, so that the shares are rarely calculated. */
+	private void makeRoom() {
+		this.shares.divide(this.capacity);
+		long target = Math.min(this.capacity, this.shares.bytes() - this.capacity / 8);
+		List<Slot> victims = new ArrayList<>();
+		for (Slot slot : this.slots.values()) {
+			if (this.shares.bytes() <= target) {
+				break;
+			}
+			if (slot.account != null && slot.account.exceedsShare()) {
+				release(slot);
+				victims.add(slot);
+			}
+		}
+		victims.forEach(this::drop);
+	}
+
+	private void release(Slot slot) {
+		if (slot.account != null) {
+			this.shares.release(slot.account, cost(slot.item));
+			slot.account = null;
+		}
+	}
+
+	private void drop(Slot slot) {
+		this.nameBytes += slot.toMarker().bytes();
+		this.droppedEnd = Math.max(this.droppedEnd, slot.index + 1);
+		merge(slot.previous, slot);
+		merge(slot, slot.next);
+	}
+
+	/** Keeps the later position, because a reader may have passed the earlier one. */
+	private void merge(@Nullable Slot earlier, @Nullable Slot later) {
+		if (earlier == null || later == null || earlier.lost == null || later.lost == null
+				|| earlier.added / MERGE_PERIOD != later.added / MERGE_PERIOD
+				|| earlier.item.getAgeUnknown() != later.item.getAgeUnknown()) {
+			return;
+		}
+		boolean earlierIsLarger = earlier.lost.bytes() > later.lost.bytes();
+		LostNames larger = earlierIsLarger ? earlier.lost : later.lost;
+		LostNames smaller = earlierIsLarger ? later.lost : earlier.lost;
+		this.nameBytes -= larger.bytes() + smaller.bytes();
+		smaller.forEach(larger::add);
+		later.extendTo(earlier, larger);
+		this.nameBytes += larger.bytes();
+		remove(earlier);
+	}
+
+	private void remove(Slot slot) {
+		this.slots.remove(slot.index);
+		slot.owner.unlink(slot);
+	}
+
+	private void limitMarkers() {
+		long limit = Math.max(this.capacity / 2, LostNames.MAX_BYTES);
+		if (this.nameBytes > limit) {
+			List<LostNames> largestFirst = this.slots.values()
+				.stream()
+				.flatMap((slot) -> Stream.ofNullable(slot.lost))
+				.sorted(Comparator.comparingLong(LostNames::bytes).reversed())
+				.toList();
+			for (int i = 0; this.nameBytes > limit * 3 / 4 && i < largestFirst.size(); i++) {
+				LostNames names = largestFirst.get(i);
+				this.nameBytes -= names.bytes();
+				names.shrinkTo(names.bytes() * 2 / 3);
+				this.nameBytes += names.bytes();
+			}
+		}
+		// Markers alternate with messages, so it takes about a thousand publishers to
+		// reach this limit.
+		while (this.slots.size() > 2 * this.capacity / ITEM_BYTES + MAX_PUBLISHERS) {
+			expireFirst();
 		}
 	}
 
 	/** Drops the items that have been buffered for the retention time. */
 	public void expire(long now) {
-		for (Partition partition : List.of(this.messages, this.sessionEvents)) {
-			while (!partition.slots.isEmpty() && now - partition.slots.getFirst().added() >= RETENTION) {
-				dropFirst(partition);
-			}
+		while (!this.slots.isEmpty() && now - this.slots.firstEntry().getValue().added >= RETENTION) {
+			expireFirst();
 		}
 	}
 
-	private void dropFirst(Partition partition) {
-		Slot slot = partition.slots.removeFirst();
-		this.slots.remove(slot.index());
-		partition.bytes -= cost(slot.item());
-		this.droppedEnd = Math.max(this.droppedEnd, slot.index() + 1);
-		if (this.sequences.containsKey(series(slot.item()))) {
-			Slot marker = new Slot(slot.index(), marker(slot.item()), slot.added());
-			this.dropped.computeIfAbsent(series(slot.item()), (series) -> new Markers(marker)).last = marker;
+	private void expireFirst() {
+		Slot slot = this.slots.firstEntry().getValue();
+		remove(slot);
+		release(slot);
+		this.nameBytes -= (slot.lost != null) ? slot.lost.bytes() : 0;
+		this.expiredEnd = slot.index + 1;
+		this.droppedEnd = Math.max(this.droppedEnd, this.expiredEnd);
+		slot.owner.addExpired(slot);
+		this.expiredNames.remove(slot.owner.expiredTopics);
+		this.expiredNames.add(slot.owner.expiredTopics);
+		if (this.expiredNames.size() > MAX_NAMED_SERIES) {
+			LostNames eldest = this.expiredNames.iterator().next();
+			this.expiredNames.remove(eldest);
+			eldest.shrinkTo(0);
 		}
-	}
-
-	private static TopicItem marker(TopicItem item) {
-		return TopicItem.newBuilder()
-			.setPublisher(item.getPublisher())
-			.setSequence(item.getSequence())
-			.setAgeNanos(item.getAgeNanos())
-			.setAgeUnknown(item.getAgeUnknown())
-			.setSessionEvent(item.getSessionEvent())
-			.build();
 	}
 
 	/** Returns the lowest cursor from which a reader misses nothing. */
@@ -152,79 +260,157 @@ public final class TopicLog {
 	 * Passes one batch of items to the reader, and returns the reader's next cursor.
 	 */
 	public long read(long cursor, long now, Consumer<TopicItem> reader) {
-		if (cursor < this.droppedEnd) {
-			this.dropped.values()
-				.stream()
-				.map((markers) -> markers.last)
-				.filter((slot) -> slot.index() >= cursor)
-				.forEach((slot) -> reader.accept(slot.at(now)));
-		}
 		long size = 0;
+		if (cursor < this.expiredEnd) {
+			for (TopicItem marker : expiredMarkers((slot) -> slot.index >= cursor, now)) {
+				size += cost(marker);
+				reader.accept(marker);
+			}
+		}
 		for (Slot slot : this.slots.tailMap(cursor).values()) {
 			if (size >= BATCH_BYTES) {
-				return slot.index();
+				return slot.index;
 			}
-			size += cost(slot.item());
-			reader.accept(slot.at(now));
+			TopicItem item = slot.at(now);
+			size += cost(item);
+			reader.accept(item);
 		}
 		return this.end;
 	}
 
 	/** Returns markers for the messages that their publishers no longer retry. */
 	public List<TopicItem> expired(long now) {
-		return this.dropped.values()
-			.stream()
-			.map((markers) -> markers.expired(now))
-			.filter((slot) -> now - slot.added() >= RETENTION && now - slot.added() < MAX_EXPIRED_AGE)
-			.map((slot) -> slot.at(now))
-			.toList();
+		return expiredMarkers((slot) -> now - slot.added >= RETENTION && now - slot.added < MAX_EXPIRED_AGE, now);
 	}
 
-	/** The buffered items of one kind, oldest first. */
-	private static final class Partition {
-
-		private final Deque<Slot> slots = new ArrayDeque<>();
-
-		private long bytes;
-
-	}
-
-	/**
-	 * The markers for the dropped items of one series. While the log overflows
-	 * continuously, the last marker is always recent, so older markers are kept as well.
-	 */
-	private static final class Markers {
-
-		private Slot last;
-
-		private Slot aging;
-
-		private Slot oldest;
-
-		Markers(Slot first) {
-			this.last = first;
-			this.aging = first;
-			this.oldest = first;
-		}
-
-		/**
-		 * Returns the newest marker that has outlasted the retention time, or else the
-		 * oldest marker.
-		 */
-		Slot expired(long now) {
-			if (now - this.aging.added() >= RETENTION) {
-				this.oldest = (now - this.last.added() >= RETENTION) ? this.last : this.aging;
-				this.aging = this.last;
+	private List<TopicItem> expiredMarkers(Predicate<Slot> filter, long now) {
+		List<TopicItem> markers = new ArrayList<>();
+		for (Series known : this.series.values()) {
+			if (known.expired != null && filter.test(known.expired)) {
+				markers.add(known.expired.at(now));
 			}
-			return this.oldest;
+		}
+		return markers;
+	}
+
+	/** The state of one series, whose slots form a linked list. */
+	private static final class Series {
+
+		private final String name;
+
+		private final LostNames expiredTopics = new LostNames();
+
+		private long sequence;
+
+		private @Nullable Slot last;
+
+		private @Nullable Slot expired;
+
+		Series(long id) {
+			this.name = Long.toHexString(id) + LostNames.END;
+		}
+
+		void link(Slot slot) {
+			slot.previous = this.last;
+			if (this.last != null) {
+				this.last.next = slot;
+			}
+			this.last = slot;
+		}
+
+		void unlink(Slot slot) {
+			if (slot.previous != null) {
+				slot.previous.next = slot.next;
+			}
+			if (slot.next != null) {
+				slot.next.previous = slot.previous;
+			}
+			else {
+				this.last = slot.previous;
+			}
+			slot.previous = null;
+			slot.next = null;
+		}
+
+		void addExpired(Slot slot) {
+			slot.toMarker().forEach((prefix, number) -> {
+				int topicEnd = prefix.indexOf(LostNames.END);
+				this.expiredTopics.add((topicEnd >= 0) ? prefix.substring(0, topicEnd + 1) : prefix, number);
+			});
+			this.expiredTopics.shrinkTo(EXPIRED_NAMES_BYTES);
+			slot.extendTo((this.expired != null) ? this.expired : slot, this.expiredTopics);
+			this.expired = slot;
 		}
 
 	}
 
-	private record Slot(long index, TopicItem item, long added) {
+	/** A message, which has an account, or a marker, which has lost names. */
+	private static final class Slot {
+
+		private final long index;
+
+		private final Series owner;
+
+		private final long added;
+
+		private TopicItem item;
+
+		private long firstSequence;
+
+		private BufferShares.@Nullable Account account;
+
+		private @Nullable LostNames lost;
+
+		private @Nullable Slot previous;
+
+		private @Nullable Slot next;
+
+		Slot(long index, Series owner, TopicItem item, long added) {
+			this.index = index;
+			this.owner = owner;
+			this.item = item;
+			this.added = added;
+			this.firstSequence = firstSequence(item);
+		}
+
+		LostNames toMarker() {
+			if (this.lost != null) {
+				return this.lost;
+			}
+			LostNames names = new LostNames();
+			if (isMarker(this.item)) {
+				losses(this.item).forEach((loss) -> names.add(loss.getPrefix(), loss.getSequence()));
+			}
+			else {
+				names.add(LostNames.nameOf(this.item), this.item.getSequence());
+			}
+			this.item = TopicItem.newBuilder()
+				.setPublisher(this.item.getPublisher())
+				.setSequence(this.item.getSequence())
+				.setAgeNanos(this.item.getAgeNanos())
+				.setAgeUnknown(this.item.getAgeUnknown())
+				.setSessionEvent(this.item.getSessionEvent())
+				.build();
+			this.lost = names;
+			return names;
+		}
+
+		/** Lets this marker also replace an earlier marker, given the names of both. */
+		void extendTo(Slot earlier, LostNames names) {
+			if (this.firstSequence - 1 > earlier.item.getSequence()) {
+				// This log has never seen the messages in between.
+				names.add("", this.firstSequence - 1);
+			}
+			this.firstSequence = Math.min(this.firstSequence, earlier.firstSequence);
+			this.lost = names;
+		}
 
 		TopicItem at(long now) {
-			return this.item.toBuilder().setAgeNanos(this.item.getAgeNanos() + now - this.added).build();
+			TopicItem.Builder copy = this.item.toBuilder().setAgeNanos(this.item.getAgeNanos() + now - this.added);
+			if (this.lost != null) {
+				copy.setFirstSequence(this.firstSequence).addAllLosses(this.lost.toList());
+			}
+			return copy.build();
 		}
 
 	}

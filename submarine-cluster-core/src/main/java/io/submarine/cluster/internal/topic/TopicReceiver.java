@@ -4,18 +4,22 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.internal.protocol.TopicLoss;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +32,7 @@ final class TopicReceiver {
 
 	private final Clock clock;
 
-	private final Map<String, Set<QueuedSubscription>> subscriptions = new LinkedHashMap<>();
+	private final NavigableMap<String, Set<QueuedSubscription>> subscriptions = new TreeMap<>();
 
 	/** The last sequence number of each series, least recently seen first. */
 	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
@@ -101,23 +105,56 @@ final class TopicReceiver {
 		if (this.sequences.size() > 2 * TopicLog.MAX_PUBLISHERS) {
 			this.sequences.remove(this.sequences.keySet().iterator().next());
 		}
-		boolean startingPoint = last == 0 && item.getAgeUnknown();
-		if ((TopicLog.isMarker(item) || item.getSequence() > last + 1) && !startingPoint) {
-			gap((topic) -> HttpSessionEvent.isTopic(topic) == item.getSessionEvent(), published);
+		if (last == 0 && item.getAgeUnknown()) {
+			// The marker only tells a new receiver where the series continues.
+			return;
 		}
-		deliver(item, published);
+		Predicate<String> inSeries = (topic) -> HttpSessionEvent.isTopic(topic) == item.getSessionEvent();
+		if (TopicLog.firstSequence(item) > last + 1) {
+			gap(inSeries, published);
+		}
+		else if (TopicLog.isMarker(item)) {
+			lossesByTopic(item, last).forEach((topic, marker) -> {
+				if (inSeries.test(topic)) {
+					deliver(topic, marker.build(), published);
+				}
+			});
+		}
+		deliver(item.getTopic(), item, published);
+	}
+
+	/**
+	 * Returns a marker with the lost destinations for each subscribed topic that has lost
+	 * a message after the given number.
+	 */
+	private Map<String, TopicItem.Builder> lossesByTopic(TopicItem marker, long last) {
+		Map<String, TopicItem.Builder> markers = new LinkedHashMap<>();
+		for (TopicLoss loss : TopicLog.losses(marker)) {
+			if (loss.getSequence() > last) {
+				String[] parts = loss.getPrefix().split(LostNames.END, 2);
+				boolean wholeTopicName = parts.length == 2;
+				for (String topic : this.subscriptions.tailMap(parts[0]).keySet()) {
+					if (wholeTopicName ? !topic.equals(parts[0]) : !topic.startsWith(parts[0])) {
+						break;
+					}
+					markers.computeIfAbsent(topic, (key) -> TopicItem.newBuilder())
+						.addLosses(TopicLoss.newBuilder().setPrefix(wholeTopicName ? parts[1] : ""));
+				}
+			}
+		}
+		return markers;
 	}
 
 	/** Records a message of this instance, so that a copy from a relay is discarded. */
 	synchronized void published(TopicItem item, boolean deliver) {
 		this.sequences.put(TopicLog.series(item), item.getSequence());
 		if (deliver) {
-			deliver(item, this.clock.nanoTime());
+			deliver(item.getTopic(), item, this.clock.nanoTime());
 		}
 	}
 
-	private void deliver(TopicItem item, long published) {
-		for (QueuedSubscription subscription : this.subscriptions.getOrDefault(item.getTopic(), Set.of())) {
+	private void deliver(String topic, TopicItem item, long published) {
+		for (QueuedSubscription subscription : this.subscriptions.getOrDefault(topic, Set.of())) {
 			subscription.offer(item, published);
 		}
 	}

@@ -24,8 +24,10 @@ import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
+import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.internal.protocol.TopicLoss;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.topic.ClusterTopics;
 import io.submarine.cluster.topic.TopicListener;
@@ -149,9 +151,10 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	private static void checkName(String topic) {
 		// An unpaired surrogate would reach other instances as a question mark.
 		if (topic.isEmpty() || topic.length() > MAX_NAME_LENGTH || topic.startsWith(RESERVED)
+				|| topic.contains(LostNames.END)
 				|| topic.codePoints().anyMatch((point) -> Character.getType(point) == Character.SURROGATE)) {
 			throw new IllegalArgumentException(
-					"The topic name '%s' must consist of 1 to %s valid Unicode characters and must not start with '%s'"
+					"The topic name '%s' must consist of 1 to %s valid Unicode characters other than U+0000 and must not start with '%s'"
 						.formatted(topic, MAX_NAME_LENGTH, RESERVED));
 		}
 	}
@@ -175,15 +178,19 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * @throws NotAppliedException if the payload is too large or the client has stopped
 	 */
 	public void publishBytes(String topic, ByteString payload) {
-		append(topic, payload, true);
+		append(topic, "", payload, true);
 	}
 
-	/** Variant of {@link #publishBytes} that omits the subscribers on this instance. */
-	public void publishToOthers(String topic, ByteString payload) {
-		append(topic, payload, false);
+	/**
+	 * Variant of {@link #publishBytes} that omits the subscribers on this instance.
+	 * @param destination a subdivision of the topic that has a separate share of each
+	 * buffer and separate gaps, or an empty string
+	 */
+	public void publishToOthers(String topic, String destination, ByteString payload) {
+		append(topic, LostNames.truncate(destination), payload, false);
 	}
 
-	private void append(String topic, ByteString payload, boolean local) {
+	private void append(String topic, String destination, ByteString payload, boolean local) {
 		checkSize(topic, payload);
 		synchronized (this.log) {
 			if (this.stopped) {
@@ -198,6 +205,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				.setSessionEvent(sessionEvent)
 				.setSequence(sessionEvent ? ++this.sessionEventSequence : ++this.sequence)
 				.setTopic(topic)
+				.setDestination(destination)
 				.setPayload(payload)
 				.build();
 			this.log.add(item, now());
@@ -216,7 +224,9 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	public <T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener) {
 		checkName(topic);
 		Objects.requireNonNull(type, "'type' must not be null");
-		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener, this.executor);
+		Objects.requireNonNull(listener, "'listener' must not be null");
+		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener::onMessage,
+				(lost) -> listener.onGap(), this.executor);
 	}
 
 	@SuppressWarnings("unchecked") // Class.cast would reject a primitive type.
@@ -230,14 +240,23 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * dedicated thread, so that no other listener can block it.
 	 */
 	public TopicSubscription subscribeBytes(String topic, TopicListener<ByteString> listener) {
-		return open(topic, Function.identity(), listener, this.scheduler.newPool("cluster-topic", 1));
+		return subscribeBytes(topic, listener::onMessage, (lost) -> listener.onGap());
 	}
 
-	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, TopicListener<T> listener,
-			Executor executor) {
-		Objects.requireNonNull(listener, "'listener' must not be null");
+	/**
+	 * Subscribes to one of the library's topics whose messages have destinations.
+	 * @param onGap receives the prefixes of the destinations that may have lost messages.
+	 * A complete destination is followed by {@link LostNames#END}
+	 */
+	public TopicSubscription subscribeBytes(String topic, Consumer<ByteString> onMessage,
+			Consumer<List<String>> onGap) {
+		return open(topic, Function.identity(), onMessage, onGap, this.scheduler.newPool("cluster-topic", 1));
+	}
+
+	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, Consumer<T> onMessage,
+			Consumer<List<String>> onGap, Executor executor) {
 		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, executor,
-				new Delivery<>(topic, decoder, listener));
+				new Delivery<>(topic, decoder, onMessage, onGap));
 		this.receiver.add(subscription);
 		synchronized (this.log) {
 			activate();
@@ -359,14 +378,17 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private final Function<ByteString, T> decoder;
 
-		private final TopicListener<T> listener;
+		private final Consumer<T> onMessage;
+
+		private final Consumer<List<String>> onGap;
 
 		private long loggedAt = now() - ERROR_INTERVAL;
 
-		Delivery(String topic, Function<ByteString, T> decoder, TopicListener<T> listener) {
+		Delivery(String topic, Function<ByteString, T> decoder, Consumer<T> onMessage, Consumer<List<String>> onGap) {
 			this.topic = topic;
 			this.decoder = decoder;
-			this.listener = listener;
+			this.onMessage = onMessage;
+			this.onGap = onGap;
 		}
 
 		@Override
@@ -375,11 +397,11 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				T message = TopicLog.isMarker(item) ? null : decode(item);
 				if (message != null) {
 					Topics.this.delivered.increment();
-					this.listener.onMessage(message);
+					this.onMessage.accept(message);
 				}
 				else {
 					Topics.this.gaps.increment();
-					this.listener.onGap();
+					this.onGap.accept(TopicLog.losses(item).stream().map(TopicLoss::getPrefix).toList());
 				}
 			}
 			catch (Exception ex) {

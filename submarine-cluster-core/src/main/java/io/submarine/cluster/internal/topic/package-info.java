@@ -9,9 +9,11 @@
  * <li>An instance has a random publisher ID and numbers its messages across all topics.
  * Session events form a separate series, whose gaps do not affect other topics. Relays
  * and receivers discard an item unless its number is higher than the last one.
- * <li>Publishers and relays buffer recent messages. A new or lagging destination first
- * receives a marker for the dropped messages of each publisher, and then the buffer.
- * <li>A marker that is not discarded, or a skipped number, is a gap.
+ * <li>Publishers and relays buffer recent messages. A full buffer or queue drops only the
+ * messages of topics and STOMP destinations that exceed their share. Readers receive
+ * markers with the names of the dropped messages instead.
+ * <li>A marker is a gap for the names whose last dropped message the receiver has not
+ * seen. A skipped number is a gap for all topics of the series.
  * <li>Each item carries its age and affects only the subscriptions that are older. A new
  * instance therefore reports no gap for messages that preceded it.
  * <li>An instance periodically probes every relay. The response reveals a restart of the

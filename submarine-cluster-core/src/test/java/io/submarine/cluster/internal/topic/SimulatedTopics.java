@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.topic;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -28,9 +30,9 @@ import io.submarine.cluster.metadata.MetadataSerializer;
 /**
  * Connects real topics and three real relays through a simulated network.
  */
-final class SimulatedTopics {
+public final class SimulatedTopics {
 
-	final SimulatedScheduler time;
+	public final SimulatedScheduler time;
 
 	final RandomGenerator random;
 
@@ -45,7 +47,7 @@ final class SimulatedTopics {
 	/** The probability that a request or a response is lost. */
 	double loss;
 
-	SimulatedTopics(long seed, long bufferBytes) {
+	public SimulatedTopics(long seed, long bufferBytes) {
 		this.time = new SimulatedScheduler(seed);
 		this.random = this.time.newRandom();
 		this.network = this.time.newLoop("network");
@@ -54,7 +56,7 @@ final class SimulatedTopics {
 		this.network.repeat(() -> Arrays.stream(this.relays).forEach(TopicRelay::expire), 1_000_000_000L);
 	}
 
-	Instance start(int server) {
+	public Instance start(int server) {
 		Instance instance = new Instance(server);
 		this.instances.add(instance);
 		instance.topics.started(instance);
@@ -69,7 +71,7 @@ final class SimulatedTopics {
 			.forEach((instance) -> instance.listenTo(server));
 	}
 
-	void advance(int seconds) {
+	public void advance(int seconds) {
 		this.time.advance(Duration.ofSeconds(seconds));
 	}
 
@@ -77,14 +79,14 @@ final class SimulatedTopics {
 		this.network.schedule(task, this.random.nextLong(5_000_000));
 	}
 
-	final class Instance implements TopicTransport {
+	public final class Instance implements TopicTransport {
 
 		private static final MetadataSerializer SERIALIZER = new JsonMetadataSerializer();
 
 		/** Pausing this scheduler blocks the listeners. */
 		final SimulatedScheduler listeners = SimulatedTopics.this.time.newProcess();
 
-		final Topics topics = new Topics(SimulatedTopics.this.bufferBytes, SERIALIZER, SimulatedTopics.this.time,
+		public final Topics topics = new Topics(SimulatedTopics.this.bufferBytes, SERIALIZER, scheduler(),
 				this.listeners.newPool("watch", 1));
 
 		/** The servers that this instance cannot call. */
@@ -109,6 +111,14 @@ final class SimulatedTopics {
 					.add((request, reply) -> later(() -> call(i, request.getTopicPublish(), reply))));
 		}
 
+		/** Lets a pause block dedicated listener threads, without affecting the clock. */
+		private Scheduler scheduler() {
+			return (Scheduler) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Scheduler.class },
+					(proxy, method, arguments) -> method.invoke(
+							method.getName().equals("newPool") ? this.listeners : SimulatedTopics.this.time,
+							arguments));
+		}
+
 		private void call(int target, TopicPublish request, ReplyReceiver reply) {
 			if (!isLost(target)) {
 				CallReply response = CallReply.newBuilder()
@@ -128,7 +138,7 @@ final class SimulatedTopics {
 		}
 
 		/** Switches to a server, or to none (-1). The batch in transit is lost. */
-		void listenTo(int target) {
+		public void listenTo(int target) {
 			this.server = target;
 			this.stream.cancel();
 			int opened = ++this.generation;

@@ -21,6 +21,8 @@ class TopicSimulationTests {
 
 	private static final int INSTANCES = 3;
 
+	private static final int TOPICS = 3;
+
 	@Test
 	void restartsAndLostCallsCauseNeitherLossNorGaps() {
 		Seeds.forEach(Seeds.count(50), (seed) -> simulate(seed, false));
@@ -36,7 +38,7 @@ class TopicSimulationTests {
 		RandomGenerator random = cluster.random;
 		cluster.loss = 0.1;
 		IntStream.range(0, INSTANCES).forEach(cluster::start);
-		int[] published = new int[INSTANCES];
+		int[] published = new int[INSTANCES * TOPICS];
 		List<Runnable> checks = new ArrayList<>();
 		for (int step = 0; step < 150; step++) {
 			int index = random.nextInt(INSTANCES);
@@ -44,7 +46,7 @@ class TopicSimulationTests {
 			int server = random.nextInt(3);
 			switch (random.nextInt(outages ? 13 : 8)) {
 				case 0 -> {
-					int from = random.nextInt(INSTANCES);
+					int from = random.nextInt(published.length);
 					int before = published[from];
 					NumberListener listener = new NumberListener().subscribe(instance.topics, "from-" + from);
 					checks.add(() -> check(seed, listener.calls(), before, published[from], outages));
@@ -59,7 +61,9 @@ class TopicSimulationTests {
 				case 12 -> cluster.advance(random.nextInt(15));
 				default -> {
 					for (int i = random.nextInt(20); i >= 0; i--) {
-						instance.topics.publish("from-" + index, ++published[index]);
+						// Uneven traffic makes full buffers drop messages between others.
+						int topic = index * TOPICS + random.nextInt(1 + random.nextInt(TOPICS));
+						instance.topics.publish("from-" + topic, ++published[topic]);
 					}
 				}
 			}

@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.internal.protocol.TopicLoss;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.topic.SimulatedTopics.Instance;
@@ -235,7 +236,7 @@ class TopicsTests {
 
 	@Test
 	void rejectedMessagesCauseNoGap() {
-		for (String name : List.of("", "_cluster/sessions", "x".repeat(256), String.valueOf((char) 0xd800))) {
+		for (String name : List.of("", "_cluster/sessions", "x".repeat(256), "a\0b", String.valueOf((char) 0xd800))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> this.a.topics.publish(name, 1));
 			assertThatIllegalArgumentException().isThrownBy(() -> this.listener.subscribe(this.a.topics, name));
 		}
@@ -284,7 +285,12 @@ class TopicsTests {
 			.setTopic("t")
 			.setPayload(ByteString.copyFromUtf8("1"))
 			.build();
-		Fuzz.run(List.of(sample.toByteArray()), (input) -> {
+		TopicItem marker = sample.toBuilder()
+			.clearTopic()
+			.setFirstSequence(1)
+			.addLosses(TopicLoss.newBuilder().setPrefix("t\0").setSequence(1))
+			.build();
+		Fuzz.run(List.of(sample.toByteArray(), marker.toByteArray()), (input) -> {
 			try {
 				relay.publish(TopicPublish.newBuilder().setRelay(id).addItems(TopicItem.parseFrom(input)).build(),
 						false);
