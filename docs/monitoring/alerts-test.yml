@@ -473,22 +473,28 @@ tests:
           - exp_labels: {cluster: c, election: imports, severity: warning}
             exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
 
-  - name: SessionsNearlyFull fires for logins, but not for a quota that evicts
+  - name: QuotaNearlyFull fires for each quota before it is full
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="sessions"}', values: '50x10 90x10'}
+      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="sessions"}', values: '80x10 81x10'}
       - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="sessions"}', values: '100x21'}
-      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '80x10 82x10'}
       - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="rate-limits"}', values: '80x10 83x10'}
+      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="rate-limits"}', values: '100x21'}
     alert_rule_test:
       - eval_time: 10m
-        alertname: SubmarineClusterSessionsNearlyFull
+        alertname: SubmarineClusterQuotaNearlyFull
         exp_alerts: []
-      - eval_time: 20m
-        alertname: SubmarineClusterSessionsNearlyFull
+      - eval_time: 13m
+        alertname: SubmarineClusterQuotaNearlyFull
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "The quota for HTTP sessions of cluster c is 90% full"}
+          - exp_labels: {cluster: c, quota: sessions, severity: warning}
+            exp_annotations: {summary: "The quota sessions of cluster c is 81% full"}
+          - exp_labels: {cluster: c, quota: anonymous-sessions, severity: warning}
+            exp_annotations: {summary: "The quota anonymous-sessions of cluster c is 82% full"}
+          - exp_labels: {cluster: c, quota: rate-limits, severity: warning}
+            exp_annotations: {summary: "The quota rate-limits of cluster c is 83% full"}
 
   - name: JobOverdue fires while a run is overdue by more than 15 minutes
     interval: 1m

@@ -98,12 +98,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The key-value store of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
-      - alert: SubmarineClusterSessionsNearlyFull
-        expr: max by (cluster) (submarine_cluster_quota_size_bytes{quota="sessions"} / submarine_cluster_quota_limit_bytes) > 0.8
-        for: 5m
+      - alert: SubmarineClusterQuotaNearlyFull
+        expr: max by (cluster, quota) (submarine_cluster_quota_size_bytes / submarine_cluster_quota_limit_bytes) > 0.8
+        for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The quota for HTTP sessions of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
+          summary: "The quota {{ $labels.quota }} of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
       - alert: SubmarineClusterLeasesNearlyFull
         expr: max by (cluster) (submarine_cluster_leases / submarine_cluster_leases_limit) > 0.8
         for: 5m

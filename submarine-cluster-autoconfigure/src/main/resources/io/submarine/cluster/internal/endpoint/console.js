@@ -323,7 +323,7 @@ function searchBox(app, label, onSearch) {
 // Status banner
 
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
-function verdict(status, jobs) {
+function verdict(status, jobs, quotas) {
 	const { quorum, reason, waitingFor, serverFailure } = status;
 	const available = status.status === 'AVAILABLE';
 	const spare = quorum && quorum.reachable - quorum.needed;
@@ -339,11 +339,12 @@ function verdict(status, jobs) {
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.` : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
-	const onlyJobs = tone === 'good' && jobs.needAttention;
-	return { tone: onlyJobs ? 'warn' : tone, title: onlyJobs ? `${title}, but jobs need attention` : title, lines: [voters, reason && sentence(reason),
+	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length > 0 && 'a quota is running out');
+	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
 		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
 		...jobs.lines,
+		...quotas,
 		!available && status.status !== 'STARTING' && 'The information below is the last state known to this instance and may be out of date.'] };
 }
 
@@ -371,12 +372,12 @@ function figures(status) {
 
 // Lists
 
-function gauge(title, used, capacity, format) {
+function gauge(title, used, capacity, format, high = 0.9) {
 	return { title, cell: ({ usage }) => {
 		const values = { ...usage, ...usage.last };
 		const [part, all] = [values[used], values[capacity]];
 		return Number.isFinite(part) && all > 0 && Number.isFinite(all)
-			? [h('span', { class: 'number' }, format(part, all)), h('meter', { value: part / all, high: 0.9, optimum: 0, 'aria-hidden': 'true' })] : '–';
+			? [h('span', { class: 'number' }, format(part, all)), h('meter', { value: part / all, high, optimum: 0, 'aria-hidden': 'true' })] : '–';
 	} };
 }
 
@@ -523,13 +524,26 @@ function optionalSection(app, title, load, render) {
 }
 
 const QUOTA_TITLES = { sessions: 'Sessions of authenticated users', 'anonymous-sessions': 'Anonymous sessions', 'rate-limits': 'Rate limits' };
+const QUOTA_PROPERTIES = { sessions: 'sessions.max-size', 'anonymous-sessions': 'sessions.anonymous-max-size', 'rate-limits': 'rate-limits.max-size' };
+
+/** The threshold of the alert SubmarineClusterQuotaNearlyFull. */
+const QUOTA_WARNING = 0.8;
+
+const readQuotas = async (app) => (hasData(app.status) ? (await app.read('quotas')).quotas : []);
+
+/** Returns the banner's lines about the quotas that are nearly full. */
+function quotaReport(quotas) {
+	return quotas.filter((quota) => quota.bytes > QUOTA_WARNING * quota.maxBytes).map((quota) => [h('b', {}, `${QUOTA_TITLES[quota.name] ?? quota.name}: `),
+		`The quota is ${Math.round(100 * quota.bytes / quota.maxBytes)}% full. A full quota evicts entries.`,
+		QUOTA_PROPERTIES[quota.name] && [' Check for a flood of requests, or increase ', h('code', {}, `submarine.cluster.${QUOTA_PROPERTIES[quota.name]}`), '.']]);
+}
 
 function quotasSection(app) {
-	const load = async () => (hasData(app.status) ? (await app.read('quotas')).quotas : [])
+	const load = async () => (await readQuotas(app))
 		.filter(({ entries, evictions, rejections }) => entries + evictions + rejections > 0);
 	return optionalSection(app, 'Quotas', load, (quotas) => table([
 		{ title: 'Quota', kind: 'wide', cell: ({ name }) => QUOTA_TITLES[name] ?? name },
-		gauge('Memory', 'bytes', 'maxBytes', bytes),
+		gauge('Memory', 'bytes', 'maxBytes', bytes, QUOTA_WARNING),
 		{ title: 'Entries', cell: ({ entries }) => number(entries) },
 		{ title: 'Evictions', cell: ({ evictions }) => number(evictions) },
 		{ title: 'Rejections', cell: ({ rejections }) => (rejections ? badge(number(rejections), 'warn') : 0) },
@@ -859,6 +873,8 @@ class ClusterConsole extends HTMLElement {
 	#answeredAt;
 	#jobs;
 	#jobsPoller;
+	#quotas = [];
+	#quotasPoller;
 	#selfChanges = 0;
 	#head = h('header', { class: 'row' });
 	#verdict = h('div', { class: 'verdict', role: 'status' });
@@ -942,9 +958,13 @@ class ClusterConsole extends HTMLElement {
 			if (isOther) {
 				this.#openView();
 			}
-			// The jobs are polled separately, so that a slow response does not delay the status.
+			// The jobs and quotas are polled separately, so that a slow response does not delay the status.
 			this.#jobsPoller ??= new Poller(this, this.#summary, () => this.read('jobs', { limit: 1 }), (page) => {
 				this.#jobs = page?.summary;
+				this.#draw();
+			});
+			this.#quotasPoller ??= new Poller(this, this.#summary, () => readQuotas(this), (quotas) => {
+				this.#quotas = quotas ?? [];
 				this.#draw();
 			});
 		}
@@ -991,7 +1011,7 @@ class ClusterConsole extends HTMLElement {
 	#draw() {
 		const { status, settings, failure } = this;
 		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
-		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs))
+		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), quotaReport(this.#quotas))
 			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
 				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Access denied' : 'No response',
 					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };

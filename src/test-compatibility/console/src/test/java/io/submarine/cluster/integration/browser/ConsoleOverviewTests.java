@@ -34,6 +34,7 @@ class ConsoleOverviewTests {
 				ConsoleWindow window = new ConsoleWindow(chromium)) {
 			window.open(server.url("/actuator/cluster"));
 			window.awaitText("[aria-label=Quotas]", "Sessions of authenticated users");
+			assertThat(window.find(".verdict").getText()).doesNotContain("quota");
 			assertThat(window.count("[aria-label='Local state'][hidden]")).isOne();
 			try (ConsoleApplication client = new ConsoleApplication(directory.resolve("client"), true,
 					List.of(ConsoleApplication.Open.class), address, "submarine.cluster.role=client")) {
@@ -47,13 +48,26 @@ class ConsoleOverviewTests {
 		}
 	}
 
+	@Test
+	void bannerWarnsBeforeAQuotaIsFull(@TempDir Path directory) {
+		try (ConsoleApplication server = new ConsoleApplication(directory, true,
+				List.of(ConsoleApplication.Open.class, Login.class),
+				"submarine.server.addr=127.0.0.1:" + FreePorts.next(), "submarine.cluster.sessions.max-size=1MB");
+				Chromium chromium = new Chromium();
+				ConsoleWindow window = new ConsoleWindow(chromium)) {
+			window.open(server.url("/actuator/cluster"));
+			window.awaitText(".summary.warn .verdict", "a quota is running out", "Sessions of authenticated users",
+					"85% full", "submarine.cluster.sessions.max-size");
+		}
+	}
+
 	static class Login {
 
 		@Bean
 		ApplicationRunner storeSession(Cluster cluster) {
 			Transaction put = Transaction.newBuilder()
-				.addSuccess(TransientEntries.put(Keys.HTTP_SESSIONS + "shop/1", ByteString.EMPTY, Quota.SESSIONS,
-						Duration.ofHours(1)))
+				.addSuccess(TransientEntries.put(Keys.HTTP_SESSIONS + "shop/1",
+						ByteString.copyFrom(new byte[870 << 10]), Quota.SESSIONS, Duration.ofHours(1)))
 				.build();
 			return (arguments) -> ((ClusterNode) cluster).transientEntries()
 				.commit("login", Quota.SESSIONS, put, Duration.ofSeconds(30))
