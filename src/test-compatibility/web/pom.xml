@@ -13,6 +13,7 @@
 
 	<properties>
 		<flood.requests>0</flood.requests>
+		<abuse.seconds>0</abuse.seconds>
 	</properties>
 
 	<dependencies>
@@ -44,6 +45,11 @@
 		<dependency>
 			<groupId>org.seleniumhq.selenium</groupId>
 			<artifactId>selenium-chrome-driver</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.bucket4j</groupId>
+			<artifactId>bucket4j_jdk17-core</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<!-- Builds the example before the browser test runs its jar. -->
@@ -86,6 +92,7 @@
 				<configuration>
 					<systemPropertyVariables>
 						<flood.requests>${flood.requests}</flood.requests>
+						<abuse.seconds>${abuse.seconds}</abuse.seconds>
 					</systemPropertyVariables>
 				</configuration>
 				<executions>
@@ -104,6 +111,7 @@
 			<id>long-faults</id>
 			<properties>
 				<flood.requests>1000000</flood.requests>
+				<abuse.seconds>300</abuse.seconds>
 				<tests.jvm-seconds>7200</tests.jvm-seconds>
 			</properties>
 			<dependencies>
