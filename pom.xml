@@ -54,6 +54,7 @@
 		<oldest-protobuf.version>3.25.5</oldest-protobuf.version>
 		<protobuf-plugin.version>3.10.2</protobuf-plugin.version>
 		<bucket4j.version>8.19.0</bucket4j.version>
+		<bucket4j-starter.version>0.14.0</bucket4j-starter.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- 5.1 requires Boot 4.2. -->
 		<spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>

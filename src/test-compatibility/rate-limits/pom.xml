@@ -41,6 +41,25 @@
 			<version>${spring-cloud-gateway.version}</version>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>com.giffing.bucket4j.spring.boot.starter</groupId>
+			<artifactId>bucket4j-spring-boot-starter</artifactId>
+			<version>${bucket4j-starter.version}</version>
+			<scope>test</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>*</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<!-- Replaces the starter's own version of this module, which could not be resolved. -->
+		<dependency>
+			<groupId>com.giffing.bucket4j.spring.boot.starter</groupId>
+			<artifactId>bucket4j-spring-boot-starter-context</artifactId>
+			<version>0.12.10</version>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>

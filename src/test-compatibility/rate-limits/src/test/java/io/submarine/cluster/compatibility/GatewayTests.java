@@ -8,6 +8,8 @@ import io.submarine.cluster.Cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -27,7 +29,10 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs each variant of Spring Cloud Gateway on two instances that share one limit. */
+/**
+ * Runs each variant of Spring Cloud Gateway and of Bucket4j's starter on two instances
+ * that share one limit.
+ */
 @Isolated
 class GatewayTests {
 
@@ -49,6 +54,18 @@ class GatewayTests {
 		assertSharedLimit(WebMvcGateway.class, "spring.cloud.gateway.server.webflux.enabled=false");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "servlet,servlet,getHeader('User')", "reactive,webflux,headers.getFirst('User')" })
+	void filtersOfTheBucket4jStarterShareALimit(String type, String method, String key) {
+		String filter = "bucket4j.filters[0].";
+		String limit = filter + "rate-limits[0].";
+		assertSharedLimit(StarterApplication.class, "spring.main.web-application-type=" + type,
+				"spring.cloud.gateway.server.webmvc.enabled=false", "spring.cloud.gateway.server.webflux.enabled=false",
+				"bucket4j.enabled=true", filter + "cache-name=buckets", filter + "filter-method=" + method,
+				filter + "url=/search", limit + "cache-key=" + key, limit + "bandwidths[0].capacity=3",
+				limit + "bandwidths[0].time=1", limit + "bandwidths[0].unit=hours");
+	}
+
 	private void assertSharedLimit(Class<?> gateway, String... properties) {
 		try (ConfigurableApplicationContext first = start(gateway, properties,
 				"--submarine.cluster.data-dir=" + this.directory);
@@ -62,7 +79,8 @@ class GatewayTests {
 	}
 
 	private static ConfigurableApplicationContext start(Class<?> gateway, String[] properties, String... arguments) {
-		return new SpringApplicationBuilder(gateway, SearchLimit.class).properties(properties)
+		return new SpringApplicationBuilder(gateway, SearchLimit.class).properties("bucket4j.enabled=false")
+			.properties(properties)
 			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=gateway",
 					"submarine.cluster.security.secret=words-that-nobody-may-see-anywhere",
 					"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.discovery.shutdown-delay=0",
@@ -93,6 +111,18 @@ class GatewayTests {
 
 		@GetMapping("/backend")
 		String backend() {
+			return "found";
+		}
+
+	}
+
+	@RestController
+	@EnableAutoConfiguration(
+			excludeName = "org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration")
+	static class StarterApplication {
+
+		@GetMapping("/search")
+		String search() {
 			return "found";
 		}
 
