@@ -64,14 +64,18 @@ class ConsoleOverviewTests {
 	static class Login {
 
 		@Bean
-		ApplicationRunner storeSession(Cluster cluster) {
-			Transaction put = Transaction.newBuilder()
-				.addSuccess(TransientEntries.put(Keys.HTTP_SESSIONS + "shop/1",
-						ByteString.copyFrom(new byte[870 << 10]), Quota.SESSIONS, Duration.ofHours(1)))
-				.build();
-			return (arguments) -> ((ClusterNode) cluster).transientEntries()
-				.commit("login", Quota.SESSIONS, put, Duration.ofSeconds(30))
-				.join();
+		ApplicationRunner storeSessions(Cluster cluster) {
+			ByteString value = ByteString.copyFrom(new byte[59_050]);
+			return (arguments) -> {
+				TransientEntries entries = ((ClusterNode) cluster).transientEntries();
+				for (int i = 0; i < 15; i++) {
+					String key = Keys.HTTP_SESSIONS + "shop/" + i;
+					Transaction put = Transaction.newBuilder()
+						.addSuccess(TransientEntries.put(key, value, Quota.SESSIONS, Duration.ofHours(1)))
+						.build();
+					entries.commit("login", Quota.SESSIONS, put, Duration.ofSeconds(30)).join();
+				}
+			};
 		}
 
 	}
