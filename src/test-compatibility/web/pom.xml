@@ -42,6 +42,17 @@
 			<artifactId>spring-boot-starter-security-oauth2-client</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- The reference for our sessions. Spring Boot's module for it would replace our store in all tests. -->
+		<dependency>
+			<groupId>org.springframework.session</groupId>
+			<artifactId>spring-session-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<dependency>
 			<groupId>org.seleniumhq.selenium</groupId>
 			<artifactId>selenium-chrome-driver</artifactId>

@@ -58,6 +58,16 @@ class ArchitectureTests {
 	}
 
 	@Test
+	void javaDeserializationIsConfinedToTheClassThatLimitsIt() {
+		assertThat(LIBRARY.stream()
+			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
+			.filter((dependency) -> dependency.getTargetClass()
+				.getSimpleName()
+				.matches(".*ObjectInputStream|SerializationUtils|DefaultDeserializer|DeserializingConverter"))
+			.map((dependency) -> dependency.getOriginClass().getSimpleName())).containsOnly("JavaFormat");
+	}
+
+	@Test
 	void libraryIsWhatIsLookedAt() {
 		assertThat(LIBRARY.contain(Cluster.class)).isTrue();
 		assertThat(LIBRARY.contain(ClusterAutoConfiguration.class)).isTrue();

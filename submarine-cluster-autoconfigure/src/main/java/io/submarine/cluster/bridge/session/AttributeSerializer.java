@@ -1,52 +1,52 @@
 package io.submarine.cluster.bridge.session;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InvalidClassException;
 import java.io.NotSerializableException;
-import java.io.ObjectInputFilter;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
+import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.RateLimitedLog;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.ConfigurableObjectInputStream;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.StringUtils;
 
 /**
- * Converts session attributes to and from bytes with Java serialization, which is the
- * only format that all of Spring Security's types support without configuration.
- * Thread-safe.
+ * Converts session attributes to and from bytes, and reports failures without revealing
+ * the contents of an attribute. Thread-safe.
  */
 final class AttributeSerializer {
 
-	/** Rejects an object graph before its deserialization overflows the stack. */
-	static final int MAX_DEPTH = 200;
-
-	private static final ObjectInputFilter LIMITS = ObjectInputFilter.Config.createFilter("maxdepth=" + MAX_DEPTH);
+	private static final int MAX_QUOTED_LENGTH = 500;
 
 	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(AttributeSerializer.class));
 
-	private final @Nullable ClassLoader classLoader;
+	private final LongAdder unreadable = new LongAdder();
 
+	private final AttributeFormat format;
+
+	/** Uses Java serialization without an application's filter. */
 	AttributeSerializer(@Nullable ClassLoader classLoader) {
-		this.classLoader = classLoader;
+		this(new JavaFormat(classLoader, null));
+	}
+
+	AttributeSerializer(AttributeFormat format) {
+		this.format = format;
 	}
 
 	ByteString serialize(String name, Object value) {
-		ByteArrayOutputStream bytes = new ByteArrayOutputStream(2048);
-		try (ObjectOutputStream output = new ObjectOutputStream(bytes)) {
-			output.writeObject(value);
+		try {
+			return ByteString.copyFrom(this.format.write(value));
 		}
-		catch (IOException ex) {
+		catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError ex) {
 			throw new IllegalArgumentException(
-					("Cannot serialize the session attribute '%s' of type %s (%s). The session is not saved. "
-							+ "The attribute and all objects that it refers to must implement java.io.Serializable.")
+					("Cannot serialize the session attribute '%s' of type %s in a form that can be read again (%s). The session is not saved. "
+							+ "The attribute and all objects that it refers to must implement java.io.Serializable and pass the "
+							+ "deserialization limits and filters, or be supported by your own session serializer.")
 						.formatted(name, value.getClass().getName(), describe(ex)));
 		}
-		return ByteString.copyFrom(bytes.toByteArray());
 	}
 
 	/**
@@ -54,26 +54,35 @@ final class AttributeSerializer {
 	 * unreadable.
 	 */
 	@Nullable Object deserialize(String name, ByteString bytes) {
-		try (ObjectInputStream input = new ConfigurableObjectInputStream(bytes.newInput(), this.classLoader)) {
-			// A stream's filter replaces the JVM-wide filter unless the two are merged.
-			input.setObjectInputFilter(ObjectInputFilter.merge(LIMITS, input.getObjectInputFilter()));
-			return input.readObject();
+		try {
+			return this.format.read(bytes.toByteArray());
 		}
-		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError ex) {
+		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError | StackOverflowError ex) {
+			this.unreadable.increment();
 			this.log
-				.warn(("Cannot deserialize the session attribute '%s' (%s). This instance treats such sessions as absent, "
-						+ "so their users have to log in again. Check that the attribute's classes are compatible between your releases, "
-						+ "that jdk.serialFilter allows them, and that the objects are nested at most %s levels deep.")
-					.formatted(name, describe(ex), MAX_DEPTH));
+				.warn(("Cannot deserialize the session attribute '%s' (%s). This instance treats the attribute as absent, "
+						+ "but keeps it for instances that can read it. Check that the attribute's classes are compatible between your releases, "
+						+ "and that all instances use the same serializer and deserialization filters.")
+					.formatted(printable(name), printable(describe(ex))));
 			return null;
 		}
+	}
+
+	long unreadable() {
+		return this.unreadable.sum();
+	}
+
+	/** Prevents a forged name of an attribute or class from adding lines to the log. */
+	private static String printable(String text) {
+		return StringUtils.truncate(text, MAX_QUOTED_LENGTH).replaceAll("\\p{Cntrl}", "?");
 	}
 
 	/**
 	 * Includes the exception's message only if it is known to consist of class names.
 	 * Other messages can quote the contents of the attribute.
 	 */
-	private static String describe(Throwable failure) {
+	private static String describe(Throwable thrown) {
+		Throwable failure = NestedExceptionUtils.getMostSpecificCause(thrown);
 		boolean safe = failure instanceof ClassNotFoundException || failure instanceof InvalidClassException
 				|| failure instanceof NotSerializableException || failure instanceof NoClassDefFoundError;
 		return safe ? failure.toString() : failure.getClass().getName();

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,11 +15,13 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.session.IndexResolver;
 import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
+import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
-import org.springframework.session.SessionIdGenerator;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * One caller's copy of a session, which tracks the caller's changes. This class is
@@ -28,9 +31,10 @@ final class ClusterSession implements Session {
 
 	private static final PrincipalNameIndexResolver<Session> PRINCIPAL = new PrincipalNameIndexResolver<>();
 
-	private final AttributeSerializer serializer;
+	/** The prefix of the attributes that hold session-scoped beans. */
+	private static final String SCOPED_BEAN = "scopedTarget.";
 
-	private final SessionIdGenerator ids;
+	private final SessionStore.Settings settings;
 
 	private final Clock clock;
 
@@ -50,9 +54,11 @@ final class ClusterSession implements Session {
 
 	private CompletableFuture<?> lastSave = CompletableFuture.completedFuture(null);
 
-	ClusterSession(StoredSession stored, AttributeSerializer serializer, SessionIdGenerator ids, Clock clock) {
-		this.serializer = serializer;
-		this.ids = ids;
+	private volatile Runnable afterChange = () -> {
+	};
+
+	ClusterSession(StoredSession stored, SessionStore.Settings settings, Clock clock) {
+		this.settings = settings;
 		this.clock = clock;
 		this.stored = stored;
 		this.saved = stored.record();
@@ -61,9 +67,12 @@ final class ClusterSession implements Session {
 		this.saved.attributes().forEach((name, bytes) -> this.attributes.put(name, new Attribute(name, bytes)));
 	}
 
-	/** Deserializes all attributes, and returns whether that has succeeded. */
-	synchronized boolean isReadable() {
-		return this.attributes.values().stream().allMatch((attribute) -> attribute.deserialize() != null);
+	/**
+	 * Sets the action that follows each change. It runs without the monitor, so it may
+	 * block.
+	 */
+	void afterEachChange(Runnable action) {
+		this.afterChange = action;
 	}
 
 	@Override
@@ -73,7 +82,7 @@ final class ClusterSession implements Session {
 
 	@Override
 	public synchronized String changeSessionId() {
-		this.id = this.ids.generate();
+		this.id = this.settings.ids().generate();
 		return this.id;
 	}
 
@@ -90,19 +99,26 @@ final class ClusterSession implements Session {
 	}
 
 	@Override
-	public synchronized void setAttribute(String name, @Nullable Object value) {
+	public void setAttribute(String name, @Nullable Object value) {
 		Assert.notNull(name, "The attribute name must not be null");
 		if (value == null) {
 			removeAttribute(name);
+			return;
 		}
-		else {
+		synchronized (this) {
 			this.attributes.computeIfAbsent(name, (key) -> new Attribute(key, ByteString.EMPTY)).set(value);
 		}
+		this.afterChange.run();
 	}
 
 	@Override
-	public synchronized void removeAttribute(String name) {
-		this.attributes.remove(name);
+	public void removeAttribute(String name) {
+		synchronized (this) {
+			if (this.attributes.remove(name) == null) {
+				return;
+			}
+		}
+		this.afterChange.run();
 	}
 
 	@Override
@@ -121,8 +137,11 @@ final class ClusterSession implements Session {
 	}
 
 	@Override
-	public synchronized void setMaxInactiveInterval(Duration interval) {
-		this.timeout = interval;
+	public void setMaxInactiveInterval(Duration interval) {
+		synchronized (this) {
+			this.timeout = interval;
+		}
+		this.afterChange.run();
 	}
 
 	@Override
@@ -151,11 +170,40 @@ final class ClusterSession implements Session {
 	synchronized SessionChanges changes() {
 		Map<String, ByteString> serialized = new HashMap<>();
 		this.attributes.forEach((name, attribute) -> serialized.put(name, attribute.serialize()));
-		String principal = SessionChanges.affectPrincipal(this.saved.attributes(), serialized) ? resolvePrincipal(this)
-				: this.saved.principal();
+		String principal = principalFor(serialized);
 		Duration limited = SessionRecord.min(this.timeout, Duration.ofMillis(Long.MAX_VALUE));
 		return new SessionChanges(this.saved, new SessionRecord(this.id, this.saved.created(), getLastAccessedTime(),
 				limited, principal, serialized));
+	}
+
+	private @Nullable String principalFor(Map<String, ByteString> serialized) {
+		SessionRecord before = this.saved;
+		IndexResolver<Session> resolver = this.settings.options().indexResolver();
+		if (resolver == null) {
+			return SessionChanges.affectPrincipal(before.attributes(), serialized) ? resolvePrincipal(this)
+					: before.principal();
+		}
+		if (before.attributes().equals(serialized)) {
+			return before.principal();
+		}
+		// The resolver can read any attribute. A copy hides the changes that are not
+		// saved, such as a temporary authentication.
+		ClusterSession copy = new ClusterSession(new StoredSession(
+				new SessionRecord(this.id, before.created(), getLastAccessedTime(), this.timeout, null, serialized), 0,
+				false), this.settings, this.clock);
+		Map<String, String> indexes = resolver.resolveIndexesFor(copy);
+		String principal = SessionChanges.PRINCIPAL_INDEXES.stream()
+			.map(indexes::get)
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null);
+		if (principal == null && copy.attributes.values().stream().noneMatch(Attribute::isUnreadable)) {
+			// Without a name, a login would be evicted like an anonymous session.
+			principal = resolvePrincipal(copy);
+		}
+		// An attribute that only another release can read is not a logout.
+		return (principal == null && copy.attributes.values().stream().anyMatch(Attribute::isUnreadable))
+				? before.principal() : principal;
 	}
 
 	static @Nullable String resolvePrincipal(Session session) {
@@ -182,57 +230,88 @@ final class ClusterSession implements Session {
 		return this.lastSave;
 	}
 
-	/** An attribute, which is guarded by the session's monitor. */
+	/**
+	 * An attribute, which is guarded by the session's monitor. It is deserialized only on
+	 * demand, so that a release is not affected by classes that it does not use.
+	 */
 	private final class Attribute {
 
 		private final String name;
 
-		/** The bytes that were loaded, which are empty for a new attribute. */
-		private final ByteString loaded;
+		/**
+		 * The bytes that were last loaded or serialized, which are empty for a new
+		 * attribute.
+		 */
+		private ByteString bytes;
 
 		private @Nullable Object value;
 
-		/**
-		 * The serialized value from just before the application first had access to it.
-		 * Changes inside the object are detected by a comparison with these bytes. The
-		 * loaded bytes are not sufficient, because deserialization changes details such
-		 * as a map's capacity.
-		 */
-		private @Nullable ByteString baseline;
+		private boolean unreadable;
 
-		Attribute(String name, ByteString loaded) {
+		/** Whether the caller has set a new value, which is always saved. */
+		private boolean replaced;
+
+		/**
+		 * Whether the caller has put back the object that it had read, which is saved
+		 * only if it has changed. Spring puts back every session-scoped bean that a
+		 * request has used, so a reading request would otherwise undo a parallel update.
+		 */
+		private boolean putBack;
+
+		Attribute(String name, ByteString bytes) {
 			this.name = name;
-			this.loaded = loaded;
+			this.bytes = bytes;
 		}
 
-		@Nullable Object deserialize() {
-			if (this.value == null) {
-				this.value = ClusterSession.this.serializer.deserialize(this.name, this.loaded);
-			}
-			return this.value;
+		boolean isUnreadable() {
+			return this.unreadable;
 		}
 
 		@Nullable Object get() {
-			Object current = deserialize();
-			if (this.baseline == null && current != null) {
-				this.baseline = ClusterSession.this.serializer.serialize(this.name, current);
+			if (this.value == null && !this.unreadable) {
+				this.value = serializer().deserialize(this.name, this.bytes);
+				this.unreadable = this.value == null;
 			}
-			return current;
+			// Spring puts a bean back only after the response has been sent, which is too
+			// late for the browser's next request.
+			this.putBack |= this.name.startsWith(SCOPED_BEAN)
+					|| ClusterSession.this.settings.options().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
+			return this.value;
 		}
 
 		void set(Object value) {
+			// A constant is the same object even if the caller has not read it from the
+			// session.
+			this.replaced |= value != this.value || ClassUtils.isSimpleValueType(value.getClass());
+			this.putBack = true;
+			this.unreadable = false;
 			this.value = value;
-			if (this.baseline == null) {
-				this.baseline = this.loaded;
-			}
 		}
 
+		/** Returns the same object as before unless the attribute has to be written. */
 		ByteString serialize() {
-			if (this.baseline == null || this.value == null) {
-				return this.loaded;
+			if (this.value != null && (this.replaced || this.putBack)) {
+				ByteString current = serializer().serialize(this.name, this.value);
+				if (this.replaced || !isUnchanged(current)) {
+					this.bytes = current;
+				}
 			}
-			ByteString current = ClusterSession.this.serializer.serialize(this.name, this.value);
-			return current.equals(this.baseline) ? this.loaded : current;
+			this.replaced = false;
+			this.putBack = false;
+			return this.bytes;
+		}
+
+		private boolean isUnchanged(ByteString current) {
+			if (current.equals(this.bytes)) {
+				return true;
+			}
+			// Deserialization alone changes details such as a map's capacity.
+			Object original = serializer().deserialize(this.name, this.bytes);
+			return original != null && current.equals(serializer().serialize(this.name, original));
+		}
+
+		private AttributeSerializer serializer() {
+			return ClusterSession.this.settings.serializer();
 		}
 
 	}

@@ -1,8 +1,9 @@
 package io.submarine.cluster.bridge.session;
 
+import java.io.ObjectInputFilter;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
+import java.util.Optional;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -13,7 +14,9 @@ import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import jakarta.servlet.DispatcherType;
 
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -32,8 +35,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.session.FlushMode;
+import org.springframework.session.IndexResolver;
 import org.springframework.session.MapSession;
 import org.springframework.session.ReactiveSessionRepository;
+import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
@@ -65,7 +73,6 @@ final class ClusterSessionAutoConfiguration {
 			.orElseThrow(() -> new IllegalStateException(
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
-		warnAboutIgnoredSerializers(context);
 		Binder binder = Binder.get(context.getEnvironment());
 		String namespace = context.getEnvironment().getProperty("submarine.cluster.web.namespace", "");
 		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
@@ -74,21 +81,46 @@ final class ClusterSessionAutoConfiguration {
 				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class)
 					.orElseGet(() -> Duration.ofSeconds(30)),
 				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
-				new AttributeSerializer(context.getClassLoader())), Clock.SYSTEM);
+				new AttributeSerializer(format(context)), options(context, binder)), Clock.SYSTEM);
 	}
 
-	/**
-	 * Reports the beans that customize the serialization of the JDBC and Redis stores.
-	 */
-	private static void warnAboutIgnoredSerializers(ApplicationContext context) {
-		for (String name : List.of("springSessionConversionService", "springSessionDefaultRedisSerializer")) {
-			if (context.containsBean(name)) {
-				Loggers.get(ClusterSessionAutoConfiguration.class)
-					.warn("The bean '{}' has no effect on HTTP sessions, because the cluster stores them with Java serialization. "
-							+ "Check that all session attributes implement java.io.Serializable, and remove the bean.",
-							name);
-			}
+	private static AttributeFormat format(ApplicationContext context) {
+		ObjectInputFilter filter = context.getBeanProvider(ObjectInputFilter.class).getIfAvailable();
+		Optional<AttributeFormat> custom = BeanFactoryAnnotationUtils
+			.qualifiedBeansOfType((ListableBeanFactory) context.getAutowireCapableBeanFactory(),
+					ConversionService.class, ApplicationFormat.CONVERSION_SERVICE)
+			.values()
+			.stream()
+			.findFirst()
+			.map(ApplicationFormat::of);
+		if (custom.isEmpty() && context.containsBean(ApplicationFormat.REDIS_SERIALIZER)) {
+			custom = Optional
+				.of(ApplicationFormat.ofRedisSerializer(context.getBean(ApplicationFormat.REDIS_SERIALIZER)));
 		}
+		if (custom.isPresent() && filter != null) {
+			Loggers.get(ClusterSessionAutoConfiguration.class)
+				.warn("The ObjectInputFilter bean does not protect HTTP sessions, because the application has its own session serializer. "
+						+ "Restrict the classes in that serializer, or remove the bean '{}' or '{}'.",
+						ApplicationFormat.CONVERSION_SERVICE, ApplicationFormat.REDIS_SERIALIZER);
+		}
+		return custom.orElseGet(() -> new JavaFormat(context.getClassLoader(), filter));
+	}
+
+	private static SessionOptions options(ApplicationContext context, Binder binder) {
+		ObjectProvider<IndexResolver<Session>> resolver = context
+			.getBeanProvider(ResolvableType.forClassWithGenerics(IndexResolver.class, Session.class));
+		// Code that relies on the modes of its previous store would lose changes without
+		// them.
+		SaveMode saveMode = binder.bind("spring.session.jdbc.save-mode", SaveMode.class)
+			// Spring Session JDBC applies ALWAYS before it loads the attributes, so that
+			// mode has no effect there.
+			.map((mode) -> (mode == SaveMode.ALWAYS) ? SaveMode.ON_SET_ATTRIBUTE : mode)
+			.orElseGet(() -> binder.bind("spring.session.data.redis.save-mode", SaveMode.class)
+				.orElseGet(SessionOptions.DEFAULTS::saveMode));
+		FlushMode flushMode = binder.bind("spring.session.jdbc.flush-mode", FlushMode.class)
+			.orElseGet(() -> binder.bind("spring.session.data.redis.flush-mode", FlushMode.class)
+				.orElseGet(SessionOptions.DEFAULTS::flushMode));
+		return new SessionOptions(saveMode, flushMode, resolver.getIfAvailable());
 	}
 
 	private static Duration timeout(ApplicationContext context, Binder binder, String serverProperty) {
@@ -210,7 +242,7 @@ final class ClusterSessionAutoConfiguration {
 		MeterBinder sessionMeters(ObjectProvider<SessionStore> stores, Cluster cluster) {
 			return (registry) -> stores.ifAvailable((store) -> {
 				FunctionCounter.builder("submarine.cluster.http.sessions.unreadable", store, SessionStore::unreadable)
-					.description("Reads of an HTTP session that could not be deserialized")
+					.description("Reads of an HTTP session or attribute that could not be deserialized")
 					.tag("cluster", cluster.name())
 					.register(registry);
 				FunctionCounter.builder("submarine.cluster.http.sessions.failures", store, SessionStore::failures)

@@ -9,6 +9,7 @@ import io.submarine.cluster.ClusterException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.FlushMode;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 
@@ -36,24 +37,25 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 
 	/**
 	 * Creates a session with the configured timeout. The session is not stored until you
-	 * save it.
+	 * save it or, with the flush mode {@code IMMEDIATE}, change it.
 	 * @return the new session
 	 */
 	@Override
 	public Session createSession() {
-		return this.store.create();
+		return applyFlushMode(this.store.create());
 	}
 
 	/**
-	 * Saves the changes to a session, including changes inside its attributes. Concurrent
+	 * Saves the changes to a session. By default, a change inside an attribute is saved
+	 * only if you have called {@code setAttribute} since the previous save. Concurrent
 	 * changes to other attributes are preserved. If only the time of the last access has
 	 * changed, this method returns immediately, and the session is renewed in the
 	 * background when that is due. A session that has been deleted or has expired is not
 	 * restored.
 	 * @param session a session that this repository has created or loaded
 	 * @throws IllegalArgumentException if the session comes from another kind of
-	 * repository, is too large, or has an attribute that is not serializable. Nothing was
-	 * saved
+	 * repository, is too large, or has an attribute that cannot be serialized and read
+	 * again. Nothing was saved
 	 * @throws SessionUnavailableException if the cluster is unavailable or the session
 	 * exceeds the application's share of the quota
 	 */
@@ -66,10 +68,10 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * Loads a session. The result contains all completed changes, except that it can be
 	 * outdated by up to {@code submarine.cluster.sessions.max-staleness} while there is
 	 * no quorum. The session of the current HTTP request is loaded only once, and further
-	 * calls on the request's thread return the same object.
+	 * calls on the request's thread return the same object. An attribute that cannot be
+	 * deserialized has the value {@code null}, but remains stored.
 	 * @param id the session ID
-	 * @return the session, or {@code null} if it does not exist, has expired, or cannot
-	 * be deserialized
+	 * @return the session, or {@code null} if it does not exist or has expired
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
@@ -79,7 +81,9 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 		if (own != null) {
 			return own;
 		}
-		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open).orElse(null);
+		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open)
+			.map(this::applyFlushMode)
+			.orElse(null);
 		if (request != null) {
 			request.remember(session);
 		}
@@ -102,12 +106,21 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * Loads all sessions of a user. This method requires a quorum.
 	 * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}. All other indexes are empty
 	 * @param indexValue the name of the user
-	 * @return the sessions by their IDs, without those that cannot be deserialized
+	 * @return the sessions by their IDs
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
 	public Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue) {
-		return this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
+		Map<String, Session> sessions = this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
+		sessions.values().forEach((session) -> applyFlushMode((ClusterSession) session));
+		return sessions;
+	}
+
+	private ClusterSession applyFlushMode(ClusterSession session) {
+		if (this.store.options().flushMode() == FlushMode.IMMEDIATE) {
+			session.afterEachChange(() -> save(session));
+		}
+		return session;
 	}
 
 	private <T> T await(Supplier<CompletableFuture<T>> operation) {

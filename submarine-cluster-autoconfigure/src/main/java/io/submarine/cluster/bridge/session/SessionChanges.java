@@ -36,13 +36,28 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 	static final String REVOKED = "org.springframework.session.security.SpringSessionBackedSessionInformation.EXPIRED";
 
 	static boolean affectPrincipal(Map<String, ByteString> before, Map<String, ByteString> after) {
-		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> !Objects.equals(before.get(name), after.get(name)));
+		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> isWritten(name, before, after));
+	}
+
+	/**
+	 * Compares by identity, because a caller that sets an attribute to its previous value
+	 * must still overwrite a parallel change. {@link ClusterSession} keeps the same
+	 * object for an attribute that the caller has not written.
+	 */
+	@SuppressWarnings("ReferenceEquality")
+	private static boolean isWritten(String name, Map<String, ByteString> before, Map<String, ByteString> after) {
+		return before.get(name) != after.get(name);
+	}
+
+	private boolean isWritten(String name) {
+		return isWritten(name, this.before.attributes(), this.after.attributes());
 	}
 
 	/** Returns whether nothing has changed, apart from the time of the last access. */
 	boolean isEmpty() {
 		return !changesId() && this.before.timeout().equals(this.after.timeout())
-				&& this.before.attributes().equals(this.after.attributes());
+				&& this.before.attributes().size() == this.after.attributes().size()
+				&& this.after.attributes().keySet().stream().noneMatch(this::isWritten);
 	}
 
 	/**
@@ -97,7 +112,9 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 			.removeIf(
 					(name) -> this.before.attributes().containsKey(name) && !this.after.attributes().containsKey(name));
 		this.after.attributes().forEach((name, value) -> {
-			if (!value.equals(this.before.attributes().get(name))) {
+			// As with Spring Session JDBC, an update does not undo a parallel removal.
+			boolean removed = this.before.attributes().containsKey(name) && !current.attributes().containsKey(name);
+			if (isWritten(name) && !removed) {
 				attributes.put(name, value);
 			}
 		});
@@ -106,8 +123,9 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 		Instant accessed = accessedLater ? current.accessed() : this.after.accessed();
 		Duration timeout = this.before.timeout().equals(this.after.timeout()) ? current.timeout()
 				: this.after.timeout();
-		String principal = affectPrincipal(this.before.attributes(), this.after.attributes()) ? this.after.principal()
-				: current.principal();
+		String principal = affectPrincipal(this.before.attributes(), this.after.attributes())
+				|| !Objects.equals(this.before.principal(), this.after.principal()) ? this.after.principal()
+						: current.principal();
 		return new SessionRecord(this.after.id(), current.created(), accessed, timeout, principal, attributes);
 	}
 

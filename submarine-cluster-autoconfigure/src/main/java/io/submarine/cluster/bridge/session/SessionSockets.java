@@ -80,15 +80,28 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 		HttpSession session = (request instanceof ServletServerHttpRequest servlet)
 				? servlet.getServletRequest().getSession(false) : null;
 		// A servlet outside Spring Session's filter has the container's sessions.
-		if (session != null && SessionRequest.CURRENT.get() != null) {
-			MapSession copy = new MapSession(session.getId());
-			SessionChanges.PRINCIPAL_ATTRIBUTES.forEach((name) -> copy.setAttribute(name, session.getAttribute(name)));
-			String principal = ClusterSession.resolvePrincipal(copy);
+		SessionRequest current = SessionRequest.CURRENT.get();
+		if (session != null && current != null) {
+			String principal = principalOf(session, current.ownSession(session.getId()));
 			if (principal != null) {
 				attributes.put(ATTRIBUTE, new Login(session.getId(), session.getCreationTime(), principal));
 			}
 		}
 		return true;
+	}
+
+	/**
+	 * Prefers the stored name, which events contain and which an {@code IndexResolver}
+	 * may have chosen.
+	 */
+	private static @Nullable String principalOf(HttpSession session, @Nullable ClusterSession loaded) {
+		String stored = (loaded != null) ? loaded.stored().record().principal() : null;
+		if (stored != null) {
+			return stored;
+		}
+		MapSession copy = new MapSession(session.getId());
+		SessionChanges.PRINCIPAL_ATTRIBUTES.forEach((name) -> copy.setAttribute(name, session.getAttribute(name)));
+		return ClusterSession.resolvePrincipal(copy);
 	}
 
 	@Override

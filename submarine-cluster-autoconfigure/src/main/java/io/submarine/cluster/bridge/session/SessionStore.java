@@ -46,8 +46,8 @@ import org.springframework.util.Assert;
  * live.
  * <p>
  * This class is thread-safe and never blocks. Its futures can complete on engine threads,
- * which must not run application code. The repositories therefore call {@link #open} on
- * another thread to deserialize a session.
+ * which must not run application code. Attributes are therefore deserialized only when
+ * the caller accesses them.
  */
 final class SessionStore {
 
@@ -123,24 +123,18 @@ final class SessionStore {
 
 	/** Returns a copy that deserializes its attributes when they are accessed. */
 	ClusterSession copyOf(StoredSession stored) {
-		return new ClusterSession(stored, this.settings.serializer(), this.settings.ids(), this.clock);
+		return new ClusterSession(stored, this.settings, this.clock);
 	}
 
 	/**
-	 * Deserializes a session, unless it has expired but has not been removed yet. An
-	 * unreadable session is not deleted, because instances of another release may still
-	 * be able to use it.
+	 * Returns a copy of a session, unless it has expired but has not been removed yet.
 	 */
 	Optional<ClusterSession> open(StoredSession stored) {
-		ClusterSession session = copyOf(stored);
-		if (session.isExpired()) {
-			return Optional.empty();
-		}
-		if (!session.isReadable()) {
-			this.unreadable.increment();
-			return Optional.empty();
-		}
-		return Optional.of(session);
+		return Optional.of(copyOf(stored)).filter((session) -> !session.isExpired());
+	}
+
+	SessionOptions options() {
+		return this.settings.options();
 	}
 
 	Map<String, Session> openAll(List<StoredSession> found) {
@@ -536,7 +530,7 @@ final class SessionStore {
 	}
 
 	long unreadable() {
-		return this.unreadable.sum();
+		return this.unreadable.sum() + this.settings.serializer().unreadable();
 	}
 
 	long failures() {
@@ -576,7 +570,13 @@ final class SessionStore {
 	}
 
 	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
-			AttributeSerializer serializer) {
+			AttributeSerializer serializer, SessionOptions options) {
+
+		Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
+				AttributeSerializer serializer) {
+			this(namespace, timeout, maxStaleness, ids, serializer, SessionOptions.DEFAULTS);
+		}
+
 	}
 
 }

@@ -125,15 +125,29 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void changesInsideAnAttributeAreSaved() {
+	void changesInsideAnAttributeAreSavedOnlyAfterSetAttribute() {
 		Session session = load(save("cart", new ArrayList<>()));
 		List<String> cart = session.getAttribute("cart");
 		cart.add("book");
 		this.second.save(session);
-		assertThat(load(session).<List<String>>getAttribute("cart")).containsExactly("book");
+		assertThat(load(session).<List<String>>getAttribute("cart")).isEmpty();
+		session.setAttribute("cart", cart);
+		this.second.save(session);
 		cart.clear();
 		this.second.save(session);
-		assertThat(load(session).<List<String>>getAttribute("cart")).isEmpty();
+		assertThat(load(session).<List<String>>getAttribute("cart")).containsExactly("book");
+	}
+
+	@Test
+	void scopedBeanIsSavedBeforeSpringPutsItBackAndOnlyIfItHasChanged() {
+		String name = "scopedTarget.cart";
+		Session reader = load(save(name, new ArrayList<>()));
+		Session writer = load(reader);
+		writer.<List<String>>getAttribute(name).add("book");
+		this.second.save(writer);
+		reader.setAttribute(name, reader.getAttribute(name));
+		this.second.save(reader);
+		assertThat(load(reader).<List<String>>getAttribute(name)).containsExactly("book");
 	}
 
 	@Test
@@ -260,20 +274,18 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void unreadableSessionIsAbsentButKept(CapturedOutput output) {
-		Object deep = "leaf";
-		for (int i = 0; i <= AttributeSerializer.MAX_DEPTH; i++) {
-			deep = new Object[] { deep };
-		}
+	void unreadableAttributeIsAbsentButKept(CapturedOutput output) {
+		Session saved = save("profile", new Unreadable());
 		SessionStore store = store(this.client, "shop");
-		for (Object value : List.of(new Unreadable(), deep)) {
-			String id = save("profile", value).getId();
-			assertThat(new ClusterSessionRepository(store).findById(id)).isNull();
-			assertThat(output).contains("Cannot deserialize the session attribute 'profile'")
-				.doesNotContain(id, "confidential");
-		}
-		assertThat(store.unreadable()).isEqualTo(2);
-		assertThat(entries()).hasSize(2);
+		Session session = new ClusterSessionRepository(store).findById(saved.getId());
+		assertThat(store.unreadable()).isZero();
+		assertThat(session.<Object>getAttribute("profile")).isNull();
+		assertThat(store.unreadable()).isOne();
+		assertThat(output).contains("Cannot deserialize the session attribute 'profile'")
+			.doesNotContain(saved.getId(), "confidential");
+		session.setAttribute("other", 1);
+		this.second.save(session);
+		assertThat(load(saved).getAttributeNames()).containsOnly("profile", "other");
 	}
 
 	@Test

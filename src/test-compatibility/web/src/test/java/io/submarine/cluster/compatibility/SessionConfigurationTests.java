@@ -92,14 +92,6 @@ class SessionConfigurationTests {
 				.contains("The beans [calendar] use the in-memory OAuth2AuthorizedClientService"));
 	}
 
-	@Test
-	void serializersOfOtherSessionStoresAreReported(CapturedOutput output) {
-		servlet().withBean("springSessionConversionService", Object.class)
-			.withBean("springSessionDefaultRedisSerializer", Object.class)
-			.run((context) -> assertThat(output).contains("'springSessionConversionService' has no effect",
-					"'springSessionDefaultRedisSerializer' has no effect"));
-	}
-
 	private WebApplicationContextRunner servlet() {
 		// Without an embedded server, Spring Boot configures the sessions as for a WAR
 		// file.
