@@ -210,7 +210,9 @@ class DatabaseModeApplicationTests {
 					"127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
 			instance().run((context) -> {
 				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
-				assertThat(health(context).get("possibleDataLoss")).asString().contains("restored the state of");
+				assertThat(health(context).get("possibleDataLoss")).asString()
+					.contains("restored the state of", "all HTTP sessions were deleted");
+				assertThat(log).contains("users have to log in again");
 				runJob(context);
 				assertThat(log).contains("Job 'job' does not catch up");
 				client().run(DatabaseModeApplicationTests::assertWritten);

@@ -68,7 +68,8 @@ final class Release {
 			}
 			this.host
 				.reportDataLoss(("could not complete its final backup. Unless a server with the latest data returns, "
-						+ "the next instance waits for the lease and the writes since the last backup are lost. Cause: %s")
+						+ "the next instance waits for the lease and the writes since the last backup are lost. "
+						+ "Users whose HTTP sessions are stored in the cluster then have to log in again. Cause: %s")
 					.formatted(String.valueOf(ex.getMessage()).replaceFirst("\\.$", "")));
 		}
 	}

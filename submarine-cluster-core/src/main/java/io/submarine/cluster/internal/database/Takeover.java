@@ -300,7 +300,8 @@ final class Takeover {
 				: "The cluster continues with the data as of %s from %s, and later writes may be lost"
 					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
 		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
-				+ "without a final backup. %s. This happens if a majority of the servers has crashed, was paused "
+				+ "without a final backup. %s. All HTTP sessions and rate limits in the cluster were deleted, "
+				+ "so users have to log in again. This happens if a majority of the servers has crashed, was paused "
 				+ "or was partitioned from the database, or if the database was restored. Otherwise, check "
 				+ "that the JVM receives SIGTERM and can use the database until it exits")
 			.formatted(consequence));

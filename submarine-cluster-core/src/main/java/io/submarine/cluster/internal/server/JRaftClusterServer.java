@@ -548,7 +548,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 						+ "servers with empty data directories. Never start %s with the old data, because the lost "
 						+ "servers could form a second cluster.")
 					.formatted(address(), VoterRules.names(lost));
-		logger.warn("Cluster '{}' was recovered. {}", cluster(), advice);
+		logger.warn("Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
+				+ "so users have to log in again.", cluster(), advice);
 		return advice;
 	}
 

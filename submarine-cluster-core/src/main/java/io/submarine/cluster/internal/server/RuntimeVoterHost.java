@@ -283,7 +283,8 @@ final class RuntimeVoterHost implements VoterHost {
 			else {
 				reportDataLoss(
 						("has recovered the cluster without the previous voters, using the data as of %s (revision %s). "
-								+ "Any later writes are lost. To keep a majority of the servers running, spread the pods over nodes "
+								+ "Any later writes are lost, and so are all HTTP sessions and rate limits. "
+								+ "To keep a majority of the servers running, spread the pods over nodes "
 								+ "(topologySpreadConstraints), and use a PodDisruptionBudget and a readiness probe")
 							.formatted(Instant.ofEpochMilli(state.timeMillis() + state.wallOffsetMillis()),
 									state.revision()));
