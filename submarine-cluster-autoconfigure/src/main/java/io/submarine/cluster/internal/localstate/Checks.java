@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.localstate;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -56,40 +58,44 @@ final class Checks {
 				"Set submarine.cluster.stomp.enabled to true, and do not combine the simple broker with a broker relay."));
 		checks.add(new Check("stomp-users", Checks::userRegistryUsers,
 				"This bean uses SimpUserRegistry, which contains only the users who are connected to the same instance.",
-				"Send messages without checking the registry, and keep a list of online users in shared storage."));
+				"Remove the registry from the bean, and send messages without checking it. If you need a list of online users, keep that list in shared storage."));
 		checks.add(new Check("sockjs", when(Checks::hasSockJs),
 				"A SockJS connection that falls back to HTTP fails when one of its requests reaches another instance.",
-				"Enable sticky routing on the load balancer, or restrict the SockJS client to the websocket transport."));
+				"Replace SockJS with a plain WebSocket endpoint. Alternatively, enable sticky routing on the load balancer and ignore this finding."));
 		checks.add(new Check("scheduled", Checks::scheduledMethods, "This @Scheduled method runs on every instance.",
 				"To run it on only one instance, add scheduler = \"clusterScheduler\" to the annotation."));
 		checks.add(new Check("cache",
-				(components) -> localCaches(components).filter((name) -> !sharedCaches.contains(name)),
+				(components) -> localCaches(components).filter((name) -> !sharedCaches.contains(name))
+					.filter(isRegion(components).negate()),
 				"When one instance updates or evicts an entry of this cache, the other instances keep the old"
 						+ " value.",
 				"Add the name of the cache to submarine.cluster.caches."));
+		checks.add(new Check("cache-region", (components) -> sharedCaches.stream().filter(isRegion(components)),
+				"This name in submarine.cluster.caches is a region of Hibernate's second-level cache. The property does not apply to Hibernate, so it does not prevent stale entities.",
+				"Remove the name from submarine.cluster.caches, and set spring.jpa.properties.hibernate.cache.use_second_level_cache to false."));
 		checks.add(new Check("quartz", when(Checks::hasUnclusteredQuartz),
 				"Quartz uses a job store that is in memory or not clustered, so every instance fires the "
 						+ "triggers.",
-				"Set spring.quartz.job-store-type to jdbc and enable org.quartz.jobStore.isClustered, or use "
-						+ "@Scheduled methods with the cluster scheduler."));
+				"Set spring.quartz.job-store-type to jdbc. In spring.quartz.properties, set org.quartz.jobStore.isClustered to true "
+						+ "and org.quartz.scheduler.instanceId to AUTO. Alternatively, replace Quartz with @Scheduled methods on the cluster scheduler."));
 		checks.add(new Check("second-level-cache", when(Checks::hasLocalSecondLevelCache),
 				"Hibernate's second-level cache does not see the changes that other instances make, so it "
 						+ "returns stale entities.",
-				"Cache only immutable entities, use a clustered cache provider, or set "
-						+ "hibernate.cache.use_second_level_cache to false."));
+				"Set spring.jpa.properties.hibernate.cache.use_second_level_cache to false, and do not enable the query cache. "
+						+ "The property submarine.cluster.caches does not apply to Hibernate. If the cached data never changes, ignore this finding."));
 		checks.add(new Check("rate-limiter", Checks::rateLimiters,
 				"This rate limiter counts the calls of each instance separately, so every instance allows the"
 						+ " full rate.",
-				"Use a Bucket4j bucket from the ClusterProxyManager bean."));
+				"Replace the rate limiter with a Bucket4j bucket from the ClusterProxyManager bean."));
 		checks.add(new Check("session-registry",
 				when((components) -> components.has(SECURITY + "core.session.SessionRegistryImpl",
 						SECURITY + "core.session.InMemoryReactiveSessionRegistry")),
 				"Spring Security's session registry knows only the logins on one instance, so maximumSessions"
 						+ " is not enforced across instances.",
-				"Store the sessions in the cluster, and use the auto-configured session registry."));
+				"Store the sessions in the cluster and remove your own session registry, so that the auto-configured registry is used."));
 		checks.add(new Check("oauth2-clients", when(Checks::hasLocalAuthorizedClients),
 				"The OAuth2 access and refresh tokens of a user exist only on the instance that obtained " + "them.",
-				"Store the sessions in the cluster and use the auto-configured authorized client repository, "
+				"Store the sessions in the cluster and remove your own authorized client service and repository, "
 						+ "or define an authorized client service that uses a database."));
 		checks.add(new Check("one-time-tokens",
 				when((components) -> components.has(SECURITY + "authentication.ott.InMemoryOneTimeTokenService",
@@ -101,7 +107,11 @@ final class Checks {
 						SECURITY + "oauth2.client.oidc.server.session.InMemoryReactiveOidcSessionRegistry")),
 				"An OIDC back-channel logout ends only the sessions that were created on the instance that "
 						+ "receives it.",
-				"Define an OidcSessionRegistry or ReactiveOidcSessionRegistry bean that uses a database."));
+				"Store the sessions in the cluster, and define an OidcSessionRegistry or ReactiveOidcSessionRegistry bean that uses a database."));
+		checks.add(new Check("oidc-logout-cookie", when(Checks::hasWrongLogoutCookie),
+				"An OIDC back-channel logout does not end any session, because Spring Security sends the session ID in a cookie that Spring Session does not recognize.",
+				"Set server.servlet.session.cookie.name to the name that the OidcBackChannelLogoutHandler uses (JSESSIONID by default), "
+						+ "and define a DefaultCookieSerializerCustomizer bean that calls setUseBase64Encoding(false)."));
 		checks.add(new Check("authorization-server",
 				when((components) -> components.has(
 						SECURITY + "oauth2.server.authorization.InMemoryOAuth2AuthorizationService",
@@ -120,6 +130,10 @@ final class Checks {
 				"The remember-me key is a random UUID. If it was generated at startup, other instances reject"
 						+ " the cookies of this instance.",
 				"Configure the same secret key on all instances."));
+		checks.add(new Check("remember-me-services", when(Checks::hasCustomRememberMe),
+				"The application has a custom RememberMeServices, which this report cannot verify. If it keeps recently rotated tokens in memory, "
+						+ "parallel requests to different instances fail with a CookieTheftException.",
+				"Review the class, move any such state to shared storage, and then ignore this finding."));
 		checks.add(new Check("signing-key",
 				when((components) -> components
 					.values("com.nimbusds.jose.jwk.source.ImmutableJWKSet", "getJWKSet.getKeys")
@@ -182,6 +196,22 @@ final class Checks {
 					"org.springframework.web.socket.sockjs.support.SockJsHttpRequestHandler"));
 	}
 
+	private static boolean hasCustomRememberMe(Components components) {
+		return components.ofType(SECURITY + "web.authentication.RememberMeServices")
+			.anyMatch((services) -> !AopProxyUtils.ultimateTargetClass(services)
+				.getName()
+				.startsWith("org.springframework."));
+	}
+
+	private static boolean hasWrongLogoutCookie(Components components) {
+		String serializer = "org.springframework.session.web.http.DefaultCookieSerializer";
+		return components.defines("org.springframework.session.web.http.SessionRepositoryFilter") && components
+			.values(SECURITY + "config.annotation.web.configurers.oauth2.client.OidcBackChannelLogoutHandler",
+					"sessionCookieName")
+			.anyMatch((name) -> !components.values(serializer, "cookieName").allMatch(name::equals)
+					|| components.values(serializer, "useBase64Encoding").anyMatch(Boolean.TRUE::equals));
+	}
+
 	private static boolean hasGeneratedPassword(Components components) {
 		String boot = "org.springframework.boot.security.autoconfigure.";
 		return components.has(boot + "UserDetailsServiceAutoConfiguration",
@@ -238,9 +268,25 @@ final class Checks {
 					.anyMatch((cache) -> isLocalCache(cache.getNativeCache()))));
 		// Most managers create a cache on first use, which is usually after this check.
 		boolean allLocal = !managers.isEmpty() && managers.stream().allMatch(Checks::isLocalCache);
-		return allLocal ? Stream.concat(existing, components.ofType(CacheOperationSource.class)
-			.flatMap((source) -> components.beans().values().stream().flatMap((bean) -> declaredCaches(source, bean))))
-				: existing;
+		return allLocal ? Stream.concat(existing, declaredCaches(components)) : existing;
+	}
+
+	/**
+	 * Recognizes the caches that only Hibernate uses. Spring's cache manager lists them
+	 * if it shares a JCache manager with Hibernate, but Hibernate bypasses Spring's
+	 * caches.
+	 */
+	private static Predicate<String> isRegion(Components components) {
+		Set<String> regions = new HashSet<>(HibernateRegions.names(components));
+		if (!regions.isEmpty()) {
+			declaredCaches(components).forEach(regions::remove);
+		}
+		return regions::contains;
+	}
+
+	private static Stream<String> declaredCaches(Components components) {
+		return components.ofType(CacheOperationSource.class)
+			.flatMap((source) -> components.beans().values().stream().flatMap((bean) -> declaredCaches(source, bean)));
 	}
 
 	private static Stream<String> declaredCaches(CacheOperationSource source, Object bean) {
@@ -259,12 +305,8 @@ final class Checks {
 	}
 
 	private static boolean hasLocalSecondLevelCache(Components components) {
-		return Stream
-			.concat(components.ofType("org.hibernate.SessionFactory"),
-					components.values("org.springframework.orm.jpa.AbstractEntityManagerFactoryBean",
-							"getNativeEntityManagerFactory"))
-			.filter((factory) -> components.is(factory, "org.hibernate.SessionFactory")
-					&& Components.read(factory, "getCache.getCacheRegionNames").findAny().isPresent())
+		return HibernateRegions.factories(components)
+			.filter((factory) -> Components.read(factory, "getCache.getCacheRegionNames").findAny().isPresent())
 			.flatMap((factory) -> Components.read(factory, "getCache.getRegionFactory"))
 			.filter((regions) -> components.is(regions, "org.hibernate.cache.jcache.internal.JCacheRegionFactory"))
 			.flatMap((regions) -> Components.read(regions, "getCacheManager"))
