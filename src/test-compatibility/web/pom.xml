@@ -54,6 +54,16 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-webmvc-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.seleniumhq.selenium</groupId>
 			<artifactId>selenium-chrome-driver</artifactId>
 			<scope>test</scope>
@@ -88,6 +98,7 @@
 								<root>${maven.multiModuleProjectDirectory}/src/test-integration/src/test/java</root>
 							</compileSourceRoots>
 							<testIncludes>
+								<include>**/saml2/**/*.java</include>
 								<include>**/browser/Chat*.java</include>
 								<include>**/compatibility/*.java</include>
 								<include>**/browser/Chromium.java</include>

@@ -70,7 +70,7 @@ final class Layers {
 			entry("bridge.session",
 					plus(API, "internal.node", "internal.protocol", "internal.quota", "internal.security",
 							"internal.topic")),
-			entry("bridge.security", Set.of("bridge.session")),
+			entry("bridge.security", Set.of("bridge.session", "internal.security")),
 			entry("bridge.shedlock", plus(API, "internal.client", "internal.lock")),
 			entry("bridge.scheduling", plus(API, "internal.job", "internal.node")),
 			entry("internal.health", plus(API, "internal.node")),

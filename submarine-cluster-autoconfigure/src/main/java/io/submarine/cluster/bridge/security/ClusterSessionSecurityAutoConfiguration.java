@@ -2,6 +2,7 @@ package io.submarine.cluster.bridge.security;
 
 import io.submarine.cluster.bridge.session.ClusterSessionRepository;
 import io.submarine.cluster.bridge.session.ReactiveClusterSessionRepository;
+import io.submarine.cluster.bridge.session.StoredAttributes;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -47,6 +48,12 @@ final class ClusterSessionSecurityAutoConfiguration {
 			return new SpringSessionBackedSessionRegistry<>(sessions);
 		}
 
+		@Bean("submarine.samlCookieCheck")
+		@ConditionalOnClass(name = SamlCookieCheck.FILTER)
+		SamlCookieCheck samlCookieCheck(ConfigurableListableBeanFactory beans) {
+			return new SamlCookieCheck(beans);
+		}
+
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(OAuth2AuthorizedClient.class)
 		@ConditionalOnMissingBean({ OAuth2AuthorizedClientService.class, OAuth2AuthorizedClientRepository.class })
@@ -55,8 +62,13 @@ final class ClusterSessionSecurityAutoConfiguration {
 			@Bean("submarine.authorizedClientRepository")
 			OAuth2AuthorizedClientRepository authorizedClientRepository(
 					ObjectProvider<ClientRegistrationRepository> registrations,
-					ObjectProvider<OAuth2AuthorizedClientService> service) {
-				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject);
+					ObjectProvider<OAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+			}
+
+			@Bean("submarine.lockedRefreshPostProcessor")
+			static LockedRefreshPostProcessor lockedRefreshPostProcessor() {
+				return new LockedRefreshPostProcessor();
 			}
 
 			@Bean("submarine.authorizedClientServiceCheck")
@@ -88,8 +100,13 @@ final class ClusterSessionSecurityAutoConfiguration {
 			@Bean("submarine.reactiveAuthorizedClientRepository")
 			ServerOAuth2AuthorizedClientRepository authorizedClientRepository(
 					ObjectProvider<ReactiveClientRegistrationRepository> registrations,
-					ObjectProvider<ReactiveOAuth2AuthorizedClientService> service) {
-				return new WebSessionAuthorizedClientRepository(registrations::getObject, service::getObject);
+					ObjectProvider<ReactiveOAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+				return new WebSessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+			}
+
+			@Bean("submarine.lockedRefreshPostProcessor")
+			static LockedRefreshPostProcessor lockedRefreshPostProcessor() {
+				return new LockedRefreshPostProcessor();
 			}
 
 			@Bean("submarine.reactiveAuthorizedClientServiceCheck")

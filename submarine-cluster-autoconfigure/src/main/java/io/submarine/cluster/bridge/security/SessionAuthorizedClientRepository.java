@@ -2,8 +2,12 @@ package io.submarine.cluster.bridge.security;
 
 import java.util.function.Supplier;
 
+import io.submarine.cluster.bridge.session.StoredAttributes;
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.security.RateLimitedLog;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSession;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.security.core.Authentication;
@@ -14,7 +18,6 @@ import org.springframework.security.oauth2.client.registration.ClientRegistratio
 import org.springframework.security.oauth2.client.web.AuthenticatedPrincipalOAuth2AuthorizedClientRepository;
 import org.springframework.security.oauth2.client.web.OAuth2AuthorizedClientRepository;
 import org.springframework.util.function.SingletonSupplier;
-import org.springframework.web.util.WebUtils;
 
 /**
  * Keeps the tokens of the authorization code grant in the servlet session, and leaves all
@@ -26,8 +29,13 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 
 	private final Supplier<OAuth2AuthorizedClientRepository> otherGrants;
 
+	private final StoredAttributes cluster;
+
+	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(RequestTokens.class));
+
 	SessionAuthorizedClientRepository(Supplier<ClientRegistrationRepository> registrations,
-			Supplier<OAuth2AuthorizedClientService> service) {
+			Supplier<OAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+		this.cluster = cluster;
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
 		this.otherGrants = SingletonSupplier
 			.of(() -> new AuthenticatedPrincipalOAuth2AuthorizedClientRepository(service.get()))::obtain;
@@ -44,8 +52,11 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 		if (!SessionTokens.supports(registration)) {
 			return this.otherGrants.get().loadAuthorizedClient(registrationId, principal, request);
 		}
-		Object attribute = WebUtils.getSessionAttribute(request, SessionTokens.attributeName(registrationId));
-		return (T) SessionTokens.restore(attribute, registration, principal);
+		HttpSession session = request.getSession(false);
+		return (session != null)
+				? (T) RequestTokens.await(tokens(registrationId, principal, request, session).load(registration))
+					.orElse(null)
+				: null;
 	}
 
 	@Override
@@ -53,9 +64,8 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 			HttpServletRequest request, HttpServletResponse response) {
 		ClientRegistration registration = client.getClientRegistration();
 		if (SessionTokens.supports(registration)) {
-			request.getSession()
-				.setAttribute(SessionTokens.attributeName(registration.getRegistrationId()),
-						SessionTokens.of(client, principal));
+			RequestTokens.await(tokens(registration.getRegistrationId(), principal, request, request.getSession())
+				.save(client, this.log));
 		}
 		else {
 			this.otherGrants.get().saveAuthorizedClient(client, principal, request, response);
@@ -65,8 +75,27 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 	@Override
 	public void removeAuthorizedClient(String registrationId, Authentication principal, HttpServletRequest request,
 			HttpServletResponse response) {
-		WebUtils.setSessionAttribute(request, SessionTokens.attributeName(registrationId), null);
+		HttpSession session = request.getSession(false);
+		if (session != null) {
+			RequestTokens.await(tokens(registrationId, principal, request, session).remove());
+		}
 		this.otherGrants.get().removeAuthorizedClient(registrationId, principal, request, response);
+	}
+
+	private RequestTokens tokens(String registrationId, Authentication principal, HttpServletRequest request,
+			HttpSession session) {
+		StoredAttributes.Key key = SessionTokens.key(session.getId(), session.getCreationTime(), registrationId,
+				principal);
+		// With WebClient, several threads can work for one request.
+		synchronized (session) {
+			if (request.getAttribute(key.toString()) instanceof RequestTokens existing) {
+				return existing;
+			}
+			RequestTokens tokens = new RequestTokens(this.cluster, key, session.getAttribute(key.name()),
+					(value) -> session.setAttribute(key.name(), value.orElse(null)));
+			request.setAttribute(key.toString(), tokens);
+			return tokens;
+		}
 	}
 
 }

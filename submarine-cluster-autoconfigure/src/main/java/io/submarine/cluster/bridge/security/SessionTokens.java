@@ -1,7 +1,12 @@
 package io.submarine.cluster.bridge.security;
 
 import java.io.Serializable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
+import io.submarine.cluster.bridge.session.StoredAttributes;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.security.authentication.AuthenticationTrustResolver;
@@ -28,9 +33,8 @@ record SessionTokens(String owner, String principalName, OAuth2AccessToken acces
 
 	private static final AuthenticationTrustResolver TRUST = new AuthenticationTrustResolverImpl();
 
-	static SessionTokens of(OAuth2AuthorizedClient client, @Nullable Authentication user) {
-		return new SessionTokens(nameOf(user), client.getPrincipalName(), client.getAccessToken(),
-				client.getRefreshToken());
+	static SessionTokens of(OAuth2AuthorizedClient client, String owner) {
+		return new SessionTokens(owner, client.getPrincipalName(), client.getAccessToken(), client.getRefreshToken());
 	}
 
 	/**
@@ -44,24 +48,27 @@ record SessionTokens(String owner, String principalName, OAuth2AccessToken acces
 	}
 
 	/**
-	 * Returns the name of the attribute. Each registration has a separate attribute, so
-	 * that parallel requests can refresh the tokens of different registrations.
+	 * Identifies the attribute. Each registration has a separate attribute, so that
+	 * parallel requests can refresh the tokens of different registrations.
 	 */
-	static String attributeName(String registrationId) {
-		return "submarine.authorizedClient." + registrationId;
+	static StoredAttributes.Key key(String sessionId, long createdMillis, String registrationId,
+			@Nullable Authentication user) {
+		return new StoredAttributes.Key(sessionId, nameOf(user), createdMillis,
+				"submarine.authorizedClient." + registrationId);
 	}
 
 	/**
-	 * Restores an authorized client if the attribute belongs to the given user. A session
-	 * can pass from one user to another, because a login keeps the existing attributes.
+	 * Returns the tokens in an attribute if they belong to the given user. A session can
+	 * pass from one user to another, because a login keeps the existing attributes.
 	 */
-	static @Nullable OAuth2AuthorizedClient restore(@Nullable Object attribute, ClientRegistration registration,
-			@Nullable Authentication user) {
-		if (attribute instanceof SessionTokens tokens && tokens.owner().equals(nameOf(user))) {
-			return new OAuth2AuthorizedClient(registration, tokens.principalName(), tokens.accessToken(),
-					tokens.refreshToken());
-		}
-		return null;
+	static Optional<SessionTokens> ownedBy(String user, @Nullable Object attribute) {
+		return (attribute instanceof SessionTokens tokens && tokens.owner().equals(user)) ? Optional.of(tokens)
+				: Optional.empty();
+	}
+
+	boolean isRefreshDue(Duration clockSkew) {
+		Instant expiry = this.accessToken.getExpiresAt();
+		return this.refreshToken != null && expiry != null && Clock.SYSTEM.instant().isAfter(expiry.minus(clockSkew));
 	}
 
 	private static String nameOf(@Nullable Authentication user) {

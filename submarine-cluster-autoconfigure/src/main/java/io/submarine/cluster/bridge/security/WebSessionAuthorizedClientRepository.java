@@ -1,7 +1,13 @@
 package io.submarine.cluster.bridge.security;
 
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.bridge.session.StoredAttributes;
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.security.RateLimitedLog;
 import reactor.core.publisher.Mono;
 
 import org.springframework.security.core.Authentication;
@@ -24,8 +30,13 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 
 	private final Supplier<ServerOAuth2AuthorizedClientRepository> otherGrants;
 
+	private final StoredAttributes cluster;
+
+	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(RequestTokens.class));
+
 	WebSessionAuthorizedClientRepository(Supplier<ReactiveClientRegistrationRepository> registrations,
-			Supplier<ReactiveOAuth2AuthorizedClientService> service) {
+			Supplier<ReactiveOAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+		this.cluster = cluster;
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
 		this.otherGrants = SingletonSupplier
 			.of(() -> new AuthenticatedPrincipalServerOAuth2AuthorizedClientRepository(service.get()))::obtain;
@@ -39,10 +50,8 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 			if (!SessionTokens.supports(registration)) {
 				return this.otherGrants.get().<T>loadAuthorizedClient(registrationId, principal, exchange);
 			}
-			return exchange.getSession().flatMap((session) -> {
-				Object attribute = session.getAttribute(SessionTokens.attributeName(registrationId));
-				return Mono.justOrEmpty((T) SessionTokens.restore(attribute, registration, principal));
-			});
+			return withTokens(registrationId, principal, exchange, (tokens) -> tokens.load(registration))
+				.flatMap((client) -> Mono.justOrEmpty((T) client.orElse(null)));
 		});
 	}
 
@@ -53,18 +62,31 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 		if (!SessionTokens.supports(registration)) {
 			return this.otherGrants.get().saveAuthorizedClient(client, principal, exchange);
 		}
-		String name = SessionTokens.attributeName(registration.getRegistrationId());
-		return exchange.getSession()
-			.doOnNext((session) -> session.getAttributes().put(name, SessionTokens.of(client, principal)))
+		return withTokens(registration.getRegistrationId(), principal, exchange,
+				(tokens) -> tokens.save(client, this.log))
 			.then();
 	}
 
 	@Override
 	public Mono<Void> removeAuthorizedClient(String registrationId, Authentication principal,
 			ServerWebExchange exchange) {
-		return exchange.getSession()
-			.doOnNext((session) -> session.getAttributes().remove(SessionTokens.attributeName(registrationId)))
+		return withTokens(registrationId, principal, exchange, RequestTokens::remove)
 			.then(this.otherGrants.get().removeAuthorizedClient(registrationId, principal, exchange));
+	}
+
+	private <T> Mono<T> withTokens(String registrationId, Authentication principal, ServerWebExchange exchange,
+			Function<RequestTokens, CompletableFuture<? extends T>> operation) {
+		return exchange.getSession().flatMap((session) -> {
+			StoredAttributes.Key key = SessionTokens.key(session.getId(), session.getCreationTime().toEpochMilli(),
+					registrationId, principal);
+			Map<String, Object> attributes = session.getAttributes();
+			Object tokens = exchange.getAttributes()
+				.computeIfAbsent(key.toString(),
+						(name) -> new RequestTokens(this.cluster, key, attributes.get(key.name()),
+								(value) -> value.ifPresentOrElse((present) -> attributes.put(key.name(), present),
+										() -> attributes.remove(key.name()))));
+			return ReactiveLockedRefresh.toMono(operation.apply((RequestTokens) tokens));
+		});
 	}
 
 }

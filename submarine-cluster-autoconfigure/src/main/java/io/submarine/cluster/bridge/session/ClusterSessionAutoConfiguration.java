@@ -48,6 +48,7 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
+import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.web.server.session.WebSessionManager;
@@ -160,6 +161,11 @@ final class ClusterSessionAutoConfiguration {
 			return new ClusterSessionRepository(store);
 		}
 
+		@Bean("submarine.storedSessionAttributes")
+		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterNode> nodes, Cluster cluster) {
+			return new StoredAttributes(store, ClusterNode.find(nodes, cluster).orElseThrow());
+		}
+
 		@Bean("submarine.sessionEvents")
 		SessionEvents sessionEvents(SessionStore store, ClusterSessionRepository repository,
 				ApplicationContext context) {
@@ -184,6 +190,23 @@ final class ClusterSessionAutoConfiguration {
 			registration
 				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
 			return registration;
+		}
+
+		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(name = "org.springframework.test.web.servlet.MockMvc")
+		static final class MockMvcConfiguration {
+
+			@Bean("submarine.mockSessionFilter")
+			FilterRegistrationBean<MockSessionFilter> mockSessionFilter(SessionProperties properties,
+					ClusterSessionRepository repository, ObjectProvider<SessionRepositoryFilter<?>> springSession) {
+				FilterRegistrationBean<MockSessionFilter> registration = new FilterRegistrationBean<>(
+						new MockSessionFilter(repository, springSession::getObject));
+				registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+				registration
+					.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
+				return registration;
+			}
+
 		}
 
 		@Configuration(proxyBeanMethods = false)
@@ -219,6 +242,11 @@ final class ClusterSessionAutoConfiguration {
 		@Bean("submarine.sessionRepository")
 		ReactiveClusterSessionRepository sessionRepository(SessionStore store) {
 			return new ReactiveClusterSessionRepository(store);
+		}
+
+		@Bean("submarine.storedSessionAttributes")
+		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterNode> nodes, Cluster cluster) {
+			return new StoredAttributes(store, ClusterNode.find(nodes, cluster).orElseThrow());
 		}
 
 		@Bean("submarine.sessionEvents")

@@ -506,6 +506,16 @@ final class SessionStore {
 		}
 	}
 
+	/** Reads a session without falling back to a copy that may be outdated. */
+	CompletableFuture<Optional<StoredSession>> findLatest(String id) {
+		return read(key(id));
+	}
+
+	/** Saves a session unless another caller has changed it since it was loaded. */
+	CompletableFuture<Boolean> saveIfLatest(ClusterSession session) {
+		return commit(session.stored(), session.changes()).thenApply(Optional::isPresent);
+	}
+
 	TopicSubscription subscribe(TopicListener<ByteString> listener) {
 		return this.topics.subscribeBytes(HttpSessionEvent.topic(this.sessionPrefix), listener);
 	}

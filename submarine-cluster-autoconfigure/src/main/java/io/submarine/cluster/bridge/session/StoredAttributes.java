@@ -1,0 +1,129 @@
+package io.submarine.cluster.bridge.session;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.quota.TransientEntries;
+import io.submarine.cluster.lock.ClusterLocks;
+
+import org.springframework.session.Session;
+
+/**
+ * Accesses a session attribute directly in the cluster, bypassing the request's copy of
+ * the session. This class is public only for the library's integration with Spring
+ * Security, and is not part of the API.
+ * <p>
+ * This class is thread-safe and never blocks. If the cluster fails, the futures fail with
+ * a {@link SessionUnavailableException}.
+ */
+public final class StoredAttributes {
+
+	private final SessionStore store;
+
+	private final TransientEntries entries;
+
+	private final ClusterLocks locks;
+
+	StoredAttributes(SessionStore store, ClusterNode node) {
+		this.store = store;
+		this.entries = node.transientEntries();
+		this.locks = node.locks();
+	}
+
+	/**
+	 * Atomically reads an attribute and replaces its value.
+	 * @param key the attribute
+	 * @param change returns the new value, or its argument if nothing is to be written.
+	 * It is called again after a conflict
+	 * @return a copy of the session after the change, or an empty result if the cluster
+	 * does not contain the session
+	 */
+	public CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change) {
+		return update(key, change, Clock.SYSTEM.nanoTime()).exceptionally((failure) -> {
+			throw this.store.translate(failure);
+		});
+	}
+
+	private CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change, long start) {
+		return find(key).thenComposeAsync((found) -> {
+			ClusterSession session = found.flatMap(this.store::open).orElse(null);
+			CompletableFuture<Optional<Session>> result = CompletableFuture
+				.completedFuture(Optional.ofNullable(session));
+			if (session == null) {
+				return result;
+			}
+			Optional<Object> before = Optional.ofNullable(session.getAttribute(key.name()));
+			Optional<Object> after = change.apply(before);
+			if (after.equals(before)) {
+				return result;
+			}
+			session.setAttribute(key.name(), after.orElse(null));
+			return this.store.saveIfLatest(session)
+				.thenComposeAsync((saved) -> saved ? result : retry(key, change, start), this.entries.steps());
+		}, this.entries.steps());
+	}
+
+	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {
+		Duration timeout = this.entries.operationTimeout();
+		if (Clock.SYSTEM.nanoTime() - start > timeout.toNanos()) {
+			throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
+					"Saving the session attribute '%s' failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
+						.formatted(key.name(), timeout.toMillis()),
+					null);
+		}
+		return update(key, change, start);
+	}
+
+	private CompletableFuture<Optional<StoredSession>> find(Key key) {
+		return this.store.findLatest(key.sessionId())
+			.thenCompose((found) -> found.isPresent() ? CompletableFuture.completedFuture(List.of(found.get()))
+					: this.store.findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), key.user()))
+			.thenApply((candidates) -> candidates.stream()
+				.filter((stored) -> stored.record().created().toEpochMilli() == key.createdMillis())
+				.findFirst());
+	}
+
+	/**
+	 * Acquires a cluster lock for an attribute. The lock is not bound to the calling
+	 * thread, so it does not affect the application's transactions.
+	 * @param key the attribute
+	 * @param wait the maximum time to wait for other holders
+	 * @return the action that releases the lock, which the caller must run
+	 */
+	public CompletableFuture<Runnable> lock(Key key, Duration wait) {
+		CompletableFuture<Runnable> acquired = new CompletableFuture<>();
+		String name = key.name() + "/" + TransientEntries.hash(key.createdMillis() + "/" + key.user());
+		var unused = this.locks.withLock(name, wait, (lock) -> {
+			CompletableFuture<Boolean> released = new CompletableFuture<>();
+			acquired.complete(() -> released.complete(true));
+			return released;
+		}).exceptionally((failure) -> acquired.completeExceptionally(this.store.translate(failure)));
+		return acquired;
+	}
+
+	/**
+	 * Identifies an attribute. The user and the creation time still identify the session
+	 * after a parallel request has changed its ID.
+	 *
+	 * @param sessionId the ID of the session
+	 * @param user the name of the session's user
+	 * @param createdMillis the creation time of the session
+	 * @param name the name of the attribute
+	 */
+	public record Key(String sessionId, String user, long createdMillis, String name) {
+
+		/** Omits the session ID, because it is confidential. */
+		@Override
+		public String toString() {
+			return this.name + "/" + this.user + "/" + this.createdMillis;
+		}
+
+	}
+
+}
