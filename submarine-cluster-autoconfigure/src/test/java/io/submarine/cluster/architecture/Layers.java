@@ -69,7 +69,7 @@ final class Layers {
 			entry("bridge.integration", plus(API, "internal.lock")),
 			entry("bridge.session",
 					plus(API, "internal.node", "internal.protocol", "internal.quota", "internal.security",
-							"internal.topic")),
+							"internal.topic", "internal.lock")),
 			entry("bridge.security", Set.of("bridge.session", "internal.security")),
 			entry("bridge.shedlock", plus(API, "internal.client", "internal.lock")),
 			entry("bridge.scheduling", plus(API, "internal.job", "internal.node")),

@@ -192,21 +192,16 @@ final class ClusterSessionAutoConfiguration {
 			return registration;
 		}
 
-		@Configuration(proxyBeanMethods = false)
+		@Bean("submarine.mockSessionFilter")
 		@ConditionalOnClass(name = "org.springframework.test.web.servlet.MockMvc")
-		static final class MockMvcConfiguration {
-
-			@Bean("submarine.mockSessionFilter")
-			FilterRegistrationBean<MockSessionFilter> mockSessionFilter(SessionProperties properties,
-					ClusterSessionRepository repository, ObjectProvider<SessionRepositoryFilter<?>> springSession) {
-				FilterRegistrationBean<MockSessionFilter> registration = new FilterRegistrationBean<>(
-						new MockSessionFilter(repository, springSession::getObject));
-				registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
-				registration
-					.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
-				return registration;
-			}
-
+		FilterRegistrationBean<MockSessionFilter> mockSessionFilter(SessionProperties properties,
+				ClusterSessionRepository repository, ObjectProvider<SessionRepositoryFilter<?>> springSession) {
+			FilterRegistrationBean<MockSessionFilter> registration = new FilterRegistrationBean<>(
+					new MockSessionFilter(repository, springSession::getObject));
+			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+			registration
+				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
+			return registration;
 		}
 
 		@Configuration(proxyBeanMethods = false)

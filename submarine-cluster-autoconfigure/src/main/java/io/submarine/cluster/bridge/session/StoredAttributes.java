@@ -8,9 +8,9 @@ import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.quota.TransientEntries;
-import io.submarine.cluster.lock.ClusterLocks;
 
 import org.springframework.session.Session;
 
@@ -28,7 +28,7 @@ public final class StoredAttributes {
 
 	private final TransientEntries entries;
 
-	private final ClusterLocks locks;
+	private final TicketLocks locks;
 
 	StoredAttributes(SessionStore store, ClusterNode node) {
 		this.store = store;
@@ -99,7 +99,7 @@ public final class StoredAttributes {
 	public CompletableFuture<Runnable> lock(Key key, Duration wait) {
 		CompletableFuture<Runnable> acquired = new CompletableFuture<>();
 		String name = key.name() + "/" + TransientEntries.hash(key.createdMillis() + "/" + key.user());
-		var unused = this.locks.withLock(name, wait, (lock) -> {
+		var unused = this.locks.withLock(name, wait, this.entries.steps(), (lock) -> {
 			CompletableFuture<Boolean> released = new CompletableFuture<>();
 			acquired.complete(() -> released.complete(true));
 			return released;
