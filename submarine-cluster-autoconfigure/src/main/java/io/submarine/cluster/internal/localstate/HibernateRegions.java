@@ -31,7 +31,7 @@ final class HibernateRegions {
 		return factories(components).flatMap(HibernateRegions::namesOfFactory).toList();
 	}
 
-	private static Stream<String> namesOfFactory(Object factory) {
+	static Stream<String> namesOfFactory(Object factory) {
 		List<Object> names = new ArrayList<>(
 				List.of("default-update-timestamps-region", "default-query-results-region"));
 		Components.read(factory, "getCache.getCacheRegionNames").forEach(names::add);
