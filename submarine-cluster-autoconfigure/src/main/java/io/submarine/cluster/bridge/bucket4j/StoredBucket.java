@@ -34,7 +34,7 @@ final class StoredBucket extends MutableBucketEntry {
 	 * unknown
 	 */
 	StoredBucket(GetResult found, boolean strict, long nowNanos) {
-		super(found.hasEntry() ? found.getEntry().getValue().toByteArray() : null);
+		super(found.hasEntry() ? BucketReader.read(found.getEntry().getValue().toByteArray()) : null);
 		this.found = found;
 		this.strict = strict;
 		this.nowNanos = nowNanos;
@@ -71,9 +71,8 @@ final class StoredBucket extends MutableBucketEntry {
 		BucketState restored = BucketState.createInitialState(limits, state.getMathType(), usedAt);
 		restored.refillAllBandwidth(usedAt);
 		// Bucket4j deducts the same number from every limit. Fill the smaller limits
-		// beyond
-		// their capacity first, so that a day's consumption does not overdraw a limit per
-		// minute.
+		// beyond their capacity first, so that a day's consumption does not overdraw a
+		// limit per minute.
 		restored.setConfiguration(new BucketConfiguration(Stream.of(limits.getBandwidths())
 			.map((limit) -> Bandwidth.builder()
 				.capacity(Math.max(limit.getCapacity(), Math.min(tokens, capacity)))

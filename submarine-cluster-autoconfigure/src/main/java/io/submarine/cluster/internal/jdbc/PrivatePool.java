@@ -182,7 +182,8 @@ final class PrivatePool implements ConnectionSource {
 			throw unwrap(Objects.requireNonNull(ex.getCause()));
 		}
 		catch (TimeoutException ex) {
-			throw new SQLException("The login did not complete within %s s".formatted(RECONNECT_MILLIS / 1000), "08001", ex);
+			throw new SQLException("The login did not complete within %s s".formatted(RECONNECT_MILLIS / 1000), "08001",
+					ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -193,7 +194,8 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	private static SQLException unwrap(Throwable failure) {
-		return (failure.getCause() instanceof SQLException cause) ? cause : new SQLException(failure.getMessage(), failure);
+		return (failure.getCause() instanceof SQLException cause) ? cause
+				: new SQLException(failure.getMessage(), failure);
 	}
 
 	/**
@@ -322,7 +324,8 @@ final class PrivatePool implements ConnectionSource {
 					|| String.valueOf(getDataSourceClassName()).startsWith("org.postgresql.")) {
 				properties.setProperty("prepareThreshold", "0");
 				// The driver ignores the JVM-wide login timeout, and would wait forever.
-				properties.setProperty("socketTimeout", Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));
+				properties.setProperty("socketTimeout",
+						Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));
 			}
 			return properties;
 		}

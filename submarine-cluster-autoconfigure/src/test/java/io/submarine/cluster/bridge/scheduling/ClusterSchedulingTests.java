@@ -142,7 +142,8 @@ class ClusterSchedulingTests {
 		lifecycle.setTimeoutPerShutdownPhase(Duration.ofHours(1).toMillis());
 		lifecycle.setTimeoutForShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE, 100);
 		try {
-			assertThat(CompletableFuture.runAsync(context::close, (task) -> new Thread(task).start())).succeedsWithin(Duration.ofSeconds(30));
+			assertThat(CompletableFuture.runAsync(context::close, (task) -> new Thread(task).start()))
+				.succeedsWithin(Duration.ofSeconds(30));
 		}
 		finally {
 			run.finish.complete(null);

@@ -208,7 +208,8 @@ class PostgresTests {
 			String location = bouncer.route(this.url);
 			open("shop", location).insertCluster(ROW);
 			JdbcTemplate application = new JdbcTemplate(new DriverManagerDataSource(location));
-			assertThat(application.queryForObject("SHOW transaction_isolation", String.class)).isEqualTo("serializable");
+			assertThat(application.queryForObject("SHOW transaction_isolation", String.class))
+				.isEqualTo("serializable");
 		}
 	}
 
@@ -219,7 +220,8 @@ class PostgresTests {
 		pool.get().close();
 		pool.reset();
 		try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-			application.setJdbcUrl("jdbc:postgresql://127.0.0.1:%s/shop?sslmode=disable".formatted(silent.getLocalPort()));
+			application
+				.setJdbcUrl("jdbc:postgresql://127.0.0.1:%s/shop?sslmode=disable".formatted(silent.getLocalPort()));
 			assertTimeoutPreemptively(LIMIT, () -> {
 				assertThatExceptionOfType(SQLException.class).isThrownBy(pool::get);
 				try (Socket login = silent.accept()) {
@@ -260,8 +262,9 @@ class PostgresTests {
 			logins.release();
 		}
 		await().atMost(LIMIT)
-			.until(() -> !logins.hasQueuedThreads() && this.admin.queryForList(
-					"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
+			.until(() -> !logins.hasQueuedThreads() && this.admin
+				.queryForList(
+						"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()")
 				.isEmpty());
 	}
 

@@ -118,7 +118,9 @@ final class Election implements LeaderElection {
 	}
 
 	private Loop.Task scheduleListenerWarning() {
-		return this.locks.schedule(() -> logger
+		return this.locks
+			.schedule(
+					() -> logger
 						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "
 								+ "returned after {} ms. Use a separate thread in the listener to perform long-running "
 								+ "work or to close the application context.", this.name, this.pause.toMillis()),

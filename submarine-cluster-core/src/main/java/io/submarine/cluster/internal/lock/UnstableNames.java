@@ -26,9 +26,10 @@ final class UnstableNames {
 		}
 		Matcher identity = IDENTITY.matcher(name);
 		if (identity.find() && this.reported.compareAndSet(false, true)) {
-			logger.warn("A lock name contains '{}', which looks like an object without a toString() method. Equal objects "
-					+ "can then select different locks, which do not exclude each other. Build the name or the key from "
-					+ "the properties of the object. This warning is logged only once.", identity.group());
+			logger
+				.warn("A lock name contains '{}', which looks like an object without a toString() method. Equal objects "
+						+ "can then select different locks, which do not exclude each other. Build the name or the key from "
+						+ "the properties of the object. This warning is logged only once.", identity.group());
 		}
 	}
 

@@ -22,10 +22,12 @@ class UnstableNamesTests {
 	private final StateMachineClient client = new StateMachineClient();
 
 	@ParameterizedTest
-	@ValueSource(strings = { "orders/a:com.example.Order$Id@555279de", "[B@17aeff7c", "Key[ids=[Ljava.lang.Long;@7aeff7c]" })
+	@ValueSource(
+			strings = { "orders/a:com.example.Order$Id@555279de", "[B@17aeff7c", "Key[ids=[Ljava.lang.Long;@7aeff7c]" })
 	void nameWithAnIdentityHashCodeIsReportedOnce(String name, CapturedOutput output) {
-		TicketLocks locks = new TicketLocks(this.client, () -> "a", Duration.ofSeconds(6), Duration.ofSeconds(30), (event) -> {
-		});
+		TicketLocks locks = new TicketLocks(this.client, () -> "a", Duration.ofSeconds(6), Duration.ofSeconds(30),
+				(event) -> {
+				});
 		try {
 			locks.acquire("users/Jane.Doe@facade.example").close();
 			assertThat(output).doesNotContain(WARNING);
