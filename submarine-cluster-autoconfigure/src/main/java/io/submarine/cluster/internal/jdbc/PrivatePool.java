@@ -3,10 +3,13 @@ package io.submarine.cluster.internal.jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -40,6 +43,8 @@ final class PrivatePool implements ConnectionSource {
 	 */
 	private static final long LOGIN_MILLIS = 15_000;
 
+	private static final long MAX_LOGIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
 	private static final long VALIDATION_MILLIS = 3_000;
 
 	/**
@@ -64,6 +69,8 @@ final class PrivatePool implements ConnectionSource {
 	private final String name;
 
 	private final Clock clock;
+
+	private final Queue<Login> logins = new ArrayDeque<>();
 
 	private @Nullable HikariPool pool;
 
@@ -174,7 +181,7 @@ final class PrivatePool implements ConnectionSource {
 					if (!result.complete(created)) {
 						shutDown(created);
 					}
-				}, (task) -> DaemonThreads.start(this.name, config.getThreadFactory(), task));
+				}, (task) -> startLogin(task, config));
 				CompletableFuture.anyOf(result, attempt).get(RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
 			}
 		}
@@ -191,6 +198,19 @@ final class PrivatePool implements ConnectionSource {
 		}
 		this.next = new CompletableFuture<>();
 		return result.join();
+	}
+
+	/**
+	 * Starts a login, and interrupts old logins so that their threads do not accumulate.
+	 */
+	private void startLogin(Runnable task, HikariConfig config) {
+		long now = this.clock.nanoTime();
+		while (!this.logins.isEmpty() && now - this.logins.element().startedNanos() >= MAX_LOGIN_NANOS) {
+			this.logins.remove().task().cancel(true);
+		}
+		FutureTask<Boolean> login = new FutureTask<>(task, true);
+		this.logins.add(new Login(login, now));
+		DaemonThreads.start(this.name, config.getThreadFactory(), login);
 	}
 
 	private static SQLException unwrap(Throwable failure) {
@@ -281,6 +301,9 @@ final class PrivatePool implements ConnectionSource {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	private record Login(FutureTask<?> task, long startedNanos) {
 	}
 
 	/**

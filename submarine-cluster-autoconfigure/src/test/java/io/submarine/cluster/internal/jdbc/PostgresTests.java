@@ -268,6 +268,36 @@ class PostgresTests {
 				.isEmpty());
 	}
 
+	@Test
+	void loginThatHangsForAMinuteIsInterrupted() throws SQLException {
+		AtomicInteger attempts = new AtomicInteger();
+		CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+		HikariDataSource application = new HikariDataSource();
+		application.setDataSource(new DriverManagerDataSource(this.url) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				try {
+					if (attempts.incrementAndGet() == 2) {
+						new Semaphore(0).acquire();
+					}
+					return super.getConnection();
+				}
+				catch (InterruptedException ex) {
+					interrupted.complete(true);
+					throw new SQLException(ex);
+				}
+			}
+		});
+		PrivatePool pool = new PrivatePool(application, "test", this.clock);
+		pool.get().close();
+		pool.reset();
+		assertThatExceptionOfType(SQLException.class).isThrownBy(pool::get);
+		this.clock.advance(Duration.ofMinutes(1));
+		pool.get().close();
+		pool.reset();
+		assertThat(interrupted).succeedsWithin(LIMIT);
+	}
+
 	private void assertTablesStayMissing(Registry registry) {
 		for (int poll = 0; poll < 4; poll++) {
 			this.clock.advance(DroppedTables.QUIET_PERIOD);
