@@ -40,10 +40,16 @@ final class RequestTokens {
 
 	private final StoredAttributes.Key key;
 
-	private final Consumer<Optional<SessionTokens>> requestCopy;
+	private final Consumer<Optional<String>> requestCopy;
 
 	/** The latest tokens that this request knows. */
 	private volatile Optional<SessionTokens> known;
+
+	/**
+	 * The result of a refresh whose tokens a parallel request had removed or replaced.
+	 * Spring Security still asks the repository to save that result.
+	 */
+	private volatile @Nullable SessionTokens discarded;
 
 	private volatile boolean loaded;
 
@@ -51,7 +57,7 @@ final class RequestTokens {
 	private volatile boolean unsaved;
 
 	RequestTokens(StoredAttributes cluster, StoredAttributes.Key key, @Nullable Object attribute,
-			Consumer<Optional<SessionTokens>> requestCopy) {
+			Consumer<Optional<String>> requestCopy) {
 		this.cluster = cluster;
 		this.key = key;
 		this.requestCopy = requestCopy;
@@ -69,6 +75,9 @@ final class RequestTokens {
 	CompletableFuture<?> save(OAuth2AuthorizedClient client, RateLimitedLog log) {
 		SessionTokens tokens = SessionTokens.of(client, this.key.user());
 		Optional<SessionTokens> previous = this.known;
+		if (tokens.equals(this.discarded)) {
+			return CompletableFuture.completedFuture(previous);
+		}
 		if (previous.isPresent()
 				&& (previous.get().equals(tokens) || (client instanceof Client own && own.request == this))) {
 			// These tokens have been stored, and may already have been replaced.
@@ -88,7 +97,14 @@ final class RequestTokens {
 
 	/** Stores tokens, unless the next user of the session has stored other tokens. */
 	private CompletableFuture<?> store(SessionTokens tokens) {
-		return update((current) -> (current.isEmpty() || owned(current).isPresent()) ? Optional.of(tokens) : current);
+		return update((current) -> (current.isEmpty() || owned(current).isPresent()) ? Optional.of(tokens.encode())
+				: current);
+	}
+
+	/** Stores refreshed tokens, unless the used tokens have been removed or replaced. */
+	private CompletableFuture<?> replace(SessionTokens used, SessionTokens refreshed) {
+		return update((current) -> owned(current).equals(Optional.of(used)) ? Optional.of(refreshed.encode()) : current)
+			.thenAccept((result) -> this.discarded = result.equals(Optional.of(refreshed)) ? null : refreshed);
 	}
 
 	/**
@@ -109,9 +125,9 @@ final class RequestTokens {
 		return updated.thenApply((session) -> {
 			Optional<SessionTokens> result = owned(
 					session.isPresent() ? Optional.ofNullable(session.get().getAttribute(this.key.name()))
-							: change.apply(this.known.map(Object.class::cast)));
+							: change.apply(this.known.map(SessionTokens::encode)));
 			if (session.isEmpty() && !result.equals(this.known)) {
-				this.requestCopy.accept(result);
+				this.requestCopy.accept(result.map(SessionTokens::encode));
 			}
 			this.known = result;
 			return result;
@@ -142,7 +158,7 @@ final class RequestTokens {
 
 		private final transient RequestTokens request;
 
-		private final SessionTokens tokens;
+		private final transient SessionTokens tokens;
 
 		private Client(RequestTokens request, ClientRegistration registration, SessionTokens tokens) {
 			super(registration, tokens.principalName(), tokens.accessToken(), tokens.refreshToken());
@@ -180,7 +196,7 @@ final class RequestTokens {
 
 		CompletableFuture<OAuth2AuthorizedClient> store(OAuth2AuthorizedClient refreshed) {
 			SessionTokens next = SessionTokens.of(refreshed, this.tokens.owner());
-			return this.request.store(next).thenApply((done) -> with(next));
+			return this.request.replace(this.tokens, next).thenApply((done) -> with(next));
 		}
 
 		private Client with(SessionTokens tokens) {

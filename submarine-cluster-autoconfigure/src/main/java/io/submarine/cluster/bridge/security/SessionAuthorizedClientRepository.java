@@ -91,8 +91,8 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 			if (request.getAttribute(key.toString()) instanceof RequestTokens existing) {
 				return existing;
 			}
-			RequestTokens tokens = new RequestTokens(this.cluster, key, session.getAttribute(key.name()),
-					(value) -> session.setAttribute(key.name(), value.orElse(null)));
+			RequestTokens tokens = new RequestTokens(this.cluster, key.inRequest(request::getAttribute),
+					session.getAttribute(key.name()), (value) -> session.setAttribute(key.name(), value.orElse(null)));
 			request.setAttribute(key.toString(), tokens);
 			return tokens;
 		}

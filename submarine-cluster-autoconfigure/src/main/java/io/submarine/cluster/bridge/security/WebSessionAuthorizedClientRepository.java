@@ -82,7 +82,8 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 			Map<String, Object> attributes = session.getAttributes();
 			Object tokens = exchange.getAttributes()
 				.computeIfAbsent(key.toString(),
-						(name) -> new RequestTokens(this.cluster, key, attributes.get(key.name()),
+						(name) -> new RequestTokens(this.cluster, key.inRequest(exchange::getAttribute),
+								attributes.get(key.name()),
 								(value) -> value.ifPresentOrElse((present) -> attributes.put(key.name(), present),
 										() -> attributes.remove(key.name()))));
 			return ReactiveLockedRefresh.toMono(operation.apply((RequestTokens) tokens));

@@ -246,6 +246,12 @@ final class ClusterSession implements Session {
 
 		private @Nullable Object value;
 
+		/**
+		 * The serialized form of the value before the caller received it. Another copy
+		 * can differ, for example in the order of a set whose items use identity hashes.
+		 */
+		private @Nullable ByteString snapshot;
+
 		private boolean unreadable;
 
 		/** Whether the caller has set a new value, which is always saved. */
@@ -268,18 +274,29 @@ final class ClusterSession implements Session {
 		}
 
 		@Nullable Object get() {
+			// Spring puts a bean back only after the response has been sent, which is too
+			// late for the browser's next request.
+			boolean tracked = this.name.startsWith(SCOPED_BEAN)
+					|| ClusterSession.this.settings.options().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
 			if (this.value == null && !this.unreadable) {
 				this.value = serializer().deserialize(this.name, this.bytes);
 				this.unreadable = this.value == null;
+				if (tracked && this.value != null) {
+					this.snapshot = serializer().serialize(this.name, this.value);
+				}
 			}
-			// Spring puts a bean back only after the response has been sent, which is too
-			// late for the browser's next request.
-			this.putBack |= this.name.startsWith(SCOPED_BEAN)
-					|| ClusterSession.this.settings.options().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
+			this.putBack |= tracked;
 			return this.value;
 		}
 
 		void set(Object value) {
+			// Failing on the read instead would break code that visits all attributes.
+			if (this.unreadable && this.name.startsWith(SCOPED_BEAN)) {
+				throw new IllegalStateException(
+						("Cannot use the session-scoped bean '%s', because this instance cannot deserialize it and a new bean would overwrite its data. "
+								+ "Make the bean's classes compatible between your releases, or remove the attribute from the session.")
+							.formatted(this.name));
+			}
 			// A constant is the same object even if the caller has not read it from the
 			// session.
 			this.replaced |= value != this.value || ClassUtils.isSimpleValueType(value.getClass());
@@ -294,6 +311,7 @@ final class ClusterSession implements Session {
 				ByteString current = serializer().serialize(this.name, this.value);
 				if (this.replaced || !isUnchanged(current)) {
 					this.bytes = current;
+					this.snapshot = null;
 				}
 			}
 			this.replaced = false;
@@ -302,7 +320,7 @@ final class ClusterSession implements Session {
 		}
 
 		private boolean isUnchanged(ByteString current) {
-			if (current.equals(this.bytes)) {
+			if (current.equals(this.bytes) || current.equals(this.snapshot)) {
 				return true;
 			}
 			// Deserialization alone changes details such as a map's capacity.

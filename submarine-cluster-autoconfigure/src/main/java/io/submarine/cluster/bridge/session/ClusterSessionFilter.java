@@ -18,15 +18,13 @@ import jakarta.servlet.http.HttpServletResponse;
  */
 final class ClusterSessionFilter implements Filter {
 
-	private static final String ATTRIBUTE = SessionRequest.class.getName();
-
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
 		// Error dispatches and asynchronous dispatches continue the same request.
-		SessionRequest state = (request.getAttribute(ATTRIBUTE) instanceof SessionRequest existing) ? existing
-				: new SessionRequest();
-		request.setAttribute(ATTRIBUTE, state);
+		SessionRequest state = (request.getAttribute(SessionRequest.ATTRIBUTE) instanceof SessionRequest existing)
+				? existing : new SessionRequest();
+		request.setAttribute(SessionRequest.ATTRIBUTE, state);
 		SessionRequest outer = SessionRequest.CURRENT.get();
 		SessionRequest.CURRENT.set(state);
 		try {

@@ -26,6 +26,8 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 	@Override
 	public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
 		ServerHttpResponse response = exchange.getResponse();
+		SessionRequest request = new SessionRequest();
+		exchange.getAttributes().put(SessionRequest.ATTRIBUTE, request);
 		// The session is saved when the response is committed. WebFlux commits a response
 		// without a body, such as a redirect, only after all error handlers have run.
 		return chain.filter(exchange).then(Mono.defer(response::setComplete)).onErrorResume((ex) -> {
@@ -34,7 +36,7 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 				// The commit tries to save the session, unless a commit has already
 				// failed.
 				.onErrorResume(SessionUnavailableException.class, (again) -> respond(response));
-		}).contextWrite((context) -> context.put(SessionRequest.class, new SessionRequest()));
+		}).contextWrite((context) -> context.put(SessionRequest.class, request));
 	}
 
 	private static Mono<Void> respond(ServerHttpResponse response) {

@@ -90,8 +90,13 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 		return this.before.principal() != null && this.after.principal() == null;
 	}
 
-	boolean isLogin() {
-		return changesId() && this.before.principal() == null && this.after.principal() != null;
+	/**
+	 * Compares with the stored ID, because an earlier save that was discarded may have
+	 * contained the change of the ID.
+	 */
+	boolean isLogin(SessionRecord stored) {
+		return !stored.id().equals(this.after.id()) && stored.principal() == null && this.before.principal() == null
+				&& this.after.principal() != null;
 	}
 
 	/**
@@ -114,7 +119,8 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 		this.after.attributes().forEach((name, value) -> {
 			// As with Spring Session JDBC, an update does not undo a parallel removal.
 			boolean removed = this.before.attributes().containsKey(name) && !current.attributes().containsKey(name);
-			if (isWritten(name) && !removed) {
+			// Tokens are an exception, because a request writes only new authorizations.
+			if (isWritten(name) && (!removed || name.startsWith(StoredAttributes.TOKENS))) {
 				attributes.put(name, value);
 			}
 		});

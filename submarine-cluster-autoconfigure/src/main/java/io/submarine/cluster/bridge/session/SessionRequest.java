@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionRequest {
 
+	/** The attribute of a servlet request or an exchange that also holds this object. */
+	static final String ATTRIBUTE = SessionRequest.class.getName();
+
 	static final ThreadLocal<@Nullable SessionRequest> CURRENT = new ThreadLocal<>();
 
 	/**

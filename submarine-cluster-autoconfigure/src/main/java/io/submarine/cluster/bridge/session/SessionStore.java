@@ -250,7 +250,7 @@ final class SessionStore {
 					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
 						.formatted(session.getClass().getName()));
 		}
-		return own.enqueue(() -> saveChanges(own), this.entries.steps());
+		return own.enqueue(() -> saveChanges(own), this.entries.sessionCallbacks());
 	}
 
 	private CompletableFuture<?> saveChanges(ClusterSession session) {
@@ -343,8 +343,8 @@ final class SessionStore {
 			// A login does not depend on the anonymous session in which it started. That
 			// session may have been evicted, or replaced by a double click on the login
 			// button.
-			return changes.isLogin()
-					? commit(new StoredSession(stored.record().recreated(this.clock.instant()), 0, false), changes)
+			return changes.isLogin(stored.record())
+					? commit(new StoredSession(changes.before().recreated(this.clock.instant()), 0, false), changes)
 					: CompletableFuture.completedFuture(Optional.of(stored));
 		})
 			.thenCompose((result) -> result.map(CompletableFuture::completedFuture)

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.NotAppliedException;
@@ -11,6 +12,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.quota.TransientEntries;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.Session;
 
@@ -23,6 +25,9 @@ import org.springframework.session.Session;
  * a {@link SessionUnavailableException}.
  */
 public final class StoredAttributes {
+
+	/** The prefix of the attributes that hold OAuth2 tokens. */
+	public static final String TOKENS = "submarine.authorizedClient.";
 
 	private final SessionStore store;
 
@@ -51,6 +56,7 @@ public final class StoredAttributes {
 	}
 
 	private CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change, long start) {
+		// The serializer, the index resolver and the caller's stages can all block.
 		return find(key).thenComposeAsync((found) -> {
 			ClusterSession session = found.flatMap(this.store::open).orElse(null);
 			CompletableFuture<Optional<Session>> result = CompletableFuture
@@ -65,8 +71,9 @@ public final class StoredAttributes {
 			}
 			session.setAttribute(key.name(), after.orElse(null));
 			return this.store.saveIfLatest(session)
-				.thenComposeAsync((saved) -> saved ? result : retry(key, change, start), this.entries.steps());
-		}, this.entries.steps());
+				.thenComposeAsync((saved) -> saved ? result : retry(key, change, start),
+						this.entries.sessionCallbacks());
+		}, this.entries.sessionCallbacks());
 	}
 
 	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {
@@ -83,7 +90,7 @@ public final class StoredAttributes {
 	private CompletableFuture<Optional<StoredSession>> find(Key key) {
 		return this.store.findLatest(key.sessionId())
 			.thenCompose((found) -> found.isPresent() ? CompletableFuture.completedFuture(List.of(found.get()))
-					: this.store.findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), key.user()))
+					: this.store.findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), key.indexedName()))
 			.thenApply((candidates) -> candidates.stream()
 				.filter((stored) -> stored.record().created().toEpochMilli() == key.createdMillis())
 				.findFirst());
@@ -113,10 +120,25 @@ public final class StoredAttributes {
 	 *
 	 * @param sessionId the ID of the session
 	 * @param user the name of the session's user
+	 * @param indexedName the name under which a search finds the session
 	 * @param createdMillis the creation time of the session
 	 * @param name the name of the attribute
 	 */
-	public record Key(String sessionId, String user, long createdMillis, String name) {
+	public record Key(String sessionId, String user, String indexedName, long createdMillis, String name) {
+
+		/**
+		 * Adopts the indexed name of a request's session, which differs from the user's
+		 * name if the application has its own index resolver.
+		 * @param attributes looks up an attribute of the request
+		 * @return the key to use for that request
+		 */
+		public Key inRequest(Function<String, @Nullable Object> attributes) {
+			ClusterSession own = (attributes.apply(SessionRequest.ATTRIBUTE) instanceof SessionRequest request)
+					? request.ownSession(this.sessionId) : null;
+			String indexed = (own != null) ? own.stored().record().principal() : null;
+			return (indexed != null) ? new Key(this.sessionId, this.user, indexed, this.createdMillis, this.name)
+					: this;
+		}
 
 		/** Omits the session ID, because it is confidential. */
 		@Override

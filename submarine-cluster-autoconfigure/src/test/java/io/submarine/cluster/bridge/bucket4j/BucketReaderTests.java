@@ -3,6 +3,7 @@ package io.submarine.cluster.bridge.bucket4j;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
+import com.google.protobuf.ByteString;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.BucketState;
 import io.github.bucket4j.MathType;
@@ -10,6 +11,8 @@ import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteBucketState;
 import io.github.bucket4j.distributed.remote.RemoteStat;
 import io.github.bucket4j.distributed.versioning.Versions;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.GetResult;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +39,10 @@ class BucketReaderTests {
 		for (int offset = 0; offset <= this.bytes.length - Integer.BYTES; offset++) {
 			byte[] forged = this.bytes.clone();
 			ByteBuffer.wrap(forged).putInt(offset, Integer.MAX_VALUE);
-			Throwable failure = catchThrowable(() -> BucketReader.read(forged));
+			GetResult found = GetResult.newBuilder()
+				.setEntry(Entry.newBuilder().setValue(ByteString.copyFrom(forged)))
+				.build();
+			Throwable failure = catchThrowable(() -> new StoredBucket(found, false, 1));
 			assertThat(failure instanceof Error).as("%s at offset %s", failure, offset).isFalse();
 		}
 	}

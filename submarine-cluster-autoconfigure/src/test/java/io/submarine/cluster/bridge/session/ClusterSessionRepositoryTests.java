@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -248,6 +249,37 @@ class ClusterSessionRepositoryTests {
 		this.first.deleteById(ended.getId());
 		store(this.client, "shop").delete(ended.stored().record()).join();
 		assertThat(this.first.findByPrincipalName("alice")).as("the other login after a repeated logout").hasSize(1);
+	}
+
+	@Test
+	void loginInSeveralSavesSurvivesTheLossOfTheAnonymousSession() {
+		Session login = load(save("token", 1));
+		this.first.deleteById(login.getId());
+		login.changeSessionId();
+		login.removeAttribute("token");
+		this.second.save(login);
+		assertThat(load(login)).isNull();
+		login.setAttribute(PRINCIPAL, "alice");
+		this.second.save(login);
+		assertThat(load(login).getAttributeNames()).containsOnly(PRINCIPAL);
+	}
+
+	@Test
+	void directUpdateFindsARenamedSessionByItsIndexedNameAndRunsOnACallbackThread() {
+		Session renamed = save(PRINCIPAL, "tenant/alice");
+		ClusterSession own = (ClusterSession) load(renamed);
+		own.setLastAccessedTime(this.now);
+		SessionRequest request = new SessionRequest();
+		request.remember(own);
+		renamed.changeSessionId();
+		this.first.save(renamed);
+		StoredAttributes.Key key = new StoredAttributes.Key(own.getId(), "alice", "alice", this.now.toEpochMilli(),
+				"thread")
+			.inRequest(Map.of(SessionRequest.ATTRIBUTE, request)::get);
+		new StoredAttributes(store(this.client, "shop"), this.client)
+			.update(key, (current) -> Optional.of(Thread.currentThread().getName()))
+			.join();
+		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-callback-session-");
 	}
 
 	@Test

@@ -15,6 +15,9 @@ public enum CallbackPool {
 	/** The steps and timeouts of HTTP sessions and rate limits. */
 	WEB,
 
+	/** The steps of HTTP sessions that call the application's serializer or resolver. */
+	SESSION,
+
 	/**
 	 * Status events, member events, the member registration and the lifecycle of event
 	 * listeners. A component whose tasks can block must run them serially, so that it

@@ -143,6 +143,11 @@ public final class TransientEntries {
 		return this.client.callbacks();
 	}
 
+	/** Returns the executor for the steps that serialize or deserialize a session. */
+	public Executor sessionCallbacks() {
+		return this.client.callbacks(CallbackPool.SESSION);
+	}
+
 	public Scheduler scheduler() {
 		return this.client.scheduler();
 	}

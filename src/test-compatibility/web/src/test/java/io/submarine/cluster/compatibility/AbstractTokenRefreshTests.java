@@ -193,6 +193,18 @@ abstract class AbstractTokenRefreshTests {
 		assertNewToken();
 	}
 
+	@Test
+	void refreshDoesNotUndoAParallelRemoval() {
+		logIn(1);
+		Gate provider = closeGate("refresh1");
+		CompletableFuture<?> request = send(0, "/token/bean");
+		provider.awaitArrival();
+		assertThat(send(1, "/remove").join().statusCode()).isEqualTo(200);
+		provider.open();
+		request.join();
+		assertAuthorizationRequired();
+	}
+
 	void assertNewToken() {
 		assertThat(send(1, "/token/bean").join().body()).isEqualTo("new");
 	}

@@ -149,7 +149,7 @@ class SessionDeserializationTests {
 		ObjectInputFilter sessionClasses() {
 			return ObjectInputFilter.Config.createFilter("java.lang.*;java.time.*;java.util.*;java.util.concurrent.*;"
 					+ "java.net.URL;org.springframework.security.**;org.springframework.web.**;"
-					+ "org.springframework.util.*;io.submarine.cluster.bridge.**;com.example.shop.**;!*");
+					+ "org.springframework.util.*;com.example.shop.**;!*");
 		}
 
 	}
