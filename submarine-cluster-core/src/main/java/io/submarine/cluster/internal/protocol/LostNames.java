@@ -102,7 +102,7 @@ public final class LostNames {
 		this.prefixes = new HashMap<>(2);
 		this.bytes = 0;
 		if (sorted.size() == 1) {
-			put("", sorted.get(0).getValue());
+			put(shorten(sorted.get(0).getKey()), sorted.get(0).getValue());
 			return;
 		}
 		int[] common = new int[sorted.size() - 1];
@@ -121,6 +121,13 @@ public final class LostNames {
 				sequence = 0;
 			}
 		}
+	}
+
+	/** Halves the destination, or the topic if nothing is left of the destination. */
+	private static String shorten(String prefix) {
+		int destination = prefix.indexOf(END) + 1;
+		int kept = (destination < prefix.length()) ? destination : 0;
+		return truncate(prefix, (kept + prefix.length()) / 2);
 	}
 
 	public List<TopicLoss> toList() {

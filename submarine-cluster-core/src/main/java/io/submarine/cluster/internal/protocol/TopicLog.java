@@ -8,6 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -197,16 +199,18 @@ public final class TopicLog {
 	private void limitMarkers() {
 		long limit = Math.max(this.capacity / 2, LostNames.MAX_BYTES);
 		if (this.nameBytes > limit) {
-			List<LostNames> largestFirst = this.slots.values()
-				.stream()
-				.flatMap((slot) -> Stream.ofNullable(slot.lost))
-				.sorted(Comparator.comparingLong(LostNames::bytes).reversed())
-				.toList();
-			for (int i = 0; this.nameBytes > limit * 3 / 4 && i < largestFirst.size(); i++) {
-				LostNames names = largestFirst.get(i);
+			// Small steps on the largest set preserve short names for as long as
+			// possible.
+			Queue<LostNames> largestFirst = new PriorityQueue<>(Comparator.comparingLong(LostNames::bytes).reversed());
+			this.slots.values().stream().flatMap((slot) -> Stream.ofNullable(slot.lost)).forEach(largestFirst::add);
+			while (this.nameBytes > limit * 3 / 4) {
+				LostNames names = largestFirst.remove();
 				this.nameBytes -= names.bytes();
-				names.shrinkTo(names.bytes() * 2 / 3);
+				names.shrinkTo(Math.max(0, names.bytes() - 1));
 				this.nameBytes += names.bytes();
+				if (names.bytes() > 0) {
+					largestFirst.add(names);
+				}
 			}
 		}
 		// Markers alternate with messages, so it takes about a thousand publishers to

@@ -96,6 +96,25 @@ class TopicBurstTests {
 	}
 
 	@Test
+	void manyMarkersForOneLongDestinationDoNotCoverOtherDestinations() {
+		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
+		TopicItem.Builder small = TopicItem.newBuilder().setTopic(STOMP).setDestination("/topic/a");
+		TopicItem.Builder large = TopicItem.newBuilder()
+			.setTopic(STOMP)
+			.setDestination("/topic/" + "x".repeat(500))
+			.setPayload(ByteString.copyFrom(new byte[4096]));
+		for (int i = 1; i <= 10_000; i++) {
+			log.add(((i % 2 == 0) ? small : large).setSequence(i).build(), 0);
+		}
+		List<TopicLoss> losses = new ArrayList<>();
+		for (long cursor = 0; cursor < log.end();) {
+			cursor = log.read(cursor, 0, (item) -> losses.addAll(item.getLossesList()));
+		}
+		assertThat(losses.stream().map(TopicLoss::getPrefix).distinct()).isNotEmpty()
+			.allMatch((prefix) -> prefix.startsWith(STOMP + LostNames.END + "/topic/xxx"));
+	}
+
+	@Test
 	void markersStayBoundedAndCoverEveryDroppedMessage() throws IOException {
 		Random random = new Random(1);
 		TopicLog log = new TopicLog(CAPACITY);
