@@ -50,6 +50,9 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 
 	private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(1);
 
+	/** Keeps the responses to an overflow from causing the next overflow. */
+	private static final Duration SYNCHRONIZATION_PAUSE = Duration.ofSeconds(5);
+
 	/** How long the IDs of a crashed or unreachable instance remain reserved. */
 	private static final long RETENTION = Duration.ofMinutes(10).toNanos();
 
@@ -73,6 +76,12 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 
 	private Loop.@Nullable Task renewal;
 
+	private Loop.@Nullable Task pause;
+
+	private boolean announcementDue;
+
+	private boolean queryDue;
+
 	StompSessionIds(Scheduler scheduler) {
 		this.scheduler = scheduler;
 		this.executor = scheduler.newPool("cluster-stomp", 2);
@@ -81,15 +90,35 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 	synchronized void start(Topics topics, String namespace) {
 		String topic = "_cluster/connections/" + namespace;
 		this.started = new Started(topics, topic,
-				topics.subscribeBytes(topic, this::onMessage, (lost) -> synchronize()));
-		synchronize();
+				topics.subscribeBytes(topic, this::onMessage, (lost) -> synchronize(true)));
+		publish(StompClaims.newBuilder().setQuery(true));
 		renew();
 	}
 
-	/** Also announces the local IDs, because a lost message may have been a query. */
-	private synchronized void synchronize() {
-		publish(StompClaims.newBuilder().setQuery(true));
-		announceAll();
+	/**
+	 * Announces the local IDs after a query, or after a gap, which may have hidden a
+	 * query. All calls during a pause are combined into one.
+	 * @param query whether to also ask for the IDs of the other instances
+	 */
+	private synchronized void synchronize(boolean query) {
+		this.announcementDue = true;
+		this.queryDue |= query;
+		if (this.pause == null) {
+			publishDue();
+		}
+	}
+
+	private synchronized void publishDue() {
+		this.pause = null;
+		if (this.announcementDue && this.started != null) {
+			this.pause = this.scheduler.schedule(this::publishDue, SYNCHRONIZATION_PAUSE, this.executor);
+			if (this.queryDue) {
+				publish(StompClaims.newBuilder().setQuery(true));
+			}
+			this.announcementDue = false;
+			this.queryDue = false;
+			announceAll();
+		}
 	}
 
 	private synchronized void renew() {
@@ -141,7 +170,7 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 			}
 		}
 		if (claims.getQuery()) {
-			announceAll();
+			synchronize(false);
 		}
 	}
 
@@ -237,6 +266,9 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 		}
 		if (this.renewal != null) {
 			this.renewal.cancel();
+		}
+		if (this.pause != null) {
+			this.pause.cancel();
 		}
 	}
 

@@ -1,8 +1,11 @@
 package io.submarine.cluster.bridge.stomp;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.StompClaims;
 import io.submarine.cluster.internal.topic.SimulatedTopics;
 import io.submarine.cluster.internal.topic.SimulatedTopics.Instance;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,23 @@ class StompSessionIdsTests {
 		this.a.ids.close();
 		this.cluster.advance(720);
 		assertThat(this.b.connect().getId()).isEqualTo("chosen");
+	}
+
+	@Test
+	void burstOfQueriesIsAnsweredOnceImmediatelyAndOnceAfterAPause() throws Exception {
+		this.a.connect();
+		this.cluster.advance(20);
+		String topic = "_cluster/connections/shop";
+		List<ByteString> answers = new ArrayList<>();
+		this.b.instance.topics.subscribeBytes(topic, answers::add);
+		ByteString query = StompClaims.newBuilder().setQuery(true).build().toByteString();
+		for (int i = 0; i < 20; i++) {
+			this.b.instance.topics.publishToOthers(topic, "", query);
+		}
+		this.cluster.advance(2);
+		assertThat(answers).hasSize(1);
+		this.cluster.advance(20);
+		assertThat(answers).hasSize(2);
 	}
 
 	@Test
