@@ -118,10 +118,23 @@ public final class TransientEntries {
 	public CompletableFuture<TransactionResult> commit(String what, Quota quota, Transaction transaction,
 			Duration timeout) {
 		Command command = Command.newBuilder().setReservedKeys(true).setTransaction(transaction).build();
-		String owner = (transaction.getSuccessCount() > 0) ? transaction.getSuccess(0).getPut().getOwner() : "";
 		return Objects.requireNonNull(this.windows.get(quota))
-			.write(what, owner, command, timeout)
+			.write(what, owner(quota, transaction), command, timeout)
 			.thenApply(Reply::getTransaction);
+	}
+
+	/**
+	 * Returns the party in whose turn a transaction is sent. A logout puts nothing into
+	 * the quota, and ends by deleting an index entry, whose parent key identifies the
+	 * user. It therefore waits neither for other users' logouts nor for its user's saves.
+	 */
+	private static String owner(Quota quota, Transaction transaction) {
+		if (transaction.getSuccessCount() == 0) {
+			return "";
+		}
+		Put put = transaction.getSuccess(0).getPut();
+		String deleted = transaction.getSuccess(transaction.getSuccessCount() - 1).getDelete().getKey();
+		return (put.getQuota() == quota) ? put.getOwner() : deleted.substring(0, deleted.lastIndexOf('/') + 1);
 	}
 
 	public Duration operationTimeout() {

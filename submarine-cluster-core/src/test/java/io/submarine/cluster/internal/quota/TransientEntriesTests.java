@@ -19,6 +19,8 @@ import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -117,11 +119,33 @@ class TransientEntriesTests {
 		assertThat(login).isCompleted();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void logoutsOfEachUserHaveASeparateTurn(boolean keepSession) {
+		for (int i = 0; i < 100; i++) {
+			assertThat(logOut("mallory", i, keepSession)).isNotDone();
+		}
+		CompletableFuture<TransactionResult> logout = logOut("alice", 100, keepSession);
+		List.of(0, 1, 65).forEach((i) -> this.sent.get(i).complete(Reply.getDefaultInstance()));
+		assertThat(logout).isCompleted();
+	}
+
 	@Test
 	void everyNamespaceBecomesOneValidSegment() {
 		assertThat(Stream.of("", "a/b", "a%2Fb", "\n", "x".repeat(600)).map(TransientEntries::segment))
 			.doesNotHaveDuplicates()
 			.allMatch((segment) -> Keys.problem(segment) == null && !segment.contains("/"));
+	}
+
+	private CompletableFuture<TransactionResult> logOut(String user, int id, boolean keepSession) {
+		Duration timeout = this.entries.operationTimeout();
+		String key = Keys.HTTP_SESSIONS + "shop/" + id;
+		Operation put = TransientEntries.put(key, ByteString.EMPTY, Quota.ANONYMOUS_SESSIONS, timeout);
+		Transaction logout = Transaction.newBuilder()
+			.addSuccess(keepSession ? put : TransientEntries.delete(key))
+			.addSuccess(TransientEntries.delete(Keys.PRINCIPALS + "shop/" + user + "/" + id))
+			.build();
+		return this.entries.commit("logout", Quota.SESSIONS, logout, timeout);
 	}
 
 	private List<CompletableFuture<TransactionResult>> commit(Quota quota, int count) {
