@@ -182,7 +182,7 @@ final class SharedBuckets {
 						+ "limits of the least recently used keys are reset. Limit the requests at your proxy, or increase "
 						+ "submarine.cluster.rate-limits.max-size.");
 		}
-		if (!bucket.isStateModified()) {
+		if (!bucket.needsWrite()) {
 			return CompletableFuture.completedFuture(true);
 		}
 		long ttl = this.config.getExpirationAfterWriteStrategy()

@@ -1,7 +1,10 @@
 package io.submarine.cluster.bridge.bucket4j;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.github.bucket4j.Bandwidth;
@@ -9,8 +12,10 @@ import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.BucketState;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.github.bucket4j.distributed.versioning.Versions;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.QuotaUse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket as it was read from the cluster. If the bucket has been evicted, Bucket4j
@@ -28,6 +33,9 @@ final class StoredBucket extends MutableBucketEntry {
 
 	private boolean overflowed;
 
+	/** The initial state, if it was derived from the bounds for discarded keys. */
+	private byte @Nullable [] assumed;
+
 	/**
 	 * Creates the bucket for one round.
 	 * @param strict whether the bucket must not allow too much even if its consumption is
@@ -42,27 +50,65 @@ final class StoredBucket extends MutableBucketEntry {
 
 	@Override
 	public void set(RemoteBucketState state) {
-		if (!exists()) {
-			if (this.found.hasEvicted()) {
-				restore(state.getState(), this.found.getEvicted(), Long.MAX_VALUE);
-			}
-			for (QuotaUse bound : this.found.getOverflowList()) {
-				if (bound.getOwner().equals(owner(state.getConfiguration()))) {
-					this.overflowed = true;
-					if (this.strict) {
-						// One overdrawn bucket must not put all other keys into debt.
-						restore(state.getState(), bound, capacity(state.getConfiguration()));
-					}
-				}
-			}
-		}
+		boolean created = !exists();
 		super.set(state);
+		if (!created) {
+			return;
+		}
+		if (this.found.hasEvicted()) {
+			state.getState().copyStateFrom(restore(state.getState(), this.found.getEvicted(), Long.MAX_VALUE));
+		}
+		List<QuotaUse> bounds = this.found.getOverflowList()
+			.stream()
+			.filter((bound) -> bound.getOwner().equals(owner()))
+			.toList();
+		this.overflowed = !bounds.isEmpty();
+		if (this.overflowed && this.strict) {
+			applyStrictest(state.getState(), bounds);
+			this.assumed = getStateBytes(Versions.getLatest());
+		}
+	}
+
+	/**
+	 * Returns whether the bucket must be written. A consumption that is merely assumed is
+	 * not written, because denied requests would then renew the bounds indefinitely.
+	 */
+	boolean needsWrite() {
+		return isStateModified()
+				&& (this.assumed == null || !Arrays.equals(this.assumed, getStateBytes(Versions.getLatest())));
+	}
+
+	/** Gives each limit the fewest tokens that any of the bounds leaves it. */
+	private void applyStrictest(BucketState state, List<QuotaUse> bounds) {
+		BucketConfiguration limits = state.getConfiguration();
+		long[] available = new long[limits.getBandwidths().length];
+		Arrays.fill(available, Long.MAX_VALUE - 1);
+		for (QuotaUse bound : bounds) {
+			// One overdrawn bucket must not put all other keys into debt.
+			BucketState restored = restore(state, bound, capacity(limits));
+			Arrays.setAll(available, (i) -> Math.min(available[i], restored.getCurrentSize(i)));
+		}
+		state.refillAllBandwidth(this.nowNanos);
+		// The extra token is needed because Bucket4j rejects a capacity of zero.
+		fill(state, LongStream.of(available).map((tokens) -> tokens + 1));
+		state.consume(1);
+	}
+
+	/** Sets the tokens of each limit, regardless of its capacity. */
+	private static void fill(BucketState state, LongStream tokens) {
+		BucketConfiguration limits = state.getConfiguration();
+		List<Bandwidth> sizes = tokens
+			.mapToObj((size) -> Bandwidth.builder().capacity(size).refillGreedy(1, Duration.ofSeconds(1)).build())
+			.toList();
+		state.setConfiguration(new BucketConfiguration(sizes));
+		state.reset();
+		state.setConfiguration(limits);
 	}
 
 	/**
 	 * Repeats a consumption at its original time, and adds the refills since then.
 	 */
-	private void restore(BucketState state, QuotaUse use, long maxTokens) {
+	private BucketState restore(BucketState state, QuotaUse use, long maxTokens) {
 		BucketConfiguration limits = state.getConfiguration();
 		long capacity = capacity(limits);
 		long tokens = Math.min(maxTokens,
@@ -73,17 +119,11 @@ final class StoredBucket extends MutableBucketEntry {
 		// Bucket4j deducts the same number from every limit. Fill the smaller limits
 		// beyond their capacity first, so that a day's consumption does not overdraw a
 		// limit per minute.
-		restored.setConfiguration(new BucketConfiguration(Stream.of(limits.getBandwidths())
-			.map((limit) -> Bandwidth.builder()
-				.capacity(Math.max(limit.getCapacity(), Math.min(tokens, capacity)))
-				.refillGreedy(1, Duration.ofSeconds(1))
-				.build())
-			.toList()));
-		restored.reset();
+		fill(restored, Stream.of(limits.getBandwidths())
+			.mapToLong((limit) -> Math.max(limit.getCapacity(), Math.min(tokens, capacity))));
 		restored.consume(tokens);
-		restored.setConfiguration(limits);
 		restored.refillAllBandwidth(this.nowNanos);
-		state.copyStateFrom(restored);
+		return restored;
 	}
 
 	/**

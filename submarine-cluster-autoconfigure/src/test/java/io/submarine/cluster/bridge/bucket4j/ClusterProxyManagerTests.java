@@ -202,6 +202,51 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
+	void lightlyUsedKeysDoNotRenewTheConsumptionOfADiscardedKey() {
+		useQuota(8_000);
+		ClusterProxyManager strict = this.manager.withoutFallback();
+		BucketConfiguration limit = BucketConfiguration.builder()
+			.addLimit((fast) -> fast.capacity(100).refillGreedy(100, Duration.ofSeconds(10)))
+			.build();
+		take(strict, "exhausted", limit, 100);
+		for (int i = 0; i < 500; i++) {
+			take(strict, "invented" + i, limit, 1);
+			this.scheduler.advance(Duration.ofMillis(50));
+		}
+		assertThat(strict.overflows()).isPositive();
+		assertThat(take(strict, "new", limit, 100)).isEqualTo(100);
+	}
+
+	@Test
+	void deniedRequestsDoNotPostponeTheRefillOfUnknownKeys() {
+		useQuota(8_000);
+		ClusterProxyManager strict = this.manager.withoutFallback();
+		flood(strict, limit(5), 150);
+		this.scheduler.advance(Duration.ofMinutes(40));
+		assertThat(IntStream.range(0, 150).mapToLong((i) -> take(strict, "denied" + i, limit(5), 1)).sum()).isZero();
+		this.scheduler.advance(Duration.ofMinutes(21));
+		assertThat(take(strict, "new", limit(5), 5)).isEqualTo(5);
+	}
+
+	@Test
+	void eachLimitOfAnUnknownKeyGetsItsStrictestBound() {
+		useQuota(8_000);
+		ClusterProxyManager strict = this.manager.withoutFallback();
+		BucketConfiguration limits = BucketConfiguration.builder()
+			.addLimit((limit) -> limit.capacity(20).refillIntervally(20, Duration.ofMinutes(5)))
+			.addLimit((limit) -> limit.capacity(38).refillIntervally(38, Duration.ofDays(1)))
+			.build();
+		take(strict, "early", limits, 20);
+		this.scheduler.advance(Duration.ofMinutes(6));
+		for (int i = 0; i < 150 && strict.overflows() == 0; i++) {
+			take(strict, "late" + i, limits, 5);
+		}
+		assertThat(take(strict, "new", limits, 20)).isEqualTo(15);
+		this.scheduler.advance(Duration.ofMinutes(6));
+		assertThat(take(strict, "new", limits, 20)).isEqualTo(3);
+	}
+
+	@Test
 	void overflowWithFallbackIsReportedAndLocksNobodyOut(CapturedOutput log) {
 		useQuota(8_000);
 		flood(this.manager, limit(5), 150);

@@ -1,7 +1,11 @@
 package io.submarine.cluster.internal.state;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -19,9 +23,10 @@ import org.pcollections.TreePMap;
  * <li>An evicted bucket becomes a <em>record</em> of 16 bytes, which holds a fingerprint
  * of its key, the time of its last use and the number of used tokens. The records of each
  * owner are collected in <em>pages</em>, in which they are sorted by fingerprint.
- * <li>An evicted page is merged into the <em>overflow entry</em> of its owner, which
- * holds the latest time and the highest number of tokens. It is an upper bound for all of
- * those buckets, and is never evicted.
+ * <li>An evicted page is merged into the <em>overflow entry</em> of its owner, which is
+ * never evicted. It holds a few upper bounds, so that for each record, some bound is at
+ * least as late and has at least as many tokens. With a single bound, lightly used keys
+ * would keep renewing the consumption of one exhausted key.
  * </ol>
  * Pages and overflow entries are transient entries, so they count toward the quota, are
  * part of snapshots, and expire when the last of their buckets would have expired.
@@ -50,6 +55,8 @@ final class EvictedBuckets {
 	private static final int PAGES_PER_QUOTA = 64;
 
 	private static final int MAX_PAGE_BYTES = 64 << 10;
+
+	private static final int MAX_BOUNDS = 16;
 
 	private EvictedBuckets() {
 	}
@@ -89,15 +96,82 @@ final class EvictedBuckets {
 		next.putLong(fingerprint).putInt((int) ((use.getAtMillis() + 999) / 1000)).putInt(use.getTokens());
 		records.substring(offset).copyTo(next);
 		merge(draft, key, bucket, PAGE_OWNER + use.getOwner(), ByteString.copyFrom(next.flip()));
+		if (records.isEmpty()) {
+			joinSparsePages(draft, pages.values(), maxBytes);
+		}
+	}
+
+	/**
+	 * Compensates for a new page by joining two neighbors that fit into one page. The
+	 * number of pages therefore grows only while they are about half full or more.
+	 */
+	private static void joinSparsePages(Draft draft, Collection<Entry> pages, long maxBytes) {
+		Entry previous = null;
+		for (Entry page : pages) {
+			if (previous != null && previous.getValue().size() + page.getValue().size() <= maxBytes) {
+				List<BucketRecord> records = decode(previous.getValue().concat(page.getValue()));
+				records.sort(Comparator.comparingLong(BucketRecord::fingerprint));
+				draft.replace(previous.getKey(), previous, null);
+				merge(draft, page.getKey(), previous, page.getUse().getOwner(), encode(records));
+				return;
+			}
+			previous = page;
+		}
 	}
 
 	private static void mergePage(Draft draft, Entry page) {
 		String owner = page.getUse().getOwner().substring(PAGE_OWNER.length());
-		merge(draft, prefix(OVERFLOW, page.getKey()) + owner, page, owner, ByteString.EMPTY);
+		String key = prefix(OVERFLOW, page.getKey()) + owner;
+		Entry present = draft.get(key);
+		ByteString records = (present != null) ? present.getValue().concat(page.getValue()) : page.getValue();
+		merge(draft, key, page, owner, encode(upperBounds(decode(records))));
+	}
+
+	/** Keeps only the records that have more tokens than all later records. */
+	private static List<BucketRecord> upperBounds(List<BucketRecord> records) {
+		records.sort(Comparator.comparingLong(BucketRecord::seconds).thenComparingInt(BucketRecord::tokens).reversed());
+		List<BucketRecord> bounds = new ArrayList<>();
+		for (BucketRecord record : records) {
+			if (bounds.isEmpty() || record.tokens() > bounds.get(bounds.size() - 1).tokens()) {
+				bounds.add(record);
+			}
+			if (bounds.size() > MAX_BOUNDS) {
+				joinClosestBounds(bounds);
+			}
+		}
+		return bounds;
+	}
+
+	private static void joinClosestBounds(List<BucketRecord> bounds) {
+		int closest = 0;
+		for (int i = 1; i < bounds.size() - 1; i++) {
+			if (bounds.get(i).distance(bounds.get(i + 1)) < bounds.get(closest).distance(bounds.get(closest + 1))) {
+				closest = i;
+			}
+		}
+		BucketRecord earlier = bounds.remove(closest + 1);
+		bounds.set(closest, new BucketRecord(0, bounds.get(closest).seconds(), earlier.tokens()));
+	}
+
+	private static List<BucketRecord> decode(ByteString value) {
+		List<BucketRecord> records = new ArrayList<>();
+		ByteBuffer buffer = value.asReadOnlyByteBuffer();
+		while (buffer.hasRemaining()) {
+			records.add(new BucketRecord(buffer.getLong(), Integer.toUnsignedLong(buffer.getInt()), buffer.getInt()));
+		}
+		return records;
+	}
+
+	private static ByteString encode(Collection<BucketRecord> records) {
+		ByteBuffer buffer = ByteBuffer.allocate(records.size() * RECORD_BYTES);
+		for (BucketRecord record : records) {
+			buffer.putLong(record.fingerprint()).putInt((int) record.seconds()).putInt(record.tokens());
+		}
+		return ByteString.copyFrom(buffer.flip());
 	}
 
 	/**
-	 * Writes an entry whose expiry, last use and tokens also cover the evicted entry.
+	 * Writes an entry whose expiry and last use also cover the evicted entry.
 	 */
 	private static void merge(Draft draft, String key, Entry evicted, String owner, ByteString value) {
 		Entry present = draft.get(key);
@@ -109,8 +183,7 @@ final class EvictedBuckets {
 					.setExpiresAtMillis(Math.max(before.getExpiresAtMillis(), evicted.getExpiresAtMillis()))
 					.setUse(QuotaUse.newBuilder()
 						.setOwner(owner)
-						.setAtMillis(Math.max(before.getUse().getAtMillis(), evicted.getUse().getAtMillis()))
-						.setTokens(Math.max(before.getUse().getTokens(), evicted.getUse().getTokens())))
+						.setAtMillis(Math.max(before.getUse().getAtMillis(), evicted.getUse().getAtMillis())))
 					.build());
 	}
 
@@ -147,7 +220,10 @@ final class EvictedBuckets {
 		}
 		for (Entry overflow : under(state.transients, prefix(OVERFLOW, key)).values()) {
 			QuotaUse use = overflow.getUse();
-			result.addOverflow(use.toBuilder().setAtMillis(use.getAtMillis() + state.wallOffsetMillis()));
+			for (BucketRecord bound : decode(overflow.getValue())) {
+				long atMillis = Math.min(bound.seconds() * 1000, use.getAtMillis()) + state.wallOffsetMillis();
+				result.addOverflow(use.toBuilder().setAtMillis(atMillis).setTokens(bound.tokens()));
+			}
 		}
 		return result.build();
 	}
@@ -201,6 +277,15 @@ final class EvictedBuckets {
 
 	private static TreePMap<String, Entry> under(TransientStore store, String prefix) {
 		return store.entries().subMap(prefix, prefix + Character.MAX_VALUE);
+	}
+
+	private record BucketRecord(long fingerprint, long seconds, int tokens) {
+
+		/** Returns by how much a common bound would overstate the consumption. */
+		long distance(BucketRecord earlier) {
+			return (this.seconds - earlier.seconds) * ((long) earlier.tokens - this.tokens);
+		}
+
 	}
 
 	private record Position(Entry page, int offset) {

@@ -67,6 +67,31 @@ class EvictionTests {
 	}
 
 	@Test
+	void returningKeysDoNotFillTheQuotaWithSparsePages() {
+		for (int i = 0; i < 1_000; i++) {
+			String key = Keys.BUCKETS + "shop/" + ((i % 20 == 0) ? "once" + i : "regular" + i % 100);
+			apply(Transaction.newBuilder().addSuccess(put(key, Quota.RATE_LIMITS, "limit", 100, i)));
+		}
+		assertThat(get(Keys.BUCKETS + "shop/unknown").getOverflowList()).isEmpty();
+		for (int i = 20; i < 900; i += 20) {
+			assertThat(get(Keys.BUCKETS + "shop/once" + i).getEvicted().getTokens()).isEqualTo(i);
+		}
+	}
+
+	@Test
+	void limitedNumberOfBoundsCoversAllDiscardedKeys() {
+		Map<String, QuotaUse> uses = new HashMap<>();
+		for (int tokens = 500; tokens > 0; tokens--) {
+			String key = Keys.BUCKETS + "shop/" + tokens;
+			this.time += 1_000;
+			uses.put(key, QuotaUse.newBuilder().setOwner("limit").setAtMillis(this.time).setTokens(tokens).build());
+			apply(Transaction.newBuilder().addSuccess(put(key, Quota.RATE_LIMITS, "limit", 100, tokens)));
+		}
+		assertThat(get(Keys.BUCKETS + "shop/unknown").getOverflowList()).hasSize(16);
+		uses.forEach(this::assertRetained);
+	}
+
+	@Test
 	void randomWritesKeepTheIndexAndAllConsumptionOnEveryReplica() {
 		long seed = Long.getLong("simulation.seed", 1);
 		System.out.println("Seed: " + seed);
