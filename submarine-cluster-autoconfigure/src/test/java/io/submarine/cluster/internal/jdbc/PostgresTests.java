@@ -219,7 +219,7 @@ class PostgresTests {
 		PrivatePool pool = new PrivatePool(application, "test", this.clock);
 		pool.get().close();
 		pool.reset();
-		try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+		try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			application
 				.setJdbcUrl("jdbc:postgresql://127.0.0.1:%s/shop?sslmode=disable".formatted(silent.getLocalPort()));
 			assertTimeoutPreemptively(LIMIT, () -> {

@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.client.PendingWrite.Attempt;
 import io.submarine.cluster.internal.client.PendingWrite.Cancellation;
 import io.submarine.cluster.internal.client.PendingWrite.State;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -392,7 +393,11 @@ final class WriteQueue {
 	 * anymore
 	 */
 	synchronized @Nullable PendingWrite finish(Attempt attempt, Reply reply) {
-		settle(attempt);
+		// Any other result must leave the write marked as possibly applied, because
+		// another thread may be choosing the exception for its timeout.
+		if (reply.getFailure().getCode() == Failure.Code.WINDOW_FULL) {
+			settle(attempt);
+		}
 		if (attempt.write.reportedUnknown) {
 			this.lateResults.add(new RequestId(attempt.window.session(), attempt.number), attempt.write.what, reply);
 		}

@@ -157,6 +157,16 @@ class WriteQueueTests {
 		assertThat(again.state).isEqualTo(PendingWrite.State.DONE);
 	}
 
+	/** The exception for a timeout is chosen after the queue's monitor is released. */
+	@Test
+	void resultThatArrivesWhileAWriteTimesOutDoesNotMarkItAsNotApplied() {
+		PendingWrite write = write("a");
+		Attempt sent = this.queue.admit(write);
+		assertThat(this.queue.abandon(write)).isTrue();
+		assertThat(this.queue.finish(sent, Reply.getDefaultInstance())).isNull();
+		assertThat(write.maybeApplied()).isTrue();
+	}
+
 	@Test
 	void onlyItsOwnRejectionProvesThatAChangeWasNotApplied() {
 		PendingWrite first = write("a");
