@@ -453,11 +453,9 @@
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
 						<dependency>io.grpc:grpc-api</dependency>
-					</ignoredNonTestScopedDependencies>
-					<!-- The compiler needs the superclass of WebSocketHandlerMapping, which the bytecode does not name. -->
-					<ignoredUnusedDeclaredDependencies>
+						<!-- The compiler needs the superclass of WebSocketHandlerMapping, which the bytecode does not name. -->
 						<dependency>org.springframework:spring-webmvc</dependency>
-					</ignoredUnusedDeclaredDependencies>
+					</ignoredNonTestScopedDependencies>
 				</configuration>
 			</plugin>
 			<plugin>
