@@ -316,7 +316,8 @@ public final class GroupCommit {
 			return this.host.propose(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
 		}
 		catch (RuntimeException ex) {
-			entry.run(new Status(RaftError.ENODESHUTDOWN, "%s", ex.getMessage()));
+			// The node may have appended the entry before it threw.
+			entry.run(new Status(RaftError.EINTERNAL, "%s", ex.getMessage()));
 			return false;
 		}
 	}

@@ -89,6 +89,17 @@ class GroupCommitTests {
 	}
 
 	@Test
+	void exceptionDuringAProposalLeavesTheOutcomeUnknown() {
+		GroupCommit.Limits limits = new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1);
+		GroupCommit commits = new GroupCommit(limits, this.loop, new TestHost((task) -> {
+			throw new IllegalStateException("thrown after the append");
+		}, () -> this.idle++));
+		commits.startLeading(3);
+		submit(commits, "a");
+		assertThat(this.outcomes).containsExactly("a OUTCOME_UNKNOWN");
+	}
+
+	@Test
 	void singleCommandIsProposedAtOnce() {
 		submit(commits(), "a");
 		assertThat(this.log).hasSize(1);
