@@ -55,7 +55,7 @@ class SpringBootVersionTests {
 	 * The JDK, the bridged libraries and Spring Security, which are absent, and our
 	 * classes that inherit from theirs.
 	 */
-	private static final String NOT_CHECKED = "(java|reactor|net\\.javacrumbs|io\\.submarine\\.cluster\\.bridge"
+	private static final String NOT_CHECKED = "(java|reactor|com\\.giffing|net\\.javacrumbs|io\\.submarine\\.cluster\\.bridge"
 			+ "|org\\.springframework\\.(cloud|integration|transaction|security|boot\\.cache))\\..*";
 
 	@TempDir
