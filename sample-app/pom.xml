@@ -120,6 +120,7 @@
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>io.submarine:submarine-cluster-core</dependency>
+						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
 						<dependency>org.apache.tomcat.embed:*</dependency>
 						<dependency>org.assertj:*</dependency>
 						<dependency>org.awaitility:*</dependency>
@@ -132,6 +133,7 @@
 						<dependency>tools.jackson.core:*</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
+						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
 						<dependency>org.springframework:spring-messaging</dependency>
 						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
