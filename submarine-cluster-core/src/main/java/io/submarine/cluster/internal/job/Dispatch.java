@@ -74,7 +74,7 @@ final class Dispatch {
 	}
 
 	/**
-	 * Submits the attempt now, and restarts the time limit.
+	 * Submits the attempt now, and restarts the timeout.
 	 */
 	void start() {
 		this.retry.cancel();
