@@ -18,6 +18,8 @@
 		<faults.long>false</faults.long>
 		<!-- A short form keeps a core busy for two thirds of the time, so two of them share two cores well. -->
 		<faults.forks>2</faults.forks>
+		<!-- This module takes 20 minutes on a slow machine. Each test still has its own timeout. -->
+		<tests.jvm-seconds>3000</tests.jvm-seconds>
 		<faults.watchdog>${faults.long}</faults.watchdog>
 	</properties>
 

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -46,7 +47,7 @@ class LockedTransactionsTests {
 	}
 
 	@Test
-	void threeProcessesLoseNoUpdateOfOneRow(ClusterProcesses cluster) {
+	void threeProcessesLoseNoUpdateOfOneRow(ClusterProcesses cluster) throws Exception {
 		JdbcClient jdbc = JdbcClient.create(this.connection);
 		jdbc.sql("create table stock (item bigint primary key, amount int)").update();
 		jdbc.sql("insert into stock values (7, 0)").update();
@@ -64,7 +65,8 @@ class LockedTransactionsTests {
 			.toList();
 		assertThat(turns).hasSize(1_000).containsAll(all);
 		long changes = IntStream.range(1, turns.size()).filter((i) -> !turns.get(i).equals(turns.get(i - 1))).count();
-		System.out.println("Measured: the lock went to another process " + changes + " times");
+		System.out.println("Measured: the lock went to another process " + changes + " times, and was lost "
+				+ LockingProcess.inOrder(all, "rejected").size() + " times");
 		assertThat(changes).as("changes of the holder, which show that the processes competed").isGreaterThan(10);
 	}
 
@@ -76,13 +78,16 @@ class LockedTransactionsTests {
 				cluster.clientLog(name));
 	}
 
-	private static void add(List<LockingProcess> all, int... times) {
+	private static void add(List<LockingProcess> all, int... times) throws Exception {
+		Callable<Integer> updates = () -> {
+			all.forEach(LockingProcess::assertAlive);
+			return LockingProcess.inOrder(all, "added").size();
+		};
+		int target = updates.call() + IntStream.of(times).sum();
 		for (int i = 0; i < times.length; i++) {
 			all.get(i).process().send(Integer.toString(times[i]));
 		}
-		for (int i = 0; i < times.length; i++) {
-			all.get(i).awaitFirst("finished", Integer.toString(times[i]));
-		}
+		Progress.awaitCount("updates", target, updates);
 	}
 
 }

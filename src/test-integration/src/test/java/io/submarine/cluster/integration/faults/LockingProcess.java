@@ -21,6 +21,7 @@ import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.internal.lock.TicketLocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 /** A {@link LockingMain} and its reports. */
@@ -81,6 +82,13 @@ record LockingProcess(OwnedProcess process, Path log) {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/** Includes the log in the failure, because a build server may not keep the file. */
+	void assertAlive() {
+		assertThat(this.process.isAlive())
+			.withFailMessage(() -> "The process has exited with this log: " + contentOf(this.log.toFile()))
+			.isTrue();
 	}
 
 	Report awaitFirst(String what, String name) {

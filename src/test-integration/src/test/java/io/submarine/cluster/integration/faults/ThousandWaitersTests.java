@@ -35,7 +35,7 @@ class ThousandWaitersTests {
 		processes.forEach((each) -> IntStream.range(0, 100).forEach((thread) -> each.process().send("once crowded")));
 		await().atMost(ClusterProcesses.LIMIT).until(() -> changes.get() == 11);
 		gate.close();
-		await().atMost(ClusterProcesses.LIMIT).until(() -> changes.get() >= 2002);
+		Progress.awaitCount("changes of tickets", 2002, changes::get);
 		List<Report> holders = LockingProcess.checkHolders(processes);
 		assertThat(holders).hasSize(1000);
 		assertThat(changes).hasValue(2002);

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.lock.ClusterLocked;
 
 import org.springframework.boot.WebApplicationType;
@@ -40,11 +41,28 @@ public class AddingMain {
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
 			for (int left = Integer.parseInt(line); left > 0; left--) {
-				LockingMain.report("added", "stock", stock.addOne(7));
+				LockingMain.report("added", "stock", addOne(stock));
 			}
-			LockingMain.report("finished", line, 0);
 		}
 		Runtime.getRuntime().halt(1);
+	}
+
+	/**
+	 * A process that gets no CPU time for a whole lease loses its lock, and the library
+	 * then rejects the commit. The final sum shows that such a call has changed nothing.
+	 */
+	private static int addOne(Stock stock) {
+		while (true) {
+			try {
+				return stock.addOne(7);
+			}
+			catch (NotAppliedException ex) {
+				if (ex.reason() != NotAppliedException.Reason.LEASE_NOT_FOUND) {
+					throw ex;
+				}
+				LockingMain.report("rejected", "stock", 0);
+			}
+		}
 	}
 
 	@Bean
