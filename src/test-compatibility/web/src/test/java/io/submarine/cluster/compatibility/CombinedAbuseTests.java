@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -67,6 +68,8 @@ class CombinedAbuseTests {
 
 	private final List<Future<?>> attacks = new ArrayList<>();
 
+	private final LongSummaryStatistics attemptMillis = new LongSummaryStatistics();
+
 	@TempDir
 	Path directory;
 
@@ -103,6 +106,8 @@ class CombinedAbuseTests {
 		}
 		System.out.printf("Measured: attacks for %s s took %s s, with %s rounds of honest requests%n", SECONDS,
 				Duration.ofNanos(System.nanoTime() - start).toSeconds(), round);
+		System.out.printf("Measured: an honest request with a rate limit took %s ms on average, and at most %s ms%n",
+				Math.round(this.attemptMillis.getAverage()), this.attemptMillis.getMax());
 
 		assertThat(idle.get(1, "/user")).isEqualTo("idle");
 		assertThat(slow.submit(1, "slow", form).get(0, "/user")).isEqualTo("slow");
@@ -170,7 +175,10 @@ class CombinedAbuseTests {
 	}
 
 	private boolean attempt(int instance, String user) throws Exception {
-		return Boolean.parseBoolean(new Browser().get(instance, "/open/attempt?tokens=1&user=" + user));
+		long start = System.nanoTime();
+		String allowed = new Browser().get(instance, "/open/attempt?tokens=1&user=" + user);
+		this.attemptMillis.accept(Duration.ofNanos(System.nanoTime() - start).toMillis());
+		return Boolean.parseBoolean(allowed);
 	}
 
 	private HttpRequest.Builder request(int instance, String path) {
