@@ -21,7 +21,11 @@ final class AttributeSerializer {
 
 	private static final int MAX_QUOTED_LENGTH = 500;
 
+	private static final String LOGIN_FAILURE = "SPRING_SECURITY_LAST_EXCEPTION";
+
 	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(AttributeSerializer.class));
+
+	private final RateLimitedLog omissionLog = new RateLimitedLog(Loggers.get(AttributeSerializer.class));
 
 	private final LongAdder unreadable = new LongAdder();
 
@@ -34,6 +38,28 @@ final class AttributeSerializer {
 
 	AttributeSerializer(AttributeFormat format) {
 		this.format = format;
+	}
+
+	/**
+	 * Returns whether a value is the exception of a failed login and cannot be stored.
+	 * Spring Security's Jackson modules support only a few of its exceptions. Rejecting
+	 * the session would cause status 500, and so reveal that an account is locked.
+	 */
+	boolean omits(String name, Object value) {
+		if (!LOGIN_FAILURE.equals(name)) {
+			return false;
+		}
+		try {
+			this.format.write(value);
+			return false;
+		}
+		catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError ex) {
+			this.omissionLog
+				.warn(("The reason for a failed login is not stored in the session, because %s cannot be serialized and read again (%s). "
+						+ "If your login page shows that reason, make your session serializer or deserialization filter accept the exception.")
+					.formatted(value.getClass().getName(), describe(ex)));
+			return true;
+		}
 	}
 
 	ByteString serialize(String name, Object value) {

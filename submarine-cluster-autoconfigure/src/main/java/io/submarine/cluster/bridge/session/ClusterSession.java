@@ -101,7 +101,7 @@ final class ClusterSession implements Session {
 	@Override
 	public void setAttribute(String name, @Nullable Object value) {
 		Assert.notNull(name, "The attribute name must not be null");
-		if (value == null) {
+		if (value == null || this.settings.serializer().omits(name, value)) {
 			removeAttribute(name);
 			return;
 		}

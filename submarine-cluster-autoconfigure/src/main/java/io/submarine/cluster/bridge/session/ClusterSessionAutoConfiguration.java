@@ -205,6 +205,17 @@ final class ClusterSessionAutoConfiguration {
 		}
 
 		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(name = AuthorizationAccessRecorder.CODE_REQUEST)
+		static final class AuthorizationServerConfiguration {
+
+			@Bean("submarine.authorizationAccessRecorder")
+			AuthorizationAccessRecorder authorizationAccessRecorder() {
+				return new AuthorizationAccessRecorder();
+			}
+
+		}
+
+		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(name = { "org.springframework.web.socket.WebSocketHandler",
 				"org.springframework.web.servlet.HandlerMapping" })
 		static final class WebSocketConfiguration {

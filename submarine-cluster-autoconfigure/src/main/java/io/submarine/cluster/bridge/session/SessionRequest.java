@@ -48,6 +48,10 @@ final class SessionRequest {
 				: null;
 	}
 
+	synchronized @Nullable ClusterSession ownSession() {
+		return (this.session != null) ? ownSession(this.session.getId()) : null;
+	}
+
 	/**
 	 * Deletes a session. The request's own session is also deleted if it is stored under
 	 * another ID, because this request or a parallel request has changed the ID.

@@ -60,6 +60,16 @@ class ClusterSessionTests {
 		assertThat(session.changes().applyTo(removed).attributes()).containsOnlyKeys(name);
 	}
 
+	@Test
+	void loginFailureThatCannotBeStoredOnlyRemovesThePreviousFailure() {
+		String name = "SPRING_SECURITY_LAST_EXCEPTION";
+		ClusterSession session = load("cart", this.serializer.serialize("cart", "book"));
+		session.setAttribute(name, new IllegalStateException("Bad credentials"));
+		assertThat(session.changes().after().attributes()).containsOnlyKeys("cart", name);
+		session.setAttribute(name, new Object());
+		assertThat(session.changes().after().attributes()).containsOnlyKeys("cart");
+	}
+
 	private ClusterSession load(String name, ByteString bytes) {
 		Duration timeout = Duration.ofMinutes(30);
 		SessionRecord record = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, timeout, null,
