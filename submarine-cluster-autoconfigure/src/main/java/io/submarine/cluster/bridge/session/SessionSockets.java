@@ -166,6 +166,10 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 			if (login.id().equals(session.id()) || login.principal().equals(session.principal())) {
 				disconnect(connection, ENDED);
 			}
+			else {
+				// A login as another user changes both the ID and the principal.
+				this.verifier.execute(() -> verify(connection));
+			}
 		}
 	}
 

@@ -498,7 +498,8 @@ final class SessionStore {
 			message = kind.message(session.withoutAttributes().encode());
 		}
 		try {
-			this.topics.publishBytes(HttpSessionEvent.topic(this.sessionPrefix), message);
+			this.topics.publishBytes(HttpSessionEvent.topic(this.sessionPrefix),
+					HttpSessionEvent.destination(quota(session), owner(session, message.size(), false)), message);
 		}
 		catch (NotAppliedException ex) {
 			// The change has been applied, so the caller must not see a failure.

@@ -46,7 +46,7 @@ final class StompGaps {
 	/** The pattern of a subscription that any lost message may have matched. */
 	private static final String ANY = "";
 
-	private static final Pattern WILDCARD = Pattern.compile("[*?{]");
+	static final Pattern WILDCARD = Pattern.compile("[*?{]");
 
 	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(StompBridge.class));
 

@@ -53,6 +53,12 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 	/** Keeps the responses to an overflow from causing the next overflow. */
 	private static final Duration SYNCHRONIZATION_PAUSE = Duration.ofSeconds(5);
 
+	/**
+	 * The first query of an instance. It is answered even during a pause, because that
+	 * instance accepts any copied ID until it has the answer.
+	 */
+	private static final StompClaims GREETING = StompClaims.getDefaultInstance();
+
 	/** How long the IDs of a crashed or unreachable instance remain reserved. */
 	private static final long RETENTION = Duration.ofMinutes(10).toNanos();
 
@@ -91,7 +97,7 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 		String topic = "_cluster/connections/" + namespace;
 		this.started = new Started(topics, topic,
 				topics.subscribeBytes(topic, this::onMessage, (lost) -> synchronize(true)));
-		publish(StompClaims.newBuilder().setQuery(true));
+		publish(GREETING.toBuilder());
 		renew();
 	}
 
@@ -172,6 +178,9 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 		if (claims.getQuery()) {
 			synchronize(false);
 		}
+		else if (claims.equals(GREETING)) {
+			announceAll();
+		}
 	}
 
 	private void disconnect(WebSocketSession duplicate) {
@@ -190,13 +199,15 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 			return socket;
 		}
 		String hash = hash(socket);
-		if (!this.remote.containsKey(hash) && this.local.putIfAbsent(hash, socket) == null) {
+		// Spring appends the ID to a user destination, where a wildcard matches other IDs.
+		boolean wildcard = StompGaps.WILDCARD.matcher(socket.getId()).find();
+		if (!wildcard && !this.remote.containsKey(hash) && this.local.putIfAbsent(hash, socket) == null) {
 			publish(StompClaims.newBuilder().addOpen(hash));
 			return socket;
 		}
 		this.log
-			.warn("A SockJS client has connected with the session ID of another connection. The client gets a random "
-					+ "ID instead, so it does not receive the messages for that connection. Make sure that your SockJS "
+			.warn("A SockJS client has connected with a session ID that is in use or contains a wildcard. The client gets a random "
+					+ "ID instead, so it does not receive the messages for other connections. Make sure that your SockJS "
 					+ "clients use a new random ID for each connection.");
 		WebSocketSession replacement = new RenamedSession(socket);
 		socket.getAttributes().put(REPLACEMENT, replacement);

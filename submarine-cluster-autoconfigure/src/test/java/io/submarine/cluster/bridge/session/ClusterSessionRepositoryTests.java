@@ -427,6 +427,38 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void floodOfSessionsDoesNotDisplaceTheEventsOfOtherUsers() {
+		CompletableFuture<Boolean> released = new CompletableFuture<>();
+		List<String> delayed = new CopyOnWriteArrayList<>();
+		new SessionEvents(store(this.server, "shop"), this, (event) -> {
+			released.join();
+			delayed.add(event.getClass().getSimpleName() + " "
+					+ ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL));
+		}).start();
+		try {
+			List<String> events = listen(this.server);
+			this.first.deleteById(save(PRINCIPAL, "alice").getId());
+			Session expiring = save(PRINCIPAL, "bob");
+			expiring.setMaxInactiveInterval(Duration.ofSeconds(1));
+			this.first.save(expiring);
+			await().until(() -> events.contains("SessionExpiredEvent bob"));
+			for (int i = 0; i < 120; i++) {
+				Session session = this.first.createSession();
+				session.setAttribute(PRINCIPAL, (i % 2 == 0) ? "mallory" : null);
+				session.setAttribute("data", new byte[50_000]);
+				this.first.save(session);
+				this.first.deleteById(session.getId());
+			}
+			save(PRINCIPAL, "last");
+		}
+		finally {
+			released.complete(true);
+		}
+		await().until(() -> delayed.contains("SessionCreatedEvent last"));
+		assertThat(delayed).contains("SessionDeletedEvent alice", "SessionExpiredEvent bob");
+	}
+
+	@Test
 	void everyInstanceReceivesEventsWithAttributes() {
 		List<List<String>> received = List.of(listen(this.server), listen(this.client));
 		this.first.deleteById(save(PRINCIPAL, "alice").getId());

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.http.server.ServletServerHttpRequest;
@@ -34,7 +35,7 @@ class SessionSocketsTests {
 		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
 		given(store.find(any()))
 			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, true))));
-		WebSocketSession socket = connect(new SessionSockets(store, time));
+		WebSocketSession socket = connect(new SessionSockets(store, time), new MockHttpServletRequest());
 		time.advance(Duration.ofSeconds(5));
 		verify(socket, never()).close(any());
 
@@ -43,8 +44,31 @@ class SessionSocketsTests {
 		verify(socket).close(argThat((status) -> status.getCode() == 1008));
 	}
 
-	private static WebSocketSession connect(SessionSockets sockets) throws Exception {
+	@Test
+	void connectionIsClosedIfItsSessionEndsUnderAnotherIdAndUser() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
 		MockHttpServletRequest handshake = new MockHttpServletRequest();
+		Instant created = Instant.ofEpochMilli(handshake.getSession().getCreationTime());
+		SessionRecord login = new SessionRecord("id", created, created, Duration.ZERO, "alice", Map.of());
+		SessionRecord ended = new SessionRecord("other", created, created, Duration.ZERO, "bob", Map.of());
+		given(store.decode(any())).willReturn(Optional.of(ended));
+		given(store.find(any()))
+			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
+		SessionSockets sockets = new SessionSockets(store, time);
+		WebSocketSession socket = connect(sockets, handshake);
+		// An unrelated session can have the same creation time.
+		sockets.onMessage(HttpSessionEvent.DELETED.message(ended.encode()));
+		time.advance(Duration.ofSeconds(5));
+		verify(socket, never()).close(any());
+
+		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		sockets.onMessage(HttpSessionEvent.DELETED.message(ended.encode()));
+		time.advance(Duration.ofSeconds(5));
+		verify(socket).close(argThat((status) -> status.getCode() == 1008));
+	}
+
+	private static WebSocketSession connect(SessionSockets sockets, MockHttpServletRequest handshake) throws Exception {
 		handshake.getSession().setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
 		Map<String, Object> attributes = new HashMap<>();
 		new ClusterSessionFilter().doFilter(handshake, new MockHttpServletResponse(), (request, response) -> sockets

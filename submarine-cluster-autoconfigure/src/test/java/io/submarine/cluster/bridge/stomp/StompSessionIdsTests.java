@@ -47,6 +47,24 @@ class StompSessionIdsTests {
 	}
 
 	@Test
+	void instancesThatStartInQuickSuccessionLearnTheIdsWithoutAPause() throws Exception {
+		this.a.connect();
+		this.cluster.advance(20);
+		for (int i = 0; i < 3; i++) {
+			Server started = new Server();
+			this.cluster.advance(1);
+			assertThat(started.connect().getId()).isNotEqualTo("chosen");
+		}
+	}
+
+	@Test
+	void idWithAWildcardIsReplaced() throws Exception {
+		for (String id : List.of("*", "chose?", "{any}")) {
+			assertThat(this.a.connect(id).getId()).isNotEqualTo(id);
+		}
+	}
+
+	@Test
 	void idStaysReservedUntilItsInstanceStopsRenewingIt() throws Exception {
 		this.a.connect();
 		this.cluster.advance(1200);
@@ -99,8 +117,12 @@ class StompSessionIdsTests {
 
 		/** Returns the session that the application sees. */
 		WebSocketSession connect() throws Exception {
+			return connect("chosen");
+		}
+
+		WebSocketSession connect(String id) throws Exception {
 			WebSocketSession socket = Mockito.mock(WebSocketSession.class);
-			Mockito.when(socket.getId()).thenReturn("chosen");
+			Mockito.when(socket.getId()).thenReturn(id);
 			Mockito.when(socket.isOpen()).thenReturn(true);
 			Mockito.when(socket.getAttributes()).thenReturn(new HashMap<>());
 			this.ids.decorate(this).afterConnectionEstablished(socket);

@@ -44,6 +44,15 @@ public enum HttpSessionEvent {
 		return message.substring(1);
 	}
 
+	/**
+	 * Returns the destination of an event. Each user has a separate share of the buffers,
+	 * and all anonymous sessions have one share.
+	 * @param owner the party that the quota charges for the session
+	 */
+	public static String destination(Quota quota, String owner) {
+		return (quota == Quota.SESSIONS) ? owner : "";
+	}
+
 	public static boolean isTopic(String topic) {
 		return topic.startsWith("_cluster/sessions");
 	}

@@ -81,6 +81,23 @@ public final class LostNames {
 		}
 	}
 
+	/** Returns a copy with the prefixes that may have lost a message in a range. */
+	LostNames between(long first, long last) {
+		LostNames copy = new LostNames();
+		forEach((prefix, sequence) -> {
+			if (sequence >= first) {
+				copy.put(prefix, Math.min(sequence, last));
+			}
+		});
+		return copy;
+	}
+
+	void removeUpTo(long sequence) {
+		if (this.prefixes.values().removeIf((last) -> last <= sequence)) {
+			this.bytes = this.prefixes.keySet().stream().mapToLong(LostNames::cost).sum();
+		}
+	}
+
 	void forEach(BiConsumer<String, Long> action) {
 		this.prefixes.forEach(action);
 	}

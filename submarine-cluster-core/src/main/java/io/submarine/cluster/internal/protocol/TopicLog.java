@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +57,10 @@ public final class TopicLog {
 	 */
 	private static final long MERGE_PERIOD = Duration.ofSeconds(1).toNanos();
 
-	/** The number of series for which the topics of expired messages are remembered. */
+	/** The number of series for which expired topics and pooled names are remembered. */
 	private static final int MAX_NAMED_SERIES = 256;
 
-	private static final int EXPIRED_NAMES_BYTES = 4 << 10;
+	private static final int SERIES_NAMES_BYTES = 4 << 10;
 
 	private final long capacity;
 
@@ -72,10 +71,10 @@ public final class TopicLog {
 	/** The known series, least recently active first. */
 	private final Map<Long, Series> series = new LinkedHashMap<>(16, 0.75f, true);
 
-	/** The topics of each series' expired messages, least recently changed first. */
-	private final Set<LostNames> expiredNames = new LinkedHashSet<>();
+	/** The series with expired topics or pooled names, least recently changed first. */
+	private final Set<Series> namedSeries = new LinkedHashSet<>();
 
-	/** The size of the names in all slots. */
+	/** The size of the names in all slots, excluding pooled names. */
 	private long nameBytes;
 
 	private long expiredEnd;
@@ -181,10 +180,10 @@ public final class TopicLog {
 				|| earlier.item.getAgeUnknown() != later.item.getAgeUnknown()) {
 			return;
 		}
+		this.nameBytes -= earlier.nameBytes() + later.nameBytes();
 		boolean earlierIsLarger = earlier.lost.bytes() > later.lost.bytes();
-		LostNames larger = earlierIsLarger ? earlier.lost : later.lost;
-		LostNames smaller = earlierIsLarger ? later.lost : earlier.lost;
-		this.nameBytes -= larger.bytes() + smaller.bytes();
+		LostNames larger = (earlierIsLarger ? earlier : later).toMarker();
+		LostNames smaller = (earlierIsLarger ? later : earlier).toMarker();
 		smaller.forEach(larger::add);
 		later.extendTo(earlier, larger);
 		this.nameBytes += larger.bytes();
@@ -201,15 +200,24 @@ public final class TopicLog {
 		if (this.nameBytes > limit) {
 			// Small steps on the largest set preserve short names for as long as
 			// possible.
-			Queue<LostNames> largestFirst = new PriorityQueue<>(Comparator.comparingLong(LostNames::bytes).reversed());
-			this.slots.values().stream().flatMap((slot) -> Stream.ofNullable(slot.lost)).forEach(largestFirst::add);
+			Queue<Slot> largestFirst = new PriorityQueue<>(Comparator.comparingLong(Slot::nameBytes).reversed());
+			this.slots.values().stream().filter((slot) -> slot.nameBytes() > 0).forEach(largestFirst::add);
 			while (this.nameBytes > limit * 3 / 4) {
-				LostNames names = largestFirst.remove();
+				Slot slot = largestFirst.remove();
+				LostNames names = slot.toMarker();
 				this.nameBytes -= names.bytes();
-				names.shrinkTo(Math.max(0, names.bytes() - 1));
-				this.nameBytes += names.bytes();
-				if (names.bytes() > 0) {
-					largestFirst.add(names);
+				if (names.bytes() > SERIES_NAMES_BYTES) {
+					names.shrinkTo(names.bytes() - 1);
+					this.nameBytes += names.bytes();
+					largestFirst.add(slot);
+				}
+				else {
+					// Shrinking a small set would merge names that have nothing in common.
+					names.forEach(slot.owner.pooledNames::add);
+					slot.owner.pooledNames.shrinkTo(SERIES_NAMES_BYTES);
+					slot.pooled = true;
+					slot.lost = slot.owner.pooledNames;
+					limitNamedSeries(slot.owner);
 				}
 			}
 		}
@@ -231,16 +239,21 @@ public final class TopicLog {
 		Slot slot = this.slots.firstEntry().getValue();
 		remove(slot);
 		release(slot);
-		this.nameBytes -= (slot.lost != null) ? slot.lost.bytes() : 0;
+		this.nameBytes -= slot.nameBytes();
 		this.expiredEnd = slot.index + 1;
 		this.droppedEnd = Math.max(this.droppedEnd, this.expiredEnd);
 		slot.owner.addExpired(slot);
-		this.expiredNames.remove(slot.owner.expiredTopics);
-		this.expiredNames.add(slot.owner.expiredTopics);
-		if (this.expiredNames.size() > MAX_NAMED_SERIES) {
-			LostNames eldest = this.expiredNames.iterator().next();
-			this.expiredNames.remove(eldest);
-			eldest.shrinkTo(0);
+		limitNamedSeries(slot.owner);
+	}
+
+	private void limitNamedSeries(Series changed) {
+		this.namedSeries.remove(changed);
+		this.namedSeries.add(changed);
+		if (this.namedSeries.size() > MAX_NAMED_SERIES) {
+			Series eldest = this.namedSeries.iterator().next();
+			this.namedSeries.remove(eldest);
+			eldest.expiredTopics.shrinkTo(0);
+			eldest.pooledNames.shrinkTo(0);
 		}
 	}
 
@@ -304,6 +317,9 @@ public final class TopicLog {
 
 		private final LostNames expiredTopics = new LostNames();
 
+		/** The combined names of the markers that have no room for their own names. */
+		private final LostNames pooledNames = new LostNames();
+
 		private long sequence;
 
 		private @Nullable Slot last;
@@ -341,9 +357,10 @@ public final class TopicLog {
 				int topicEnd = prefix.indexOf(LostNames.END);
 				this.expiredTopics.add((topicEnd >= 0) ? prefix.substring(0, topicEnd + 1) : prefix, number);
 			});
-			this.expiredTopics.shrinkTo(EXPIRED_NAMES_BYTES);
+			this.expiredTopics.shrinkTo(SERIES_NAMES_BYTES);
 			slot.extendTo((this.expired != null) ? this.expired : slot, this.expiredTopics);
 			this.expired = slot;
+			this.pooledNames.removeUpTo(slot.item.getSequence());
 		}
 
 	}
@@ -365,6 +382,8 @@ public final class TopicLog {
 
 		private @Nullable LostNames lost;
 
+		private boolean pooled;
+
 		private @Nullable Slot previous;
 
 		private @Nullable Slot next;
@@ -377,9 +396,13 @@ public final class TopicLog {
 			this.firstSequence = firstSequence(item);
 		}
 
+		long nameBytes() {
+			return (this.lost != null && !this.pooled) ? this.lost.bytes() : 0;
+		}
+
 		LostNames toMarker() {
 			if (this.lost != null) {
-				return this.lost;
+				return this.pooled ? this.lost.between(this.firstSequence, this.item.getSequence()) : this.lost;
 			}
 			LostNames names = new LostNames();
 			if (isMarker(this.item)) {
@@ -406,13 +429,14 @@ public final class TopicLog {
 				names.add("", this.firstSequence - 1);
 			}
 			this.firstSequence = Math.min(this.firstSequence, earlier.firstSequence);
+			this.pooled = false;
 			this.lost = names;
 		}
 
 		TopicItem at(long now) {
 			TopicItem.Builder copy = this.item.toBuilder().setAgeNanos(this.item.getAgeNanos() + now - this.added);
 			if (this.lost != null) {
-				copy.setFirstSequence(this.firstSequence).addAllLosses(this.lost.toList());
+				copy.setFirstSequence(this.firstSequence).addAllLosses(toMarker().toList());
 			}
 			return copy.build();
 		}

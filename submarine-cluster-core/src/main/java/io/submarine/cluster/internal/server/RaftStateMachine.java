@@ -180,6 +180,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		for (EndedSession session : applied.endedSessions()) {
 			this.server.relay.addPermanent(applied.state().dataSet(), session.number(),
 					HttpSessionEvent.topic(session.entry().getKey()),
+					HttpSessionEvent.destination(session.entry().getQuota(), session.entry().getUse().getOwner()),
 					HttpSessionEvent.EXPIRED.message(session.entry().getValue()));
 		}
 	}

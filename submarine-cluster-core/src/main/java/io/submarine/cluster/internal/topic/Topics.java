@@ -178,7 +178,12 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * @throws NotAppliedException if the payload is too large or the client has stopped
 	 */
 	public void publishBytes(String topic, ByteString payload) {
-		append(topic, "", payload, true);
+		publishBytes(topic, "", payload);
+	}
+
+	/** Publishes a payload to a {@linkplain #publishToOthers destination} of a topic. */
+	public void publishBytes(String topic, String destination, ByteString payload) {
+		append(topic, LostNames.truncate(destination), payload, true);
 	}
 
 	/**

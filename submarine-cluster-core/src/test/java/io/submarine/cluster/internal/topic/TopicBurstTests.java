@@ -114,6 +114,47 @@ class TopicBurstTests {
 			.allMatch((prefix) -> prefix.startsWith(STOMP + LostNames.END + "/topic/xxx"));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "36,true,1", "240,true,1", "240,false,1", "36,true,5000" })
+	void manyMarkersForTwoUnrelatedNamesDoNotCoverOtherNames(int padding, boolean sameTopic, int rooms) {
+		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
+		String suffix = "x".repeat(padding);
+		TopicItem large = TopicItem.newBuilder()
+			.setTopic(STOMP)
+			.setPayload(ByteString.copyFrom(new byte[1024]))
+			.build();
+		List<TopicItem.Builder> items = List.of(TopicItem.newBuilder().setTopic("ticks"),
+				large.toBuilder(),
+				sameTopic ? large.toBuilder().setDestination("/user/bob/queue/" + suffix)
+						: large.toBuilder().setTopic("orders-" + suffix));
+		List<String> names = new ArrayList<>();
+		for (int i = 1; i <= 30_000; i++) {
+			items.get(1).setDestination("/topic/room-" + i % rooms + suffix);
+			TopicItem item = items.get(i % 3).setSequence(i).build();
+			names.add(item.getTopic() + LostNames.END + LostNames.destinationOf(item));
+			log.add(item, i);
+		}
+		assertThat(readLosses(log, names)).isNotEmpty().noneMatch((STOMP + LostNames.END + "/topic/news")::startsWith);
+		log.expire(Duration.ofSeconds(10).toNanos() + 20_000);
+		assertThat(readLosses(log, names)).doesNotContain("");
+	}
+
+	/** Returns the lost prefixes, and checks that each marker covers its messages. */
+	private static List<String> readLosses(TopicLog log, List<String> names) {
+		List<TopicItem> items = new ArrayList<>();
+		for (long cursor = 0; cursor < log.end();) {
+			cursor = log.read(cursor, 0, items::add);
+		}
+		items.removeIf((item) -> !TopicLog.isMarker(item));
+		for (TopicItem marker : items) {
+			assertThat(IntStream.rangeClosed((int) marker.getFirstSequence(), (int) marker.getSequence()))
+				.allMatch((i) -> marker.getLossesList()
+					.stream()
+					.anyMatch((loss) -> names.get(i - 1).startsWith(loss.getPrefix()) && loss.getSequence() >= i));
+		}
+		return items.stream().flatMap((item) -> item.getLossesList().stream()).map(TopicLoss::getPrefix).distinct().toList();
+	}
+
 	@Test
 	void markersStayBoundedAndCoverEveryDroppedMessage() throws IOException {
 		Random random = new Random(1);

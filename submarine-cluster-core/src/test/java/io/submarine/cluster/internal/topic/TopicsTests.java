@@ -123,7 +123,7 @@ class TopicsTests {
 		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
 		});
 		this.b.listenTo(-1);
-		this.cluster.relays[1].addPermanent(9, 1, "_cluster/sessions/shop", ByteString.EMPTY);
+		this.cluster.relays[1].addPermanent(9, 1, "_cluster/sessions/shop", "", ByteString.EMPTY);
 		this.cluster.advance(20);
 		assertThat(this.b.topics.gaps()).isOne();
 	}
@@ -177,7 +177,7 @@ class TopicsTests {
 		this.b.topics.subscribeBytes("_cluster/sessions", received::add);
 		for (TopicRelay relay : this.cluster.relays) {
 			relay.skipPermanent(9, 4, this.cluster.time.clock().wallMillis());
-			relay.addPermanent(9, 5, "_cluster/sessions", ByteString.EMPTY);
+			relay.addPermanent(9, 5, "_cluster/sessions", "", ByteString.EMPTY);
 		}
 		this.cluster.advance(1);
 		assertThat(this.b.topics.gaps()).isZero();
@@ -202,7 +202,7 @@ class TopicsTests {
 		ByteString event = ByteString.copyFrom(new byte[500]);
 		for (int i = 1; i <= 100; i++) {
 			this.a.topics.publishBytes("_cluster/sessions/shop", event);
-			this.cluster.relays[1].addPermanent(9, i, "_cluster/sessions/shop", event);
+			this.cluster.relays[1].addPermanent(9, i, "_cluster/sessions/shop", "", event);
 			this.cluster.time.advance(Duration.ofMillis(10));
 		}
 		this.a.topics.publish("t", 2);

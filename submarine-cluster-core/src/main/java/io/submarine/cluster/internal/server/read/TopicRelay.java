@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.StreamCall;
@@ -78,11 +79,12 @@ public final class TopicRelay {
 	 * Adds a session event that every server derives from the replicated state. All
 	 * servers must use the same publisher ID and the same consecutive sequence numbers.
 	 */
-	public void addPermanent(long publisher, long sequence, String topic, ByteString payload) {
+	public void addPermanent(long publisher, long sequence, String topic, String destination, ByteString payload) {
 		add(List.of(TopicItem.newBuilder()
 			.setPublisher(publisher)
 			.setSequence(sequence)
 			.setTopic(topic)
+			.setDestination(LostNames.truncate(destination))
 			.setPayload(payload)
 			.setSessionEvent(true)
 			.build()), false);
