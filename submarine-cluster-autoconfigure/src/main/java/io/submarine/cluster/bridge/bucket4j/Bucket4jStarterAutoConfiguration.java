@@ -12,9 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
@@ -36,7 +34,6 @@ final class Bucket4jStarterAutoConfiguration {
 
 	@Bean("submarine.syncCacheResolver")
 	@ConditionalOnMissingBean
-	@Conditional(NotReactiveWithServletApi.class)
 	SyncCacheResolver syncCacheResolver(ClusterProxyManager buckets) {
 		return (cache) -> new NamedCache(buckets, cache, false).resolve(cache);
 	}
@@ -50,21 +47,6 @@ final class Bucket4jStarterAutoConfiguration {
 		@ConditionalOnMissingBean
 		AsyncCacheResolver asyncCacheResolver(ClusterProxyManager buckets) {
 			return (cache) -> new NamedCache(buckets, cache, true).resolve(cache);
-		}
-
-	}
-
-	/** The starter's servlet and reactive filters define beans with the same name. */
-	static final class NotReactiveWithServletApi extends NoneNestedConditions {
-
-		NotReactiveWithServletApi() {
-			super(ConfigurationPhase.REGISTER_BEAN);
-		}
-
-		@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
-		@ConditionalOnClass(name = "jakarta.servlet.Filter")
-		static final class ReactiveWithServletApi {
-
 		}
 
 	}

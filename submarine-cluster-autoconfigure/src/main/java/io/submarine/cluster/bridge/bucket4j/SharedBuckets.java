@@ -17,7 +17,6 @@ import com.google.protobuf.ByteString;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.remote.CommandResult;
-import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -173,7 +172,7 @@ final class SharedBuckets {
 		byte[] state = (found != null) ? found.getValue().toByteArray() : null;
 		long now = TimeUnit.MILLISECONDS.toNanos(this.clock.wallMillis());
 		StoredBucket bucket = new StoredBucket(read, calls.stream().anyMatch((call) -> call.strict), now);
-		calls.forEach((call) -> call.apply(state, bucket, now));
+		calls.forEach((call) -> call.apply(state, bucket));
 		if (bucket.overflowed()) {
 			this.overflows.increment();
 			this.overflowLog
@@ -228,10 +227,10 @@ final class SharedBuckets {
 			this.strict = strict;
 		}
 
-		private synchronized void apply(byte @Nullable [] state, MutableBucketEntry bucket, long now) {
+		private synchronized void apply(byte @Nullable [] state, StoredBucket bucket) {
 			if (!this.result.isDone()) {
 				this.stateRead = state;
-				this.tentative = this.command.execute(bucket, now);
+				this.tentative = bucket.execute(this.command);
 			}
 		}
 

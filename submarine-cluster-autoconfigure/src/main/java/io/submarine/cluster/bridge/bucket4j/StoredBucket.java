@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.BucketState;
+import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteBucketState;
+import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.github.bucket4j.distributed.versioning.Versions;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.QuotaUse;
@@ -33,6 +35,8 @@ final class StoredBucket extends MutableBucketEntry {
 
 	private boolean overflowed;
 
+	private boolean modified;
+
 	/** The initial state, if it was derived from the bounds for discarded keys. */
 	private byte @Nullable [] assumed;
 
@@ -48,15 +52,34 @@ final class StoredBucket extends MutableBucketEntry {
 		this.nowNanos = nowNanos;
 	}
 
+	/**
+	 * Executes a command and continues with a copy of the state, because a verbose result
+	 * or a snapshot hands the state to the caller.
+	 */
+	<T> CommandResult<T> execute(RemoteCommand<T> command) {
+		CommandResult<T> result = command.execute(this, this.nowNanos);
+		if (exists()) {
+			super.set(get().copy());
+		}
+		return result;
+	}
+
 	@Override
 	public void set(RemoteBucketState state) {
 		boolean created = !exists();
 		super.set(state);
+		this.modified = true;
 		if (!created) {
 			return;
 		}
 		if (this.found.hasEvicted()) {
-			state.getState().copyStateFrom(restore(state.getState(), this.found.getEvicted(), Long.MAX_VALUE));
+			QuotaUse evicted = this.found.getEvicted();
+			BucketConfiguration limits = state.getConfiguration();
+			// Tokens that an earlier, higher limit allowed must not become a debt.
+			boolean similar = evicted.getOwner().equals(owner(limits, true))
+					|| evicted.getOwner().equals(owner(limits, false));
+			long maxTokens = similar ? Long.MAX_VALUE : capacity(limits);
+			state.getState().copyStateFrom(restore(state.getState(), evicted, maxTokens));
 		}
 		List<QuotaUse> bounds = this.found.getOverflowList()
 			.stream()
@@ -74,7 +97,7 @@ final class StoredBucket extends MutableBucketEntry {
 	 * not written, because denied requests would then renew the bounds indefinitely.
 	 */
 	boolean needsWrite() {
-		return isStateModified()
+		return this.modified
 				&& (this.assumed == null || !Arrays.equals(this.assumed, getStateBytes(Versions.getLatest())));
 	}
 
@@ -147,7 +170,7 @@ final class StoredBucket extends MutableBucketEntry {
 	}
 
 	String owner() {
-		return owner(get().getConfiguration());
+		return owner(get().getConfiguration(), this.strict);
 	}
 
 	/**
@@ -155,9 +178,9 @@ final class StoredBucket extends MutableBucketEntry {
 	 * buckets of other limits. The groups are powers of two, which bounds their number
 	 * even if every customer has a different limit.
 	 */
-	private String owner(BucketConfiguration limits) {
+	private static String owner(BucketConfiguration limits, boolean strict) {
 		long period = Stream.of(limits.getBandwidths()).mapToLong(Bandwidth::getRefillPeriodNanos).max().orElseThrow();
-		return (this.strict ? "s" : "f") + Long.numberOfLeadingZeros(capacity(limits)) + "-"
+		return (strict ? "s" : "f") + Long.numberOfLeadingZeros(capacity(limits)) + "-"
 				+ Long.numberOfLeadingZeros(period);
 	}
 

@@ -70,6 +70,16 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
+	void combinedCallsEachReceiveTheirOwnState() {
+		take(this.manager, "alice", limit(5), 1);
+		var bucket = this.manager.asAsync().getProxy("alice", () -> CompletableFuture.completedFuture(limit(5)));
+		var calls = Stream.generate(() -> bucket.asVerbose().tryConsume(1)).limit(4).toList();
+		this.scheduler.advance(TIMEOUT);
+		assertThat(calls).extracting((call) -> call.join().getDiagnostics().getAvailableTokens())
+			.containsExactly(3L, 2L, 1L, 0L);
+	}
+
+	@Test
 	void competingInstancesNeverExceedTheLimit() {
 		assertThat(allowed(Stream.of(this.manager, instance(1), instance(2))
 			.flatMap((instance) -> consume(instance, 100, 250).stream())
@@ -165,6 +175,21 @@ class ClusterProxyManagerTests {
 				.containsExactly(0L, 3L, 5L, 5L);
 			assertThat(buckets.overflows()).isZero();
 		}
+	}
+
+	@Test
+	void evictionKeepsADebtButALoweredLimitDoesNotCreateOne() {
+		useQuota(20_000);
+		take(this.manager, "lowered", limit(1_000), 500);
+		allowed(List.of(this.manager.asAsync()
+			.getProxy("overdrawn", () -> CompletableFuture.completedFuture(limit(1_000)))
+			.consumeIgnoringRateLimits(1_900)
+			.thenApply((penalty) -> true)));
+		flood(this.manager, limit(1_000), 80);
+		assertThat(take(this.manager, "lowered", limit(10), 99)).isZero();
+		this.scheduler.advance(Duration.ofMinutes(61));
+		assertThat(take(this.manager, "lowered", limit(10), 99)).isEqualTo(10);
+		assertThat(take(this.manager, "overdrawn", limit(1_000), 999)).isEqualTo(100);
 	}
 
 	@Test

@@ -214,6 +214,7 @@ final class EvictedBuckets {
 			long seconds = Integer.toUnsignedLong(records.getInt(found.offset() + SECONDS_OFFSET));
 			return result
 				.setEvicted(QuotaUse.newBuilder()
+					.setOwner(found.page().getUse().getOwner().replace(PAGE_OWNER, ""))
 					.setAtMillis(seconds * 1000 + state.wallOffsetMillis())
 					.setTokens(records.getInt(found.offset() + TOKENS_OFFSET)))
 				.build();

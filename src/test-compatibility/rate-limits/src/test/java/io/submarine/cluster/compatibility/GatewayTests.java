@@ -4,12 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
+import com.giffing.bucket4j.spring.boot.starter.config.cache.SyncCacheResolver;
+import com.giffing.bucket4j.spring.boot.starter.context.RateLimiting;
 import io.submarine.cluster.Cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -28,6 +31,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /**
  * Runs each variant of Spring Cloud Gateway and of Bucket4j's starter on two instances
@@ -64,6 +68,33 @@ class GatewayTests {
 				"bucket4j.enabled=true", filter + "cache-name=buckets", filter + "filter-method=" + method,
 				filter + "url=/search", limit + "cache-key=" + key, limit + "bandwidths[0].capacity=3",
 				limit + "bandwidths[0].time=1", limit + "bandwidths[0].unit=hours");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "servlet", "reactive" })
+	void annotationOfTheBucket4jStarterLimitsCalls(String type) {
+		String method = "bucket4j.methods[0].";
+		String limit = method + "rate-limit.bandwidths[0].";
+		try (ConfigurableApplicationContext context = startStarter(AnnotatedApplication.class, type,
+				method + "name=export", method + "cache-name=buckets", limit + "capacity=1", limit + "time=1",
+				limit + "unit=hours")) {
+			assertThat(Stream.generate(context.getBean(AnnotatedApplication.class)::export).limit(2))
+				.containsExactly("exported", "denied");
+		}
+	}
+
+	@Test
+	void webFluxApplicationStartsWithAnotherSynchronousBackend() {
+		try (ConfigurableApplicationContext context = startStarter(OtherBackendApplication.class, "reactive")) {
+			assertThat(context.getBeanNamesForType(SyncCacheResolver.class)).containsExactly("otherBackend");
+		}
+	}
+
+	private ConfigurableApplicationContext startStarter(Class<?> application, String type, String... properties) {
+		return start(application, properties, "--submarine.cluster.data-dir=" + this.directory,
+				"--spring.main.web-application-type=" + type, "--bucket4j.enabled=true",
+				"--spring.cloud.gateway.server.webmvc.enabled=false",
+				"--spring.cloud.gateway.server.webflux.enabled=false");
 	}
 
 	private void assertSharedLimit(Class<?> gateway, String... properties) {
@@ -124,6 +155,28 @@ class GatewayTests {
 		@GetMapping("/search")
 		String search() {
 			return "found";
+		}
+
+	}
+
+	public static class AnnotatedApplication extends StarterApplication {
+
+		@RateLimiting(name = "export", fallbackMethodName = "deny")
+		public String export() {
+			return "exported";
+		}
+
+		public String deny() {
+			return "denied";
+		}
+
+	}
+
+	static class OtherBackendApplication extends StarterApplication {
+
+		@Bean
+		SyncCacheResolver otherBackend() {
+			return mock(SyncCacheResolver.class);
 		}
 
 	}
