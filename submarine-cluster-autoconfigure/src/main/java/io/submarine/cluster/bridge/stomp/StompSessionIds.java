@@ -199,7 +199,8 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 			return socket;
 		}
 		String hash = hash(socket);
-		// Spring appends the ID to a user destination, where a wildcard matches other IDs.
+		// Spring appends the ID to a user destination, where a wildcard matches other
+		// IDs.
 		boolean wildcard = StompGaps.WILDCARD.matcher(socket.getId()).find();
 		if (!wildcard && !this.remote.containsKey(hash) && this.local.putIfAbsent(hash, socket) == null) {
 			publish(StompClaims.newBuilder().addOpen(hash));

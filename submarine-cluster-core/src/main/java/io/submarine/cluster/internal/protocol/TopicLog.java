@@ -212,7 +212,8 @@ public final class TopicLog {
 					largestFirst.add(slot);
 				}
 				else {
-					// Shrinking a small set would merge names that have nothing in common.
+					// Shrinking a small set would merge names that have nothing in
+					// common.
 					names.forEach(slot.owner.pooledNames::add);
 					slot.owner.pooledNames.shrinkTo(SERIES_NAMES_BYTES);
 					slot.pooled = true;

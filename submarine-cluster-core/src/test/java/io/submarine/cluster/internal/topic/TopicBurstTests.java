@@ -123,8 +123,7 @@ class TopicBurstTests {
 			.setTopic(STOMP)
 			.setPayload(ByteString.copyFrom(new byte[1024]))
 			.build();
-		List<TopicItem.Builder> items = List.of(TopicItem.newBuilder().setTopic("ticks"),
-				large.toBuilder(),
+		List<TopicItem.Builder> items = List.of(TopicItem.newBuilder().setTopic("ticks"), large.toBuilder(),
 				sameTopic ? large.toBuilder().setDestination("/user/bob/queue/" + suffix)
 						: large.toBuilder().setTopic("orders-" + suffix));
 		List<String> names = new ArrayList<>();
@@ -152,7 +151,11 @@ class TopicBurstTests {
 					.stream()
 					.anyMatch((loss) -> names.get(i - 1).startsWith(loss.getPrefix()) && loss.getSequence() >= i));
 		}
-		return items.stream().flatMap((item) -> item.getLossesList().stream()).map(TopicLoss::getPrefix).distinct().toList();
+		return items.stream()
+			.flatMap((item) -> item.getLossesList().stream())
+			.map(TopicLoss::getPrefix)
+			.distinct()
+			.toList();
 	}
 
 	@Test

@@ -91,7 +91,8 @@ class AuthorizationServerSessionTests {
 		SecurityFilterChain security(HttpSecurity http) {
 			return http.oauth2AuthorizationServer((server) -> server.oidc(withDefaults()))
 				.formLogin(withDefaults())
-				.authorizeHttpRequests((requests) -> requests.requestMatchers("/error").permitAll().anyRequest().authenticated())
+				.authorizeHttpRequests(
+						(requests) -> requests.requestMatchers("/error").permitAll().anyRequest().authenticated())
 				.csrf((csrf) -> csrf.ignoringRequestMatchers("/login"))
 				.build();
 		}
