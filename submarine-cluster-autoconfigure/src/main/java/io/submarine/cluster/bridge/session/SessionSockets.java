@@ -24,6 +24,7 @@ import org.slf4j.Logger;
 import org.springframework.http.server.ServerHttpRequest;
 import org.springframework.http.server.ServerHttpResponse;
 import org.springframework.http.server.ServletServerHttpRequest;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.MapSession;
 import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.WebSocketHandler;
@@ -189,7 +190,7 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 			return;
 		}
 		try {
-			Optional<StoredSession> found = this.store.find(connection.login().id()).join();
+			Optional<StoredSession> found = find(connection.login());
 			if (found.isEmpty()) {
 				disconnect(connection, ENDED);
 			}
@@ -202,6 +203,19 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 			// The next handshake checks the login. This status does not imply a logout.
 			disconnect(connection, CloseStatus.SERVICE_OVERLOAD.withReason(SessionUnavailableException.TEXT));
 		}
+	}
+
+	/** Finds the session of a login, even if its ID has changed since the handshake. */
+	private Optional<StoredSession> find(Login login) {
+		Optional<StoredSession> found = this.store.find(login.id()).join();
+		if (found.isPresent()) {
+			return found;
+		}
+		return this.store.findByIndex(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, login.principal())
+			.join()
+			.stream()
+			.filter((stored) -> stored.record().created().toEpochMilli() == login.created())
+			.findAny();
 	}
 
 	private void disconnect(Connection connection, CloseStatus status) {

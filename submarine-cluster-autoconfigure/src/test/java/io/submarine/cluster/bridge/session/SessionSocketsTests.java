@@ -3,9 +3,11 @@ package io.submarine.cluster.bridge.session;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
@@ -40,6 +42,7 @@ class SessionSocketsTests {
 		verify(socket, never()).close(any());
 
 		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		givenSessionsOfAlice(store);
 		time.advance(Duration.ofSeconds(5));
 		verify(socket).close(argThat((status) -> status.getCode() == 1008));
 	}
@@ -63,9 +66,37 @@ class SessionSocketsTests {
 		verify(socket, never()).close(any());
 
 		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		givenSessionsOfAlice(store, created.plusMillis(1));
 		sockets.onMessage(HttpSessionEvent.DELETED.message(ended.encode()));
 		time.advance(Duration.ofSeconds(5));
 		verify(socket).close(argThat((status) -> status.getCode() == 1008));
+	}
+
+	@Test
+	void connectionStaysOpenIfOnlyTheIdOfItsSessionHasChanged() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
+		MockHttpServletRequest handshake = new MockHttpServletRequest();
+		Instant created = Instant.ofEpochMilli(handshake.getSession().getCreationTime());
+		SessionRecord unrelated = new SessionRecord("other", created, created, Duration.ZERO, null, Map.of());
+		given(store.decode(any())).willReturn(Optional.of(unrelated));
+		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		givenSessionsOfAlice(store, created);
+		SessionSockets sockets = new SessionSockets(store, time);
+		WebSocketSession socket = connect(sockets, handshake);
+		sockets.onMessage(HttpSessionEvent.EXPIRED.message(unrelated.encode()));
+		sockets.onGap();
+		time.advance(Duration.ofSeconds(5));
+		verify(socket, never()).close(any());
+	}
+
+	private static void givenSessionsOfAlice(SessionStore store, Instant... creationTimes) {
+		List<StoredSession> sessions = Stream.of(creationTimes)
+			.map((created) -> new SessionRecord("new", created, created, Duration.ZERO, "alice", Map.of()))
+			.map((session) -> new StoredSession(session, 1, false))
+			.toList();
+		given(store.findByIndex(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice"))
+			.willReturn(CompletableFuture.completedFuture(sessions));
 	}
 
 	private static WebSocketSession connect(SessionSockets sockets, MockHttpServletRequest handshake) throws Exception {
