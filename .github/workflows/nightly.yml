@@ -50,7 +50,7 @@ jobs:
 
   planted-faults:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
         with:
@@ -60,6 +60,8 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - name: Install PostgreSQL, without which the tests of some faults are skipped
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends postgresql
       - run: .ci/planted-faults
       - name: Keep the logs
         if: failure()

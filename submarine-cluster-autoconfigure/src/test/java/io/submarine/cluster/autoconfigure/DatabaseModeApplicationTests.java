@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-
 import java.util.function.Consumer;
+
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -49,6 +49,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -293,6 +294,28 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
+	void liquibaseRunsBeforeTheTablesAreCreatedForAnEarlyBean() {
+		withLiquibase().withBean(EarlyWriter.class).run(DatabaseModeApplicationTests::assertWritten);
+		assertThat(this.admin.queryForList("SELECT exectype FROM databasechangelog", String.class))
+			.containsOnly("EXECUTED");
+		withLiquibase().run(DatabaseModeApplicationTests::assertWritten);
+	}
+
+	@Test
+	void devToolsShutsDownTheDatabaseAfterTheFinalBackup() {
+		AtomicBoolean released = new AtomicBoolean();
+		DisposableBean shutdown = () -> released.set(column("released_at", String.class) != null);
+		String name = "inMemoryDatabaseShutdownExecutor";
+		instance().withBean(name, DisposableBean.class, () -> shutdown, (bean) -> bean.setLazyInit(true))
+			.run((context) -> {
+				write(context);
+				// By default, Spring destroys the most recently created bean first.
+				context.getBean(name);
+			});
+		assertThat(released).isTrue();
+	}
+
+	@Test
 	void sharedDataSourceOutlivesTheFinalBackup(CapturedOutput log) {
 		instance().withBean(LateWriter.class)
 			.withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url))
@@ -379,6 +402,12 @@ class DatabaseModeApplicationTests {
 	private ApplicationContextRunner withFlyway() {
 		return instance().withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class))
 			.withPropertyValues("spring.flyway.locations=filesystem:" + this.directory);
+	}
+
+	private ApplicationContextRunner withLiquibase() {
+		return instance().withConfiguration(AutoConfigurations.of(LiquibaseAutoConfiguration.class))
+			.withPropertyValues("spring.liquibase.change-log=classpath:io/submarine/cluster/jdbc/changelog.yaml",
+					"spring.liquibase.analytics-enabled=false");
 	}
 
 	/**

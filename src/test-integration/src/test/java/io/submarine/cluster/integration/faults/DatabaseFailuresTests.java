@@ -215,13 +215,13 @@ class DatabaseFailuresTests {
 	@LongFormOnly
 	void restoreOfTheDatabaseKeepsTheEntriesOfTheRunningCluster() throws IOException {
 		List<Instance> first = startCluster(1);
-		this.deployment.dump(this.url);
+		this.deployment.dumpPostgresArchive(this.url);
 		stop(first);
 		start(3);
 		this.deployment.awaitServers(3);
 		awaitNewLockHolders();
 		beginEvent();
-		this.deployment.restore(this.url);
+		this.deployment.restorePostgresArchive(this.url);
 		awaitNewLockHolders();
 		this.deployment.awaitServers(3);
 		measurePause("database is restored to an earlier data set", 50);

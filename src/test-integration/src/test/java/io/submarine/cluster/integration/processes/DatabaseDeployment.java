@@ -152,6 +152,15 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 		}
 	}
 
+	public void dumpPostgresArchive(String url) {
+		run("pg_dump", "--format=custom", "--file=dump.archive", "--dbname=" + uri(url));
+	}
+
+	/** Like {@link #restore}, but for the result of {@link #dumpPostgresArchive}. */
+	public void restorePostgresArchive(String url) {
+		run("pg_restore", "--clean", "--dbname=" + uri(url), "dump.archive");
+	}
+
 	private void runMariaDbTool(String tool, String url, String arguments) {
 		URI uri = uri(url);
 		run("sh", "-c", "exec %s --no-defaults --host=%s --port=%s --%s %s %s".formatted(tool, uri.getHost(),
