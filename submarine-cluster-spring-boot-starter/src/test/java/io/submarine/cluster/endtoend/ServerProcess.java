@@ -49,7 +49,9 @@ final class ServerProcess {
 
 	/** Ends the process without a graceful shutdown, as a crash does. */
 	void kill() {
-		this.process.destroyForcibly().onExit().join();
+		if (this.process.isAlive()) {
+			this.process.destroyForcibly().onExit().join();
+		}
 	}
 
 }

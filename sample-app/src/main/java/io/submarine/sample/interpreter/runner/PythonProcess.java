@@ -94,7 +94,10 @@ final class PythonProcess {
 	}
 
 	void close() {
-		this.process.descendants().forEach(ProcessHandle::destroyForcibly);
+		// After an exit, the process ID may belong to an unrelated process.
+		if (this.process.isAlive()) {
+			this.process.descendants().forEach(ProcessHandle::destroyForcibly);
+		}
 		this.process.destroyForcibly();
 	}
 

@@ -57,7 +57,10 @@ final class ServerShell {
 	void close() {
 		try {
 			this.process.getOutputStream().close();
-			this.process.onExit().join();
+			// onExit() waits for a process ID, which may have been reused since the exit.
+			if (this.process.isAlive()) {
+				this.process.onExit().join();
+			}
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

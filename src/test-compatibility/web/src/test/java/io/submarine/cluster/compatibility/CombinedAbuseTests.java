@@ -76,7 +76,9 @@ class CombinedAbuseTests {
 	@AfterEach
 	void stop() {
 		this.attackers.forEach(ExecutorService::shutdownNow);
-		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+		this.processes.stream()
+			.filter(Process::isAlive)
+			.forEach((process) -> process.destroyForcibly().onExit().join());
 	}
 
 	@Test

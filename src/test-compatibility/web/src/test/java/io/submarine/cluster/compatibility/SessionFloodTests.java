@@ -72,7 +72,9 @@ class SessionFloodTests {
 	@AfterEach
 	void stop() {
 		this.attackers.shutdownNow();
-		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+		this.processes.stream()
+			.filter(Process::isAlive)
+			.forEach((process) -> process.destroyForcibly().onExit().join());
 	}
 
 	@Test

@@ -56,8 +56,11 @@ public final class OwnedProcess {
 
 	/** Kills it and waits for its end. */
 	public void kill() {
-		this.process.descendants().forEach(this.orphans::add);
-		this.process.destroyForcibly().onExit().join();
+		// descendants() and onExit() use the process ID, which is reused after the exit.
+		if (this.process.isAlive()) {
+			this.process.descendants().forEach(this.orphans::add);
+			this.process.destroyForcibly().onExit().join();
+		}
 		if (this.orphans.isEmpty()) {
 			living.remove(this);
 		}
@@ -67,7 +70,7 @@ public final class OwnedProcess {
 	public void killAll() {
 		kill();
 		this.orphans.forEach(ProcessHandle::destroyForcibly);
-		this.orphans.forEach((orphan) -> orphan.onExit().join());
+		this.orphans.stream().filter(ProcessHandle::isAlive).forEach((orphan) -> orphan.onExit().join());
 		living.remove(this);
 	}
 
@@ -77,7 +80,7 @@ public final class OwnedProcess {
 	 * @return those that run; of a killed one, those that still do
 	 */
 	public List<ProcessHandle> children(String argument) {
-		return Stream.concat(this.process.children(), this.orphans.stream())
+		return Stream.concat(this.process.isAlive() ? this.process.children() : Stream.empty(), this.orphans.stream())
 			.filter(ProcessHandle::isAlive)
 			.filter((child) -> child.info().commandLine().filter((line) -> line.contains(argument)).isPresent())
 			.toList();
@@ -191,6 +194,9 @@ public final class OwnedProcess {
 	}
 
 	private void signal(String signal) {
+		if (!this.process.isAlive()) {
+			throw new IllegalStateException("Cannot send SIG" + signal + " to a process that has exited.");
+		}
 		run("kill", "-" + signal, Long.toString(this.process.pid()));
 	}
 

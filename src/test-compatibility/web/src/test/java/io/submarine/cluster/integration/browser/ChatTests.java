@@ -47,7 +47,10 @@ class ChatTests {
 
 	@AfterEach
 	void stop() {
-		this.processes.values().forEach((process) -> process.destroyForcibly().onExit().join());
+		this.processes.values()
+			.stream()
+			.filter(Process::isAlive)
+			.forEach((process) -> process.destroyForcibly().onExit().join());
 	}
 
 	@Test
