@@ -11,7 +11,7 @@ import org.springframework.core.io.ResourceLoader;
 /**
  * Omits the servlet filters of Bucket4j's starter in a WebFlux application, where they
  * have no effect. If the Servlet API is present, the backend for {@code @RateLimiting}
- * would otherwise activate them, and their bean names would collide with those of the
+ * would otherwise activate them, and their bean names would collide with the names of the
  * reactive filters.
  */
 final class Bucket4jStarterImportFilter implements AutoConfigurationImportFilter, ResourceLoaderAware {

@@ -54,8 +54,8 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 	private static final Duration SYNCHRONIZATION_PAUSE = Duration.ofSeconds(5);
 
 	/**
-	 * The first query of an instance. It is answered even during a pause, because that
-	 * instance accepts any copied ID until it has the answer.
+	 * The first query of an instance. Others respond even during a pause, because that
+	 * instance accepts any copied ID until it has the responses.
 	 */
 	private static final StompClaims GREETING = StompClaims.getDefaultInstance();
 
