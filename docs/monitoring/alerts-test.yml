@@ -26,10 +26,10 @@ tests:
   - name: ServerUnreachable fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_peers{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_peers{cluster="c",instance="b"}', values: '3x20'}
-      - {series: 'submarine_cluster_peers_reachable{cluster="c",instance="a"}', values: '2x20'}
-      - {series: 'submarine_cluster_peers_reachable{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_servers{cluster="c",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers{cluster="c",instance="b"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="a"}', values: '2x20'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="b"}', values: '0x20'}
       - {series: 'submarine_cluster_leading{cluster="c",instance="a"}', values: '1x20'}
       - {series: 'submarine_cluster_leading{cluster="c",instance="b"}', values: '0x20'}
     alert_rule_test:
@@ -41,10 +41,10 @@ tests:
   - name: ServerUnreachable does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_peers{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_peers{cluster="c",instance="b"}', values: '3x20'}
-      - {series: 'submarine_cluster_peers_reachable{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_peers_reachable{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_servers{cluster="c",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers{cluster="c",instance="b"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="b"}', values: '0x20'}
       - {series: 'submarine_cluster_leading{cluster="c",instance="a"}', values: '1x20'}
       - {series: 'submarine_cluster_leading{cluster="c",instance="b"}', values: '0x20'}
     alert_rule_test:

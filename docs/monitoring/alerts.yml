@@ -11,8 +11,8 @@ groups:
           summary: "Cluster {{ $labels.cluster }} has no Raft leader, so all writes fail"
       - alert: SubmarineClusterServerUnreachable
         expr: >
-          max by (cluster) (submarine_cluster_peers)
-          - max by (cluster) (submarine_cluster_peers_reachable and submarine_cluster_leading == 1) > 0
+          max by (cluster) (submarine_cluster_servers)
+          - max by (cluster) (submarine_cluster_servers_reachable and submarine_cluster_leading == 1) > 0
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -27,7 +27,7 @@ import org.springframework.util.unit.DataSize;
  * none of the listed addresses belong to this machine. With DNS discovery, it defaults to
  * an address of this machine. The same applies in database mode, where the port defaults
  * to the first free port from 6060.
- * @param voters Target number of servers with DNS discovery or database mode. If there
+ * @param serverCount Target number of servers with DNS discovery or database mode. If there
  * are fewer instances, all of them are servers. Additional instances are standbys. The
  * value configured on the Raft leader applies to the whole cluster.
  * @param zone Name of the machine or availability zone in which this instance runs. With
@@ -94,7 +94,7 @@ import org.springframework.util.unit.DataSize;
  * all other instances.
  * @param database Settings for database mode.
  * @param member Identity and address with which a client registers as a member.
- * @param discovery Integration with Spring Cloud service discovery.
+ * @param springCloud Integration with Spring Cloud service discovery.
  * @param feed Retention limits of the change feed.
  * @param server Resource limits of a server.
  * @param events Settings for cluster events.
@@ -113,7 +113,7 @@ import org.springframework.util.unit.DataSize;
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
-		@DefaultValue("3") int voters, @Nullable String zone, @DefaultValue("false") boolean ephemeral,
+		@DefaultValue("3") int serverCount, @Nullable String zone, @DefaultValue("false") boolean ephemeral,
 		@DefaultValue("0") Duration bootstrapDelay, @Nullable String bindAddress, @Nullable Path dataDir,
 		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
@@ -121,7 +121,7 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
 		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches,
-		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue Discovery discovery,
+		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue SpringCloud springCloud,
 		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics,
 		@DefaultValue Stomp stomp, @DefaultValue Jobs jobs, @DefaultValue Client client,
 		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
@@ -197,12 +197,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * shutdown after it has deregistered from the cluster. The delay gives callers time
 	 * to stop sending requests to the instance.
 	 */
-	record Discovery(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
+	record SpringCloud(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
 
-		Discovery {
+		SpringCloud {
 			if (shutdownDelay.isNegative()) {
 				throw new ClusterStartException(
-						"%s.discovery.shutdown-delay is %s, but must not be negative.".formatted(PREFIX, shutdownDelay),
+						"%s.spring-cloud.shutdown-delay is %s, but must not be negative.".formatted(PREFIX, shutdownDelay),
 						"Set the property to a positive duration, or to 0 to shut down without a delay.");
 			}
 		}

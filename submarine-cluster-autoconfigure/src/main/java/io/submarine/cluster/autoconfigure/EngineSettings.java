@@ -142,11 +142,11 @@ final class EngineSettings {
 						.formatted(this.name.property("restore-from"), backup));
 		}
 		if (this.database != null) {
-			return InstanceSettings.ofDatabase(this.database, this.properties.voters(),
+			return InstanceSettings.ofDatabase(this.database, this.properties.serverCount(),
 					Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout());
 		}
 		ServerAddress dnsName = Objects.requireNonNull(this.role.name());
-		return new InstanceSettings(dnsName, this.properties.voters(),
+		return new InstanceSettings(dnsName, this.properties.serverCount(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.ephemeral(),
 				this.properties.bootstrapDelay(), this.properties.heartbeatTimeout(), stopTimeout,
 				() -> InstanceRole.withSelf(InstanceRole.ofSameFamily(HostNames.instances(dnsName), self), self,

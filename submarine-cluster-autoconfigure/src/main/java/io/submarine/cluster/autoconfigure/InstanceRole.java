@@ -270,7 +270,7 @@ final class InstanceRole {
 					name.addressProperty(), (role.database() != null) ? "DNS discovery" : "database mode");
 		}
 		if (!role.discovers()) {
-			List<String> unused = Stream.of("voters", "zone", "ephemeral", "bootstrap-delay")
+			List<String> unused = Stream.of("server-count", "zone", "ephemeral", "bootstrap-delay")
 				.map(name::property)
 				.filter(environment::containsProperty)
 				.toList();
@@ -281,11 +281,11 @@ final class InstanceRole {
 			}
 			return;
 		}
-		if (role.server() && properties.voters() % 2 == 0) {
+		if (role.server() && properties.serverCount() % 2 == 0) {
 			log.warn(
 					"{} is {}, but that many servers tolerate no more failures than {} would, because a "
 							+ "quorum requires more than half of the servers. Use an odd number.",
-					name.property("voters"), properties.voters(), properties.voters() - 1);
+					name.property("server-count"), properties.serverCount(), properties.serverCount() - 1);
 		}
 		if (!role.dnsDiscovery()) {
 			return;

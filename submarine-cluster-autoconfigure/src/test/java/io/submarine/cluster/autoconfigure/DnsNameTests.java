@@ -46,7 +46,7 @@ class DnsNameTests {
 
 	@Test
 	void oneInstanceIsAClusterOnceItHasStartedAndAClientFindsIt(CapturedOutput output) {
-		instance("submarine.cluster.voters=2").run((instance) -> {
+		instance("submarine.cluster.server-count=2").run((instance) -> {
 			Cluster cluster = instance.getBean(Cluster.class);
 			assertThat(cluster.status()).isEqualTo(ClusterStatus.AVAILABLE);
 			cluster.metadata().put("key", "value");
@@ -56,7 +56,7 @@ class DnsNameTests {
 			});
 		});
 		assertThat(output)
-			.contains("submarine.cluster.voters is 2, but that many servers tolerate no more failures than 1");
+			.contains("submarine.cluster.server-count is 2, but that many servers tolerate no more failures than 1");
 	}
 
 	@Test
@@ -82,7 +82,7 @@ class DnsNameTests {
 					submarine.server.addr=dns:10.0.0.1  | is not a valid DNS name
 					submarine.server.addr=dns:///shop   | is not a valid DNS name
 					submarine.server.addr=dns:          | is not a valid DNS name
-					submarine.cluster.voters=0          | voters is 0, but it must be between 1 and 9
+					submarine.cluster.server-count=0          | server-count is 0, but it must be between 1 and 9
 					submarine.cluster.bootstrap-delay=40 | bootstrap-delay is PT0.04S, but it must be either 0 or between 1s and 10m
 					submarine.cluster.restore-from=.    | is neither a data directory nor an archive
 					""")

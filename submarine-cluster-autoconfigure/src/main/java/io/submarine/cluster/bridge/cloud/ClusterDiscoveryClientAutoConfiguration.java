@@ -25,7 +25,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
-@ConditionalOnBooleanProperty(name = "submarine.cluster.discovery.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "submarine.cluster.spring-cloud.enabled", matchIfMissing = true)
 final class ClusterDiscoveryClientAutoConfiguration {
 
 	@Bean("submarine.discoveryClient")
@@ -42,7 +42,7 @@ final class ClusterDiscoveryClientAutoConfiguration {
 		ServiceRegistration serviceRegistration(Cluster cluster, Environment environment) {
 			return new ServiceRegistration(cluster, environment,
 					Binder.get(environment)
-						.bind("submarine.cluster.discovery.shutdown-delay", Duration.class)
+						.bind("submarine.cluster.spring-cloud.shutdown-delay", Duration.class)
 						.orElseGet(() -> Duration.ofSeconds(1)));
 		}
 

@@ -138,7 +138,7 @@ public final class ClusterMetrics implements MeterBinder {
 				() -> cluster.view().staleness());
 		meters.gauge("term", "Current Raft term, which restarts after a takeover", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
-		meters.gauge("peers", "Number of voting servers in the cluster", () -> cluster.view().peers().size());
+		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().peers().size());
 	}
 
 	private static void bindTopics(Topics topics, Meters meters) {

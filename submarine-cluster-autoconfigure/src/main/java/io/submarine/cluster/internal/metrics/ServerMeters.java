@@ -127,7 +127,7 @@ final class ServerMeters implements ServerObserver {
 			ServerStats stats = stats();
 			return Math.max(0, stats.committedIndex() - stats.appliedIndex());
 		});
-		meters.gauge("peers.reachable",
+		meters.gauge("servers.reachable",
 				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
 				() -> stats().reachablePeers());
 	}
@@ -188,7 +188,7 @@ final class ServerMeters implements ServerObserver {
 		meters.gauge("leases", "Number of active leases, including client sessions", () -> stats().store().leases());
 		meters.gauge("leases.limit", "Maximum number of leases that the cluster allows",
 				() -> stats().store().maxLeases());
-		meters.gauge("sessions", "Number of open client sessions", () -> stats().store().sessions());
+		meters.gauge("client.sessions", "Number of open client sessions", () -> stats().store().sessions());
 	}
 
 	private void bindDisk(Meters meters) {

@@ -75,8 +75,8 @@ class ClusterMetricsAutoConfigurationTests {
 			awaitAtLeast(registry, "submarine.cluster.snapshot.size", 100);
 			awaitAtLeast(registry, "submarine.cluster.log.size", 100);
 			awaitAtLeast(registry, "submarine.cluster.disk.free", 1);
-			awaitAtLeast(registry, "submarine.cluster.sessions", 1);
-			awaitAtLeast(registry, "submarine.cluster.peers.reachable", 1);
+			awaitAtLeast(registry, "submarine.cluster.client.sessions", 1);
+			awaitAtLeast(registry, "submarine.cluster.servers.reachable", 1);
 			assertThat(registry.get("submarine.cluster.status").tag("status", "AVAILABLE").gauge().value()).isOne();
 			assertThat(registry.get("submarine.cluster.leading").gauge().value()).isOne();
 			System.gc();

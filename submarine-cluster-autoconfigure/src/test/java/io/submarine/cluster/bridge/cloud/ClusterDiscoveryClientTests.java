@@ -38,7 +38,7 @@ class ClusterDiscoveryClientTests {
 	void membersWithAWebServerAreInstancesOfTheirApplication() {
 		ConfigurableApplicationContext gateway = this.instances.start(Gateway.class);
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
-				"local.server.port=8443", "server.ssl.enabled=true", "submarine.cluster.discovery.shutdown-delay=0");
+				"local.server.port=8443", "server.ssl.enabled=true", "submarine.cluster.spring-cloud.shutdown-delay=0");
 		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
 		await().until(() -> gateway.getBean(Gateway.class).services.equals(List.of("notes")));
 		DiscoveryClient discovery = gateway.getBean(DiscoveryClient.class);
@@ -82,9 +82,9 @@ class ClusterDiscoveryClientTests {
 	@Test
 	void negativeShutdownDelayIsRefused() {
 		assertThatException()
-			.isThrownBy(() -> this.instances.start(Object.class, "submarine.cluster.discovery.shutdown-delay=-1s"))
+			.isThrownBy(() -> this.instances.start(Object.class, "submarine.cluster.spring-cloud.shutdown-delay=-1s"))
 			.havingRootCause()
-			.withMessageContaining("submarine.cluster.discovery.shutdown-delay is PT-1S");
+			.withMessageContaining("submarine.cluster.spring-cloud.shutdown-delay is PT-1S");
 	}
 
 	@Test
@@ -99,7 +99,7 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "spring.cloud.discovery.enabled=false", "submarine.cluster.discovery.enabled=false" })
+	@ValueSource(strings = { "spring.cloud.discovery.enabled=false", "submarine.cluster.spring-cloud.enabled=false" })
 	void propertySwitchesItOff(String property) {
 		ConfigurableApplicationContext context = this.instances.start(Object.class, property);
 		assertThat(context.getBeansOfType(ClusterDiscoveryClient.class)).isEmpty();

@@ -53,7 +53,7 @@ class ClusterMetricsTests {
 		assertThat(gauge("leader.contact")).isEqualTo(1.5);
 		assertThat(gauge("term")).isEqualTo(3);
 		assertThat(gauge("revision")).isEqualTo(42);
-		assertThat(gauge("peers")).isOne();
+		assertThat(gauge("servers")).isOne();
 		assertThat(gauge("retry.depth")).isEqualTo(7);
 		assertThat(gauge("retry.size")).isEqualTo(900);
 		assertThat(gauge("retry.age")).isEqualTo(4);

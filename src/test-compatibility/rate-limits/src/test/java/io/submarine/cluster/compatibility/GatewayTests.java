@@ -114,7 +114,7 @@ class GatewayTests {
 			.properties(properties)
 			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=gateway",
 					"submarine.cluster.security.secret=words-that-nobody-may-see-anywhere",
-					"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.discovery.shutdown-delay=0",
+					"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.spring-cloud.shutdown-delay=0",
 					"server.shutdown=immediate")
 			.run(arguments);
 	}

@@ -44,7 +44,7 @@ public record Scraping(SampleServers servers) {
 				.until(() -> prometheus.query("submarine_cluster_term > 0").size() == 3);
 			await("one leads three").atMost(LIMIT)
 				.until(() -> prometheus.query("sum(submarine_cluster_leading)").equals(List.of("1"))
-						&& prometheus.query("max(submarine_cluster_peers_reachable)").equals(List.of("3")));
+						&& prometheus.query("max(submarine_cluster_servers_reachable)").equals(List.of("3")));
 			awaitPanels(prometheus);
 			awaitRules(prometheus);
 		}

@@ -57,7 +57,7 @@ public record InstanceSettings(ServerAddress name, int voters, String zone, bool
 	public InstanceSettings {
 		if (voters < 1 || voters > MAX_VOTERS) {
 			throw new IllegalArgumentException(
-					"voters is %s, but it must be between 1 and %s".formatted(voters, MAX_VOTERS));
+					"server-count is %s, but it must be between 1 and %s".formatted(voters, MAX_VOTERS));
 		}
 		if (!bootstrapDelay.isZero()
 				&& (bootstrapDelay.toSeconds() < 1 || bootstrapDelay.compareTo(MAX_BOOTSTRAP_DELAY) > 0)) {
