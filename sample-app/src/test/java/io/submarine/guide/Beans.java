@@ -8,8 +8,8 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.autoconfigure.ClusterCustomizer;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.workbench.NoteEvent;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
@@ -57,8 +57,8 @@ class Beans {
 		return (attributes) -> attributes.put("zone", "a");
 	}
 
-	List<ClusterMember> neighbours(ClusterDirectory directory) {
-		return directory.all().stream().filter((member) -> "a".equals(member.attribute("zone"))).toList();
+	List<ClusterMember> neighbours(ClusterMembers directory) {
+		return directory.list().stream().filter((member) -> "a".equals(member.attribute("zone"))).toList();
 	}
 
 	@Bean

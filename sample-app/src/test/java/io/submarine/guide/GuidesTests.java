@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.NoteEvent;
@@ -142,7 +142,7 @@ class GuidesTests {
 	@Test
 	void beansOfThePagesAreUsed() {
 		Beans beans = context.getBean(Beans.class);
-		await().until(() -> beans.neighbours(context.getBean(ClusterDirectory.class)).size() == 1);
+		await().until(() -> beans.neighbours(context.getBean(ClusterMembers.class)).size() == 1);
 		await().until(() -> beans.banner.shown().contains(false));
 	}
 

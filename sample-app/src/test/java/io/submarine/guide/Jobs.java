@@ -11,8 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
@@ -20,6 +18,8 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.Transaction;
 
@@ -46,7 +46,7 @@ class Jobs {
 
 	private final ClusterMetadataTemplate metadata;
 
-	private final ClusterDirectory members;
+	private final ClusterMembers members;
 
 	private final ClusterEventPublisher events;
 
@@ -161,7 +161,7 @@ class Jobs {
 
 	@EventListener
 	void onMember(MemberEvent event) {
-		if (this.members.all().size() >= 2) {
+		if (this.members.list().size() >= 2) {
 			this.complete.countDown();
 		}
 	}

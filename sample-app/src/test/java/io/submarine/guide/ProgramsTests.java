@@ -16,11 +16,11 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ConditionFailedException;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataEntry;
@@ -62,7 +62,7 @@ class ProgramsTests {
 	private ClusterEventPublisher events;
 
 	@Autowired
-	private ClusterDirectory members;
+	private ClusterMembers members;
 
 	@Autowired
 	private Listeners listeners;
@@ -259,7 +259,7 @@ class ProgramsTests {
 					"--submarine.interpreter.group-id=python-1")) {
 			// @formatter:off
 			Optional<ClusterMember> python = this.members.await("python-1", Duration.ofSeconds(30)); // none: not in time
-			List<ClusterMember> all = this.members.all();
+			List<ClusterMember> all = this.members.list();
 			boolean writable = this.cluster.status() == ClusterStatus.AVAILABLE;
 			// @formatter:on
 			assertThat(python).isPresent();

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -35,7 +35,7 @@ class GracefulShutdownTests {
 			SampleServer leader = await().until(() -> leaderOf(servers), (found) -> found != null);
 			SampleServer other = servers.get((servers.indexOf(leader) + 1) % 3);
 			String id = server(leader).address().toString();
-			ClusterDirectory directory = other.context().getBean(ClusterDirectory.class);
+			ClusterMembers directory = other.context().getBean(ClusterMembers.class);
 			await().until(() -> directory.find(id).isPresent());
 			goesInOrder(leader, other, id, directory);
 		}
@@ -44,7 +44,7 @@ class GracefulShutdownTests {
 		}
 	}
 
-	private static void goesInOrder(SampleServer leader, SampleServer other, String id, ClusterDirectory directory)
+	private static void goesInOrder(SampleServer leader, SampleServer other, String id, ClusterMembers directory)
 			throws Exception {
 		SlowRequest slow = leader.context().getBean(SlowRequest.class);
 		ClusterServer node = server(leader);
@@ -54,7 +54,7 @@ class GracefulShutdownTests {
 		CompletableFuture<Void> closing = CompletableFuture.runAsync(leader.context()::close);
 		await().until(() -> directory.find(id).isEmpty());
 		assertThat(request).isNotDone();
-		assertThat(node.view().role()).isEqualTo(ClusterRole.LEADER);
+		assertThat(node.view().role()).isEqualTo(RaftRole.LEADER);
 		assertThat(node.view().status()).isEqualTo(ClusterStatus.AVAILABLE);
 		slow.end.countDown();
 		assertThat(request.get(30, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
@@ -68,7 +68,7 @@ class GracefulShutdownTests {
 
 	private static SampleServer leaderOf(List<SampleServer> servers) {
 		return servers.stream()
-			.filter((server) -> server(server).view().role() == ClusterRole.LEADER)
+			.filter((server) -> server(server).view().role() == RaftRole.LEADER)
 			.findFirst()
 			.orElse(null);
 	}

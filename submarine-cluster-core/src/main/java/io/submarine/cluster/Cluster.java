@@ -3,10 +3,10 @@ package io.submarine.cluster;
 import java.time.Duration;
 import java.util.Optional;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.topic.ClusterTopics;
 
@@ -91,12 +91,12 @@ public interface Cluster {
 	 * Returns the directory for looking up the members of this cluster.
 	 * @return the member directory for this cluster
 	 */
-	ClusterDirectory members();
+	ClusterMembers members();
 
 	/**
 	 * Updates the attributes in the member record of this instance. Call this method when
 	 * the attributes that a
-	 * {@link io.submarine.cluster.discovery.ClusterMemberCustomizer} provides have
+	 * {@link io.submarine.cluster.member.ClusterMemberCustomizer} provides have
 	 * changed. Other members are notified with a {@code MemberEvent} of the kind
 	 * {@code CHANGED}.
 	 * <p>

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time record of an instance that has registered with its cluster. You can
- * look up members in the {@link io.submarine.cluster.discovery.ClusterDirectory}.
+ * look up members in the {@link io.submarine.cluster.member.ClusterMembers}.
  *
  * @param id the ID of the member, which is unique among the members of the same kind. A
  * server uses its address, and a client uses {@code submarine.cluster.member.id} or a

@@ -110,7 +110,7 @@ public interface ClusterServer extends AutoCloseable {
 	 * @return the addresses of those servers and of this server, or an empty list if this
 	 * server is not the Raft leader
 	 */
-	List<ServerAddress> reachablePeers();
+	List<ServerAddress> reachableServers();
 
 	/**
 	 * Takes a Raft snapshot immediately and deletes the log entries that the snapshot

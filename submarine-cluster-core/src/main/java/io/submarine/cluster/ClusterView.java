@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision of the most recent change that this instance knows about
  * @param appliedIndex the index of the last Raft log entry that this instance's server
  * has applied, or 0 for a client
- * @param peers the addresses of the voting servers
+ * @param servers the addresses of the voting servers
  * @param staleness the time since this instance was last in contact with a Raft leader,
  * or zero if this instance is the leader
  * @param detail a one-sentence explanation of the status, or {@code null} if the status
  * is {@link ClusterStatus#AVAILABLE}
  */
-public record ClusterView(String cluster, String self, ClusterRole role, ClusterStatus status,
-		@Nullable ServerAddress leader, long term, long revision, long appliedIndex, List<ServerAddress> peers,
+public record ClusterView(String cluster, String self, RaftRole role, ClusterStatus status,
+		@Nullable ServerAddress leader, long term, long revision, long appliedIndex, List<ServerAddress> servers,
 		Duration staleness, @Nullable String detail) {
 
 	public ClusterView {
-		peers = List.copyOf(peers);
+		servers = List.copyOf(servers);
 	}
 
 }

@@ -6,7 +6,7 @@
  * <ul>
  * <li>{@code metadata}: the key-value store, with transactions, leases and watches</li>
  * <li>{@code lock}: distributed locks, locked methods and leader elections</li>
- * <li>{@code discovery}: the directory of members and their resource usage reports</li>
+ * <li>{@code member}: the directory of members and their resource usage reports</li>
  * <li>{@code event}: events that are sent between members, and event listeners</li>
  * <li>{@code workbench}: features that are specific to Submarine, such as starting
  * interpreters</li>

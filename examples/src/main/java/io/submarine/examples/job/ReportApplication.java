@@ -1,6 +1,6 @@
 package io.submarine.examples.job;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +20,11 @@ public class ReportApplication {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReportApplication.class);
 
-	private final ClusterDirectory members;
+	private final ClusterMembers members;
 
 	private final String sender;
 
-	ReportApplication(ClusterDirectory members, @Value("${report.sender:this instance}") String sender) {
+	ReportApplication(ClusterMembers members, @Value("${report.sender:this instance}") String sender) {
 		this.members = members;
 		this.sender = sender;
 	}
@@ -32,7 +32,7 @@ public class ReportApplication {
 	// Without the scheduler attribute, this method would run on every instance.
 	@Scheduled(cron = "${report.cron:*/5 * * * * *}", scheduler = "clusterScheduler")
 	void report() {
-		logger.info("Report from {}, instances running: {}", this.sender, this.members.all().size());
+		logger.info("Report from {}, instances running: {}", this.sender, this.members.list().size());
 	}
 
 	public static void main(String[] args) {

@@ -3,9 +3,9 @@ package io.submarine.sample.cluster;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +27,14 @@ class ClusterController {
 	/**
 	 * The JSON representation of a {@link ClusterView}.
 	 */
-	record ViewJson(String cluster, String self, ClusterRole role, ClusterStatus status, @Nullable String leader,
+	record ViewJson(String cluster, String self, RaftRole role, ClusterStatus status, @Nullable String leader,
 			long term, long revision, long appliedIndex, List<String> peers, long stalenessMillis,
 			@Nullable String detail) {
 
 		static ViewJson of(ClusterView view) {
 			return new ViewJson(view.cluster(), view.self(), view.role(), view.status(),
 					(view.leader() != null) ? view.leader().toString() : null, view.term(), view.revision(),
-					view.appliedIndex(), view.peers().stream().map(ServerAddress::toString).toList(),
+					view.appliedIndex(), view.servers().stream().map(ServerAddress::toString).toList(),
 					view.staleness().toMillis(), view.detail());
 		}
 

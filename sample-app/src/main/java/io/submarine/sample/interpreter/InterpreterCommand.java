@@ -97,7 +97,7 @@ class InterpreterCommand {
 		if (configured.size() == 1 && configured.get(0).strip().matches("(?i)(dns|database):.*")) {
 			return configured.get(0);
 		}
-		return cluster.view().peers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));
+		return cluster.view().servers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));
 	}
 
 	/**

@@ -1,7 +1,7 @@
 package io.submarine.sample.interpreter;
 
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.member.MemberEvent;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;

@@ -59,7 +59,7 @@ final class Runs {
 
 	/**
 	 * Returns whether an interpreter is currently registered for the group. This uses a
-	 * linearizable read, because the local {@code ClusterDirectory} may be stale.
+	 * linearizable read, because the local {@code ClusterMembers} may be stale.
 	 */
 	boolean hasInterpreter(String groupId) {
 		return this.cluster.metadata().get(CLIENTS + groupId, byte[].class).isPresent();

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

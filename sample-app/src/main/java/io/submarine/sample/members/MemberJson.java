@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Map;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
 import io.submarine.cluster.workbench.InterpreterMeta;
 import io.submarine.cluster.workbench.ServerMeta;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public record MemberJson(String id, String kind, String cluster, String host, in
 		long incarnation, Instant startedAt, @Nullable Instant heartbeat, Map<String, Object> usage,
 		Map<String, String> attributes, @Nullable Object meta) {
 
-	static MemberJson of(ClusterMember member, ClusterDirectory directory, Map<String, MemberReport> reports) {
+	static MemberJson of(ClusterMember member, ClusterMembers directory, Map<String, MemberReport> reports) {
 		MemberReport report = reports.get(member.id());
 		Object meta = null;
 		Instant heartbeat = null;

@@ -5,8 +5,8 @@ import java.util.Map;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterView;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
 import io.submarine.sample.web.NotFoundException;
 
 import org.springframework.http.ResponseEntity;
@@ -26,16 +26,16 @@ class MembersController {
 
 	@GetMapping
 	ResponseEntity<List<MemberJson>> members(Cluster cluster) {
-		ClusterDirectory directory = cluster.members();
+		ClusterMembers directory = cluster.members();
 		Map<String, MemberReport> reports = directory.reports();
 		return answer(cluster,
-				directory.all().stream().map((member) -> MemberJson.of(member, directory, reports)).toList());
+				directory.list().stream().map((member) -> MemberJson.of(member, directory, reports)).toList());
 	}
 
 	@GetMapping("/{*id}")
 	ResponseEntity<MemberJson> member(@PathVariable("id") String path, Cluster cluster) {
 		String id = path.substring(1);
-		ClusterDirectory directory = cluster.members();
+		ClusterMembers directory = cluster.members();
 		Map<String, MemberReport> reports = directory.reports();
 		return answer(cluster,
 				directory.find(id)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.workbench.ServerMeta;
 import io.submarine.sample.cluster.Clusters;
 
@@ -115,7 +115,7 @@ public class PageAddresses {
 	 * the cluster's servers and of the allowed origins
 	 */
 	boolean isOwnHost(String host) {
-		Stream<String> servers = this.cluster.view().peers().stream().map(ServerAddress::host);
+		Stream<String> servers = this.cluster.view().servers().stream().map(ServerAddress::host);
 		Stream<String> allowed = this.allowedOrigins.stream().map((origin) -> URI.create(origin).getHost());
 		return NUMBER.matcher(host).matches()
 				|| Stream.of(Stream.of("localhost", this.machine, host()), servers, allowed)

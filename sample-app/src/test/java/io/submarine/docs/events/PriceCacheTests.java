@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 
 import io.submarine.cluster.FeedGap;
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.docs.ExampleDatabase;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +27,9 @@ class PriceCacheTests {
 
 	@Test
 	void cachedPriceIsReloadedAfterAnEventAndAfterAGap(@Autowired JdbcClient jdbc, @Autowired PriceCache cache,
-			@Autowired ClusterDirectory members) {
+			@Autowired ClusterMembers members) {
 		// An instance registers as a member only after its listeners have started.
-		await().atMost(WAIT).until(() -> !members.all().isEmpty());
+		await().atMost(WAIT).until(() -> !members.list().isEmpty());
 		jdbc.sql("create table product (id bigint, price decimal(10, 2))").update();
 		jdbc.sql("insert into product values (1, 5)").update();
 		assertThat(cache.getPrice(1)).isEqualByComparingTo("5");

@@ -4,21 +4,21 @@ import java.net.URI;
 import java.util.List;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 
 import org.springframework.stereotype.Component;
 
 @Component
 class InstanceAddresses {
 
-	private final ClusterDirectory members;
+	private final ClusterMembers members;
 
-	InstanceAddresses(ClusterDirectory members) {
+	InstanceAddresses(ClusterMembers members) {
 		this.members = members;
 	}
 
 	List<URI> baseUris() {
-		return this.members.all()
+		return this.members.list()
 			.stream()
 			.filter((member) -> member.state() == ClusterMember.State.UP)
 			.flatMap((member) -> member.uri().stream())

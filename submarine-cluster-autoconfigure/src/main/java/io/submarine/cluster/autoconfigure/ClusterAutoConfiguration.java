@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import com.alipay.sofa.jraft.Node;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.node.ClusterNode;
@@ -14,6 +13,7 @@ import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.topic.ClusterTopics;
@@ -124,9 +124,9 @@ public final class ClusterAutoConfiguration {
 		return cluster.jobs();
 	}
 
-	@Bean("submarine.clusterDirectory")
+	@Bean("submarine.clusterMembers")
 	@ConditionalOnMissingBean
-	ClusterDirectory clusterDirectory(Cluster cluster) {
+	ClusterMembers clusterMembers(Cluster cluster) {
 		return cluster.members();
 	}
 

@@ -19,8 +19,6 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.bridge.locking.AcquiredLocks;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Scheduler;
@@ -34,6 +32,8 @@ import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
@@ -272,7 +272,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		this.closer.add(new OwnNameCheck(Scheduler.SYSTEM, () -> local.soleLocal(processRole.servers()),
 				OwnNameCheck.INTERVAL, (self) -> {
 					ClusterView view = node.view();
-					if (view.revision() > 0 && view.peers().contains(self)) {
+					if (view.revision() > 0 && view.servers().contains(self)) {
 						// Record that the cluster already has data. The DNS names of all
 						// servers may have been moved to empty machines, and this
 						// instance must not bootstrap an empty cluster after its

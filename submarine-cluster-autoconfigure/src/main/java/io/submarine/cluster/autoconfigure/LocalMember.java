@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

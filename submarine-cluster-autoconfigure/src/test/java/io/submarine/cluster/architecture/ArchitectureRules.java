@@ -35,9 +35,9 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.NullMarked;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -176,7 +176,7 @@ final class ArchitectureRules {
 	ArchRule engineDoesNotKnowSpring() {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.in(BRIDGES)))
-			.and(not(this.layers.in("metadata", "event", "discovery", "workbench", "internal.event", "internal.json",
+			.and(not(this.layers.in("metadata", "event", "member", "workbench", "internal.event", "internal.json",
 					"internal.metadata", "internal.caller", "internal.classpath")))
 			.and(not(simpleName("ConditionFailedException")))
 			.should()
@@ -222,7 +222,7 @@ final class ArchitectureRules {
 	private static ArchCondition<JavaClass> testTheClassOfAPart() {
 		DescribedPredicate<JavaClass> part = assignableTo(Cluster.class).or(assignableTo(ClusterServer.class))
 			.or(assignableTo(ClusterLocks.class))
-			.or(assignableTo(ClusterDirectory.class))
+			.or(assignableTo(ClusterMembers.class))
 			.or(assignableTo(ClusterEventPublisher.class));
 		return new ArchCondition<>("test the class of a part of a cluster, by instanceof or by Class.isInstance") {
 

@@ -33,7 +33,7 @@ final class Layers {
 
 	private static final String DATABASE = "internal.database";
 
-	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "job", "topic",
+	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "member", "lock", "job", "topic",
 			"workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
@@ -46,8 +46,8 @@ final class Layers {
 			entry("internal.event",
 					plus(ENGINE, ROOT, "event", "internal.feed", "internal.file", "internal.json",
 							"internal.observation", "internal.caller", "metadata")),
-			entry("discovery", Set.of(ROOT)),
-			entry("internal.discovery", plus(ENGINE, ROOT, "discovery", "internal.feed", "internal.registration")),
+			entry("member", Set.of(ROOT)),
+			entry("internal.discovery", plus(ENGINE, ROOT, "member", "internal.feed", "internal.registration")),
 			entry("workbench", plus(API, "internal.registration")),
 			entry("internal.workbench",
 					plus(API, "internal.protocol", "internal.registration", "internal.lock", "internal.discovery")),

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.WriteOptions;
@@ -138,7 +138,7 @@ class ClosingApplicationTests {
 	}
 
 	/** Starts the process that follows it, and waits until that is there. */
-	record Predecessor(int port, CompletableFuture<String> seen, ClusterDirectory members) implements DisposableBean {
+	record Predecessor(int port, CompletableFuture<String> seen, ClusterMembers members) implements DisposableBean {
 
 		@Override
 		public void destroy() {

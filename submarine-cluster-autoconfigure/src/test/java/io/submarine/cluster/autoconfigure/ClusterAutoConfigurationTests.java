@@ -18,11 +18,11 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -343,11 +343,11 @@ class ClusterAutoConfigurationTests {
 	@Test
 	void backsOffFromTheUsersCluster() {
 		Cluster own = mock(Cluster.class);
-		ClusterDirectory members = mock(ClusterDirectory.class);
+		ClusterMembers members = mock(ClusterMembers.class);
 		given(own.members()).willReturn(members);
 		this.runner.withBean(Cluster.class, () -> own).withBean(Listening.class).run((context) -> {
 			assertThat(context).hasNotFailed().hasSingleBean(Cluster.class).doesNotHaveBean(Node.class);
-			assertThat(context.getBean(ClusterDirectory.class)).isSameAs(members);
+			assertThat(context.getBean(ClusterMembers.class)).isSameAs(members);
 		});
 	}
 

@@ -111,7 +111,7 @@ class DatabaseModeApplicationTests {
 		copy.run((first) -> copy.run((second) -> {
 			write(second);
 			assertWritten(first);
-			await().atMost(LIMIT).until(() -> node(second).view().peers().size() == 2);
+			await().atMost(LIMIT).until(() -> node(second).view().servers().size() == 2);
 			assertThat(node(first).raftServer().dataDirectory()).hasFileName("database-shop");
 			assertThat(node(second).raftServer().dataDirectory()).hasFileName("database-shop+2");
 			assertThatIllegalStateException()
@@ -125,7 +125,7 @@ class DatabaseModeApplicationTests {
 	void restartAfterOverlappingReleasesUsesTheDirectoryWithTheLatestData() {
 		String shared = "submarine.cluster.data-dir=" + this.directory;
 		instance().withPropertyValues(shared).run((old) -> instance().withPropertyValues(shared).run((next) -> {
-			await().atMost(LIMIT).until(() -> node(next).view().peers().size() == 2);
+			await().atMost(LIMIT).until(() -> node(next).view().servers().size() == 2);
 			old.close();
 			write(next);
 		}));

@@ -10,12 +10,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.InterpreterMeta;
 import io.submarine.cluster.workbench.InterpreterStart;
@@ -84,7 +84,7 @@ class DiscoveryAutoConfigurationTests {
 				assertThat(self.id()).isEqualTo("127.0.0.1:" + port);
 				assertThat(self.kind()).isEqualTo(ClusterMember.Kind.SERVER);
 				assertThat(self.attributes()).isEqualTo(Map.of("zone", "a"));
-				ServerMeta meta = ServerMeta.find(context.getBean(ClusterDirectory.class), self.id()).orElseThrow();
+				ServerMeta meta = ServerMeta.find(context.getBean(ClusterMembers.class), self.id()).orElseThrow();
 				assertThat(meta.submarineServerHost()).isEqualTo("127.0.0.1");
 				assertThat(meta.submarineServerPort()).isEqualTo(port);
 				assertThat(meta.workbenchServerHost()).isNull();
@@ -119,7 +119,7 @@ class DiscoveryAutoConfigurationTests {
 	void clientIsAMemberUnderItsGroupAndLeavesWhenItStops() {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
-			ClusterDirectory directory = server.getBean(ClusterDirectory.class);
+			ClusterMembers directory = server.getBean(ClusterMembers.class);
 			client(port, "submarine.interpreter.group-id=python-1", "submarine.interpreter.port=9000").run((client) -> {
 				ClusterMember python = directory.await("python-1", TIMEOUT).orElseThrow();
 				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
@@ -151,7 +151,7 @@ class DiscoveryAutoConfigurationTests {
 				assertThat(awaitSelf(second).id()).isNotEqualTo(id);
 				Awaitility.await()
 					.atMost(TIMEOUT)
-					.untilAsserted(() -> assertThat(server.getBean(ClusterDirectory.class).all())
+					.untilAsserted(() -> assertThat(server.getBean(ClusterMembers.class).list())
 						.filteredOn((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 						.hasSize(2));
 			});
@@ -254,7 +254,7 @@ class DiscoveryAutoConfigurationTests {
 				.toArray(String[]::new);
 			client(port, arguments).run((first) -> {
 				InterpreterMeta meta = InterpreterMeta
-					.find(first.getBean(ClusterDirectory.class), awaitSelf(first).id())
+					.find(first.getBean(ClusterMembers.class), awaitSelf(first).id())
 					.orElseThrow();
 				assertThat(meta.intpFencing()).isEqualTo(lock.token());
 				assertThat(meta.intpServer()).isEqualTo("127.0.0.1:" + port);
@@ -273,7 +273,7 @@ class DiscoveryAutoConfigurationTests {
 		int submarine = FreePorts.next();
 		int workbench = FreePorts.next();
 		server(submarine).withPropertyValues("workbench.server.addr=127.0.0.1:" + workbench).run((context) -> {
-			ServerMeta meta = ServerMeta.find(context.getBean(ClusterDirectory.class), awaitSelf(context).id())
+			ServerMeta meta = ServerMeta.find(context.getBean(ClusterMembers.class), awaitSelf(context).id())
 				.orElseThrow();
 			assertThat(meta.submarineServerPort()).isEqualTo(submarine);
 			assertThat(meta.workbenchServerPort()).isEqualTo(workbench);
@@ -281,19 +281,19 @@ class DiscoveryAutoConfigurationTests {
 			ClusterMember self = other.members().await("127.0.0.1:" + workbench, TIMEOUT).orElseThrow();
 			assertThat(self.cluster()).isEqualTo("workbench-server");
 			assertThat(other.self()).contains(self);
-			assertThat(other.members().all()).hasSize(1);
+			assertThat(other.members().list()).hasSize(1);
 		});
 	}
 
 	@Test
 	void backsOffFromTheUsersBeans() {
-		ClusterDirectory own = mock(ClusterDirectory.class);
+		ClusterMembers own = mock(ClusterMembers.class);
 		ClusterLocks locks = mock(ClusterLocks.class);
-		server(FreePorts.next()).withBean(ClusterDirectory.class, () -> own)
+		server(FreePorts.next()).withBean(ClusterMembers.class, () -> own)
 			.withBean(ClusterLocks.class, () -> locks)
 			.run((context) -> {
-				assertThat(context).hasSingleBean(ClusterDirectory.class).hasSingleBean(ClusterLocks.class);
-				assertThat(context.getBean(ClusterDirectory.class)).isSameAs(own);
+				assertThat(context).hasSingleBean(ClusterMembers.class).hasSingleBean(ClusterLocks.class);
+				assertThat(context.getBean(ClusterMembers.class)).isSameAs(own);
 			});
 	}
 

@@ -3,8 +3,8 @@ package io.submarine.cluster.autoconfigure;
 import java.nio.file.Path;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ class DnsNameTests {
 			assertThat(cluster.status()).isEqualTo(ClusterStatus.AVAILABLE);
 			cluster.metadata().put("key", "value");
 			runner("submarine.cluster.role=client").run((client) -> {
-				assertThat(client.getBean(Cluster.class).view().role()).isEqualTo(ClusterRole.CLIENT);
+				assertThat(client.getBean(Cluster.class).view().role()).isEqualTo(RaftRole.CLIENT);
 				assertThat(client.getBean(Cluster.class).metadata().get("key", String.class)).contains("value");
 			});
 		});

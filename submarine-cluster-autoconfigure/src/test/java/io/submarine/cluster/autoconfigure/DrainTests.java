@@ -50,7 +50,7 @@ class DrainTests {
 			assertThat(starter.loads()).hasSize(1);
 			cluster.drain(Duration.ofMillis(100));
 			assertThat(cluster.isDrained()).isTrue();
-			await().atMost(TIMEOUT).until(() -> cluster.members().all().isEmpty());
+			await().atMost(TIMEOUT).until(() -> cluster.members().list().isEmpty());
 			assertThat(starter.loads()).isEmpty();
 			assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
 				.isThrownBy(() -> starter.start("group", TIMEOUT, (start) -> {
@@ -102,7 +102,7 @@ class DrainTests {
 				workbench.drain(Duration.ofMillis(100));
 				assertThat(workbench.isDrained()).isTrue();
 				assertThat(submarine.isDrained()).isFalse();
-				await().atMost(TIMEOUT).until(() -> workbench.members().all().isEmpty());
+				await().atMost(TIMEOUT).until(() -> workbench.members().list().isEmpty());
 				awaitSelf(submarine);
 			});
 	}

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

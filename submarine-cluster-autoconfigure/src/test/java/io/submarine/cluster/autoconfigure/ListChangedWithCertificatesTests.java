@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
@@ -88,14 +88,14 @@ class ListChangedWithCertificatesTests {
 		assertWorks(1);
 		start(ADDED, 3);
 		awaitVoters(0, 3);
-		await().until(() -> server(ADDED).view().role() == ClusterRole.CLIENT);
+		await().until(() -> server(ADDED).view().role() == RaftRole.CLIENT);
 		start(ADDED, 3);
 		assertRejectedAsServerAndWorkingAsClient();
 	}
 
 	private void assertRejectedAsServerAndWorkingAsClient() {
 		long before = rejected();
-		await().untilAsserted(() -> assertThat(server(ADDED).view().role()).isEqualTo(ClusterRole.CLIENT));
+		await().untilAsserted(() -> assertThat(server(ADDED).view().role()).isEqualTo(RaftRole.CLIENT));
 		assertWorks(ADDED);
 		await().until(() -> rejected() > before);
 	}
@@ -118,7 +118,7 @@ class ListChangedWithCertificatesTests {
 
 	private void awaitVoters(int server, int count) {
 		await().until(server(server)::view,
-				(view) -> view.status() == ClusterStatus.AVAILABLE && view.peers().size() == count);
+				(view) -> view.status() == ClusterStatus.AVAILABLE && view.servers().size() == count);
 	}
 
 	private ClusterServer server(int server) {

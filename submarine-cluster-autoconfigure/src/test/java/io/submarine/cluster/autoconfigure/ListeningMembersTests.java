@@ -8,10 +8,10 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,7 +113,7 @@ class ListeningMembersTests {
 	void memberThatIsSeenGetsWhatIsSentToIt() {
 		int port = FreePorts.next();
 		server(this.directory, port).run((server) -> {
-			ClusterDirectory members = server.getBean(ClusterDirectory.class);
+			ClusterMembers members = server.getBean(ClusterMembers.class);
 			for (int i = 0; i < 3; i++) {
 				String group = "python-" + i;
 				client(port, group).withUserConfiguration(PublishedTexts.class).run((client) -> {

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import org.junit.jupiter.api.Tag;
@@ -93,7 +93,7 @@ class ShutdownTests {
 				await().until(() -> codes.equals(List.of(0)));
 				assertThat(ending.getSourceApplicationContext().isActive()).isFalse();
 			});
-			ClusterDirectory members = server.getBean(ClusterDirectory.class);
+			ClusterMembers members = server.getBean(ClusterMembers.class);
 			await().until(() -> members.find("ending").isEmpty());
 		});
 	}

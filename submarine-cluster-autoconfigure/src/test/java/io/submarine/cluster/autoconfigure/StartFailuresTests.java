@@ -284,7 +284,7 @@ class StartFailuresTests {
 				Named.of("list", (cluster) -> cluster.metadata().list("a", String.class)),
 				Named.of("lease", (cluster) -> cluster.metadata().leases().hold(Duration.ofMinutes(1))),
 				Named.of("lock", (cluster) -> cluster.locks().tryAcquire("a", Duration.ofSeconds(1))),
-				Named.of("members", (cluster) -> cluster.members().all()));
+				Named.of("members", (cluster) -> cluster.members().list()));
 	}
 
 	@ParameterizedTest

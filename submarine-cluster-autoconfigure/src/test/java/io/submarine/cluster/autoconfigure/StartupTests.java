@@ -125,7 +125,7 @@ class StartupTests {
 		blocking.put("acquire", () -> cluster.locks().acquire("f").close());
 		blocking.put("holder", () -> cluster.locks().holder("g"));
 		blocking.put("publish", () -> cluster.events().publish(event));
-		blocking.put("members", () -> cluster.members().all());
+		blocking.put("members", () -> cluster.members().list());
 		blocking.put("await", () -> cluster.members().await("h", Duration.ofMillis(1)));
 		Map<String, CompletableFuture<?>> calls = new LinkedHashMap<>();
 		blocking.forEach((name, call) -> calls.put(name,

@@ -8,12 +8,12 @@ import brave.handler.MutableSpan;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.observation.TestTracer;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.FreePorts;
@@ -106,7 +106,7 @@ class TracesAcrossMembersTests {
 				.withBean(ClusterCustomizer.class,
 						() -> (options) -> options.setListenerBackOff(new FixedBackOff(0, 0)))
 				.run((client) -> {
-					assertThat(server.getBean(ClusterDirectory.class).await("python-1", TIMEOUT)).isPresent();
+					assertThat(server.getBean(ClusterMembers.class).await("python-1", TIMEOUT)).isPresent();
 					test.accept(server);
 				});
 		});

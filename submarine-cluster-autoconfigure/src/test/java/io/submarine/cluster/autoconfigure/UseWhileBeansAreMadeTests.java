@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.WriteOptions;
@@ -115,9 +115,9 @@ class UseWhileBeansAreMadeTests {
 
 		final List<String> zones = new CopyOnWriteArrayList<>();
 
-		private final ClusterDirectory members;
+		private final ClusterMembers members;
 
-		Joined(ClusterDirectory members) {
+		Joined(ClusterMembers members) {
 			this.members = members;
 		}
 
@@ -164,8 +164,8 @@ class UseWhileBeansAreMadeTests {
 
 	static class Reader {
 
-		Reader(ClusterMetadataOperations metadata, ClusterDirectory members) {
-			assertThat(members.all()).isEmpty();
+		Reader(ClusterMetadataOperations metadata, ClusterMembers members) {
+			assertThat(members.list()).isEmpty();
 			assertThat(CompletableFuture.supplyAsync(() -> metadata.get("settings", String.class)).join()).isEmpty();
 		}
 

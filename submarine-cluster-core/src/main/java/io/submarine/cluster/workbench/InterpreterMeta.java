@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
@@ -58,14 +58,14 @@ public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Intege
 
 	/**
 	 * Finds an interpreter or another client by its ID. This method does not wait for new
-	 * usage reports. If you need current values, call {@link ClusterDirectory#reports()}
+	 * usage reports. If you need current values, call {@link ClusterMembers#reports()}
 	 * first.
 	 * @param directory the directory of the cluster that the client belongs to
 	 * @param id the member ID of the client, which is the group ID for an interpreter
 	 * @return the client's record combined with its most recent report, or an empty
 	 * {@code Optional} if no such client is registered
 	 */
-	public static Optional<InterpreterMeta> find(ClusterDirectory directory, String id) {
+	public static Optional<InterpreterMeta> find(ClusterMembers directory, String id) {
 		return directory.details(ClusterMember.Kind.CLIENT, id)
 			.map((all) -> JsonMapper.shared().convertValue(all, InterpreterMeta.class));
 	}

@@ -1,7 +1,7 @@
 package io.submarine.cluster.workbench;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.member.MemberReport;
 import org.jspecify.annotations.Nullable;
 
 /**

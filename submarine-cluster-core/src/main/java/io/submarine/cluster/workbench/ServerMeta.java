@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
@@ -63,14 +63,14 @@ public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer
 
 	/**
 	 * Finds a server by its ID. This method does not wait for new usage reports. If you
-	 * need current values, call {@link ClusterDirectory#reports()} first.
+	 * need current values, call {@link ClusterMembers#reports()} first.
 	 * @param directory the directory of the cluster that the server belongs to
 	 * @param id the member ID of the server, which is its address in the form
 	 * {@code host:port}
 	 * @return the server's record combined with its most recent report, or an empty
 	 * {@code Optional} if no such server is registered
 	 */
-	public static Optional<ServerMeta> find(ClusterDirectory directory, String id) {
+	public static Optional<ServerMeta> find(ClusterMembers directory, String id) {
 		return directory.details(ClusterMember.Kind.SERVER, id).map((details) -> {
 			List<String> started = startedFor(directory, id);
 			Map<String, Object> all = new HashMap<>(details);
@@ -80,8 +80,8 @@ public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer
 		});
 	}
 
-	private static List<String> startedFor(ClusterDirectory directory, String server) {
-		return directory.all()
+	private static List<String> startedFor(ClusterMembers directory, String server) {
+		return directory.list()
 			.stream()
 			.filter((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 			.map(ClusterMember::id)

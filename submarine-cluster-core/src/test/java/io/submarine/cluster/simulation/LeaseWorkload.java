@@ -5,7 +5,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -29,7 +29,7 @@ final class LeaseWorkload implements Workload {
 
 	private final MemberRegistration registration;
 
-	private final FeedClusterDirectory directory;
+	private final FeedClusterMembers directory;
 
 	private @Nullable ClusterLease held;
 
@@ -56,7 +56,7 @@ final class LeaseWorkload implements Workload {
 				null);
 		this.registration = new MemberRegistration(process.client, () -> record, HeartbeatSettings.DEFAULT,
 				() -> new byte[0], (lost, replaced) -> process.note("is not a member, replaced: " + replaced));
-		this.directory = new FeedClusterDirectory(process.client, () -> process.name, SimulatedProcess.LIMIT,
+		this.directory = new FeedClusterMembers(process.client, () -> process.name, SimulatedProcess.LIMIT,
 				SimulatedProcess.LIMIT);
 	}
 
@@ -144,7 +144,7 @@ final class LeaseWorkload implements Workload {
 		}
 		this.history.check(this.registration.isRegistered(), "a process is not a member", this.process.name);
 		History.require(this.directory.revision() > 0, "the members were not read", this.process.name);
-		List<ClusterMember> known = this.directory.all();
+		List<ClusterMember> known = this.directory.list();
 		this.history.check(
 				known.size() == Simulation.PROCESSES.size() && known.stream()
 					.allMatch((member) -> state.leaseTtlMillis(member.incarnation()) > 0

@@ -9,7 +9,7 @@ import java.util.Optional;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.discovery.Registrations;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
@@ -34,7 +34,7 @@ class InterpreterStarterTests {
 
 	private final Registrations registrations = new Registrations(this.client);
 
-	private final FeedClusterDirectory directory = new FeedClusterDirectory(this.client, () -> "a:1", SHORT, LONG);
+	private final FeedClusterMembers directory = new FeedClusterMembers(this.client, () -> "a:1", SHORT, LONG);
 
 	private final long lease = this.registrations.joinServer("a:1");
 

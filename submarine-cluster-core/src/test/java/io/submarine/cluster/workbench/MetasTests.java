@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.discovery.Registrations;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
@@ -29,7 +29,7 @@ class MetasTests {
 
 	private final Registrations registrations = new Registrations(this.client);
 
-	private final FeedClusterDirectory directory = new FeedClusterDirectory(this.client, () -> null, Duration.ZERO,
+	private final FeedClusterMembers directory = new FeedClusterMembers(this.client, () -> null, Duration.ZERO,
 			Duration.ofSeconds(30));
 
 	@AfterEach

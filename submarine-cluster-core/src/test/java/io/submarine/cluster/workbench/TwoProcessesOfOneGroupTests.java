@@ -12,7 +12,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.discovery.LivingMember;
 import io.submarine.cluster.internal.discovery.ThreeServers;
@@ -82,7 +82,7 @@ class TwoProcessesOfOneGroupTests {
 		SplittableRandom random = new SplittableRandom(SEED);
 		// The leader would be faster than either of them.
 		int[] followers = IntStream.range(0, 3)
-			.filter((i) -> this.cluster.servers().get(i).view().role() != ClusterRole.LEADER)
+			.filter((i) -> this.cluster.servers().get(i).view().role() != RaftRole.LEADER)
 			.toArray();
 		int firstWon = 0;
 		for (int round = 0; round < 100; round++) {

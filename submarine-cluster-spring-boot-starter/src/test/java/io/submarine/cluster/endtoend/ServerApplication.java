@@ -45,7 +45,7 @@ class ServerApplication {
 		try {
 			return switch (command[0]) {
 				case "role" -> this.cluster.view().role();
-				case "voters" -> this.cluster.view().peers().size();
+				case "voters" -> this.cluster.view().servers().size();
 				case "runs" -> this.runs.get();
 				case "put" -> this.cluster.metadata().put(command[1], command[2]);
 				case "get" -> this.cluster.metadata().get(command[1], String.class).orElse("absent");

@@ -9,7 +9,7 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,7 +52,7 @@ class StarterAloneTests {
 			assertThat(metadata.get("greeting", String[].class).orElseThrow()).containsExactly("hello");
 			assertThat(context.getBean(ClusterServer.class).isRunning()).isTrue();
 			await().atMost(Duration.ofSeconds(30))
-				.until(() -> context.getBean(FeedClusterDirectory.class).self().isPresent());
+				.until(() -> context.getBean(FeedClusterMembers.class).self().isPresent());
 			context.getBean(ClusterEventPublisher.class).publish(new Greeting("hello"));
 			await().atMost(Duration.ofSeconds(30))
 				.until(() -> context.getBean(Application.class).heard.equals(List.of("hello")));

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
@@ -64,7 +64,7 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 
 	private List<ServiceInstance> instances() {
 		List<ServiceInstance> instances = new ArrayList<>();
-		for (ClusterMember member : this.cluster.members().all()) {
+		for (ClusterMember member : this.cluster.members().list()) {
 			String service = member.attribute(ServiceRegistration.SERVICE);
 			if (service != null && member.state() == ClusterMember.State.UP
 					&& !"false".equals(member.attribute(ServiceRegistration.READY))) {

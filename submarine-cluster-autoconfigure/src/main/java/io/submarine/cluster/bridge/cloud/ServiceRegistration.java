@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.MemberEvent;
 
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;

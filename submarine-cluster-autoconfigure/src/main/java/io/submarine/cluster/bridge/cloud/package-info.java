@@ -1,6 +1,6 @@
 /**
  * Provides a thread-safe {@code DiscoveryClient} when Spring Cloud is on the classpath.
- * The client reads the {@link io.submarine.cluster.discovery.ClusterDirectory} and
+ * The client reads the {@link io.submarine.cluster.member.ClusterMembers} and
  * propagates any exceptions that the directory throws.
  */
 @NullMarked

@@ -12,9 +12,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberReport;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.localstate.Finding;
 import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.Ticket;
@@ -26,6 +24,8 @@ import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -82,7 +82,7 @@ final class ClusterDescriptors {
 			// A server that has lost its data is listed as a non-voter, but its previous
 			// identity is still in the Raft configuration and counts toward the quorum
 			// size.
-			int voters = Math.max(voting.size(), view.peers().size());
+			int voters = Math.max(voting.size(), view.servers().size());
 			return new Quorum(voters, (int) voting.stream().filter(VotersView.Server::reachable).count(),
 					voters / 2 + 1);
 		}
@@ -109,7 +109,7 @@ final class ClusterDescriptors {
 			ClusterView view = parts.cluster().view();
 			VotersView voters = voters(parts.server());
 			return new Peers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
-					? view.peers().stream().map((address) -> Peer.of(view, address, null)).toList()
+					? view.servers().stream().map((address) -> Peer.of(view, address, null)).toList()
 					: voters.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
 		}
 
@@ -142,9 +142,9 @@ final class ClusterDescriptors {
 			@Nullable String next) implements OperationResponseBody {
 
 		static Members of(ClusterParts parts, Selection selection) {
-			ClusterDirectory directory = parts.cluster().members();
+			ClusterMembers directory = parts.cluster().members();
 			Map<String, MemberReport> reports = directory.reports();
-			List<ClusterMember> all = directory.all()
+			List<ClusterMember> all = directory.list()
 				.stream()
 				.filter((member) -> selection.matches(member.id(), member.host(), member.kind().name(),
 						member.state().name()))
@@ -152,7 +152,7 @@ final class ClusterDescriptors {
 			int suspect = (int) all.stream().filter((member) -> member.state() == ClusterMember.State.SUSPECT).count();
 			Selection.Page<ClusterMember> page = selection.page(all, ClusterMember::id);
 			ClusterView view = parts.cluster().view();
-			FeedClusterDirectory feed = parts.directory();
+			FeedClusterMembers feed = parts.directory();
 			long revision = (feed != null) ? feed.revision() : view.revision();
 			return new Members(revision, view.status() == ClusterStatus.AVAILABLE, view.staleness(), all.size(),
 					suspect,

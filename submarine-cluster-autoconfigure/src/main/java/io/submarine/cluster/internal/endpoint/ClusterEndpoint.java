@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.localstate.LocalStateReport;
@@ -181,7 +181,7 @@ public class ClusterEndpoint {
 		ClusterView view = server(cluster).view();
 		// A standby or a server that is still starting may have no data. Reject the
 		// request, because an empty response would suggest that the cluster is empty.
-		if (view.status() == ClusterStatus.STARTING || view.role() == ClusterRole.CLIENT) {
+		if (view.status() == ClusterStatus.STARTING || view.role() == RaftRole.CLIENT) {
 			throw new EndpointProblemException(503,
 					"This instance does not currently hold the cluster's data. Send the request to another server."
 							+ ((view.detail() != null) ? " Reason: " + view.detail() : ""));
@@ -320,7 +320,7 @@ public class ClusterEndpoint {
 	private static String transferLeadership(ClusterServer server, @Nullable String successor) {
 		ServerAddress address = (successor != null) ? peer(server, successor) : null;
 		ClusterView view = server.view();
-		if (view.role() != ClusterRole.LEADER) {
+		if (view.role() != RaftRole.LEADER) {
 			throw new EndpointProblemException(409,
 					"This server is not the Raft leader. Send the request to the leader (%s)."
 						.formatted((view.leader() != null) ? view.leader().toString() : "currently unknown"));
@@ -341,9 +341,9 @@ public class ClusterEndpoint {
 
 	private static ServerAddress peer(ClusterServer server, String text) {
 		ServerAddress address = address(text);
-		if (!server.view().peers().contains(address)) {
+		if (!server.view().servers().contains(address)) {
 			throw new EndpointProblemException(404, "%s is not a server of cluster '%s'. The servers are %s."
-				.formatted(address, server.cluster(), server.view().peers()));
+				.formatted(address, server.cluster(), server.view().servers()));
 		}
 		if (address.equals(server.address())) {
 			throw new EndpointProblemException(400,
@@ -396,7 +396,7 @@ public class ClusterEndpoint {
 			throw new EndpointProblemException(409, "This instance could not be drained. Cause: " + ex.getMessage(),
 					ex);
 		}
-		return (cluster.view().role() == ClusterRole.LEADER)
+		return (cluster.view().role() == RaftRole.LEADER)
 				? "This instance is drained and has left the cluster directory. It remains the Raft leader "
 						+ "until another server can take over."
 				: "This instance is drained and has left the cluster directory. It is not the Raft leader.";

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 
 import org.springframework.boot.actuate.info.Info;
@@ -36,8 +36,8 @@ public class ClusterInfoContributor implements InfoContributor {
 	private static Map<String, Object> describe(ClusterView view) {
 		Map<String, Object> details = new LinkedHashMap<>();
 		details.put("self", view.self());
-		details.put("kind", (view.role() == ClusterRole.CLIENT) ? "CLIENT" : "SERVER");
-		details.put("servers", view.peers().stream().map(ServerAddress::toString).toList());
+		details.put("kind", (view.role() == RaftRole.CLIENT) ? "CLIENT" : "SERVER");
+		details.put("servers", view.servers().stream().map(ServerAddress::toString).toList());
 		return details;
 	}
 

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.DatabaseView;
@@ -118,9 +118,9 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		details.put("committedIndex", stats.committedIndex());
 		details.put("appliedIndex", stats.appliedIndex());
 		details.put("indexLag", Math.max(0, stats.committedIndex() - stats.appliedIndex()));
-		details.put("peers", view.peers().size());
-		if (view.role() == ClusterRole.LEADER) {
-			details.put("reachablePeers", stats.reachablePeers());
+		details.put("peers", view.servers().size());
+		if (view.role() == RaftRole.LEADER) {
+			details.put("reachableServers", stats.reachableServers());
 		}
 		details.put("queueDepth", stats.writes().waiting());
 		details.put("diskFreeBytes", stats.disk().freeBytes());

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.localstate.Checks.Check;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.member.MemberEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -10,8 +10,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.LogQueue;
@@ -129,7 +129,7 @@ public final class ClusterMetrics implements MeterBinder {
 						() -> (cluster.status() == status) ? 1 : 0);
 		}
 		meters.gauge("leading", "Whether this instance is the Raft leader (1) or not (0)",
-				() -> (cluster.view().role() == ClusterRole.LEADER) ? 1 : 0);
+				() -> (cluster.view().role() == RaftRole.LEADER) ? 1 : 0);
 		meters.gauge("leader.known", "Whether this instance knows a Raft leader (1) or not (0)",
 				() -> (cluster.view().leader() != null) ? 1 : 0);
 		meters.count("leader.changes", "Number of times that Raft leadership moved to a different server",
@@ -138,7 +138,7 @@ public final class ClusterMetrics implements MeterBinder {
 				() -> cluster.view().staleness());
 		meters.gauge("term", "Current Raft term, which restarts after a takeover", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
-		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().peers().size());
+		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().servers().size());
 	}
 
 	private static void bindTopics(Topics topics, Meters meters) {

@@ -129,7 +129,7 @@ final class ServerMeters implements ServerObserver {
 		});
 		meters.gauge("servers.reachable",
 				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
-				() -> stats().reachablePeers());
+				() -> stats().reachableServers());
 	}
 
 	/**
@@ -139,7 +139,7 @@ final class ServerMeters implements ServerObserver {
 	private synchronized void bindPeers(Meters meters) {
 		ClusterView view = this.server.view();
 		// A voter whose address is not known yet has a placeholder without a port.
-		List<ServerAddress> current = view.peers()
+		List<ServerAddress> current = view.servers()
 			.stream()
 			.filter((peer) -> peer.port() != 0 && !peer.equals(this.server.address()))
 			.toList();

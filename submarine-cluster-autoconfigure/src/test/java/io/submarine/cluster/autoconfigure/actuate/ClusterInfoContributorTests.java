@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.endpoint.ClusterInfoContributor;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class ClusterInfoContributorTests {
 	private static Cluster cluster(String name) {
 		Cluster cluster = mock(Cluster.class);
 		given(cluster.name()).willReturn(name);
-		given(cluster.view()).willReturn(new ClusterView(name, "tool", ClusterRole.CLIENT, ClusterStatus.AVAILABLE,
+		given(cluster.view()).willReturn(new ClusterView(name, "tool", RaftRole.CLIENT, ClusterStatus.AVAILABLE,
 				SERVER, 1, 1, 0, List.of(SERVER), Duration.ZERO, null));
 		return cluster;
 	}

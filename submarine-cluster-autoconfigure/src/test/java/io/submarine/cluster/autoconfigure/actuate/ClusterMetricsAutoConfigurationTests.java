@@ -139,7 +139,7 @@ class ClusterMetricsAutoConfigurationTests {
 
 	private static ClusterView withLeader(ClusterView view, ServerAddress leader) {
 		return new ClusterView(view.cluster(), view.self(), view.role(), view.status(), leader, view.term(),
-				view.revision(), 0, view.peers(), view.staleness(), null);
+				view.revision(), 0, view.servers(), view.staleness(), null);
 	}
 
 	@Test

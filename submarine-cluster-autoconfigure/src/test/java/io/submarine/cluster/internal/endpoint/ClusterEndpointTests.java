@@ -13,20 +13,20 @@ import java.util.stream.IntStream;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
 import io.submarine.cluster.metadata.ClusterLeases;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ class ClusterEndpointTests {
 
 	private final ReplicaView replica = mock(ReplicaView.class);
 
-	private final ClusterDirectory members = mock(ClusterDirectory.class);
+	private final ClusterMembers members = mock(ClusterMembers.class);
 
 	private ClusterEndpoint endpoint;
 
@@ -78,7 +78,7 @@ class ClusterEndpointTests {
 
 	@BeforeEach
 	void run() {
-		ClusterView view = view(ClusterRole.LEADER, SELF);
+		ClusterView view = view(RaftRole.LEADER, SELF);
 		given(this.cluster.name()).willReturn(NAME);
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.members()).willReturn(this.members);
@@ -102,7 +102,7 @@ class ClusterEndpointTests {
 		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of);
 	}
 
-	private static ClusterView view(ClusterRole role, @Nullable ServerAddress leader) {
+	private static ClusterView view(RaftRole role, @Nullable ServerAddress leader) {
 		return new ClusterView(NAME, SELF.toString(), role, ClusterStatus.AVAILABLE, leader, 3, 42, 7,
 				List.of(SELF, PEER), Duration.ofMillis(1_500), null);
 	}
@@ -123,7 +123,7 @@ class ClusterEndpointTests {
 	@Test
 	void clientHasNoFigures() {
 		createEndpoint(null);
-		given(this.cluster.view()).willReturn(view(ClusterRole.CLIENT, null));
+		given(this.cluster.view()).willReturn(view(RaftRole.CLIENT, null));
 		assertShown("status", """
 				{"cluster":"submarine-server","self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
 				"staleness":"PT1.5S","drained":false}""");
@@ -148,7 +148,7 @@ class ClusterEndpointTests {
 
 	@Test
 	void serverWithoutAVoteShowsNoEntries() {
-		given(this.server.view()).willReturn(view(ClusterRole.CLIENT, null));
+		given(this.server.view()).willReturn(view(RaftRole.CLIENT, null));
 		assertProblem(look("entries"), 503, "Send the request to another server");
 		assertProblem(look("tree"), 503, "Send the request to another server");
 		assertProblem(look("changes"), 503, "Send the request to another server");
@@ -168,7 +168,7 @@ class ClusterEndpointTests {
 
 	@Test
 	void membersAreShownWithTheirLastHeartbeats() {
-		given(this.members.all()).willReturn(List.of(member("a:1")));
+		given(this.members.list()).willReturn(List.of(member("a:1")));
 		given(this.members.reports()).willReturn(Map.of("a:1", new MemberReport(TIME, Map.of("CPU_USED", 0.5))));
 		assertShown("members", """
 				{"revision":42,"current":true,"staleness":"PT1.5S","total":1,"suspect":0,\
@@ -179,7 +179,7 @@ class ClusterEndpointTests {
 
 	@Test
 	void membersAreAllShownOrSearchedInPages() {
-		given(this.members.all()).willReturn(IntStream.range(0, 150).mapToObj((i) -> member("Web-" + i)).toList());
+		given(this.members.list()).willReturn(IntStream.range(0, 150).mapToObj((i) -> member("Web-" + i)).toList());
 		assertThat(((ClusterDescriptors.Members) look("members").getBody()).members()).hasSize(150);
 		ClusterDescriptors.Members page = (ClusterDescriptors.Members) this.web
 			.look(NAME, "members", 2, "Web-14", null, "wEB-14")
@@ -263,7 +263,7 @@ class ClusterEndpointTests {
 		assertProblem(operate("transfer-leadership", "a:1"), 400,
 				"a:1 because that is the server that received the request");
 		assertProblem(operate("expel", null), 400, "The parameter 'member'");
-		given(this.server.view()).willReturn(view(ClusterRole.FOLLOWER, PEER));
+		given(this.server.view()).willReturn(view(RaftRole.FOLLOWER, PEER));
 		assertProblem(operate("transfer-leadership", null), 409, "b:2");
 	}
 
@@ -333,7 +333,7 @@ class ClusterEndpointTests {
 	void processIsDrained() {
 		assertDone("drain", null,
 				"This instance is drained and has left the cluster directory. It remains the Raft leader until another server can take over.");
-		given(this.cluster.view()).willReturn(view(ClusterRole.FOLLOWER, PEER));
+		given(this.cluster.view()).willReturn(view(RaftRole.FOLLOWER, PEER));
 		assertDone("drain", null,
 				"This instance is drained and has left the cluster directory. It is not the Raft leader.");
 		assertDone("undrain", null, "This instance is in service.");

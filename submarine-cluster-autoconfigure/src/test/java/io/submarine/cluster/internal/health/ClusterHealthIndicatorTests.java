@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.node.ClusterParts;
@@ -113,7 +113,7 @@ class ClusterHealthIndicatorTests {
 	}
 
 	private Health health(ClusterStatus status, @Nullable ServerAddress leader, @Nullable String detail) {
-		given(this.cluster.view()).willReturn(new ClusterView("submarine-server", "10.0.0.1:6060", ClusterRole.FOLLOWER,
+		given(this.cluster.view()).willReturn(new ClusterView("submarine-server", "10.0.0.1:6060", RaftRole.FOLLOWER,
 				status, leader, 3, 42, 50, List.of(), Duration.ofMillis(100), detail));
 		given(this.cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2));
 		return new ClusterHealthIndicator(this.parts).health();

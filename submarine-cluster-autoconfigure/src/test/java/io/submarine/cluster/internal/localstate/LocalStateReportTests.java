@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.github.bucket4j.Bucket;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.testing.Instances;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Tag;
@@ -123,7 +123,7 @@ class LocalStateReportTests {
 	 * effect.
 	 */
 	private static void deliverMembers(ConfigurableApplicationContext context, int count) {
-		await().until(context.getBean(Cluster.class).members()::all, (members) -> members.size() == count)
+		await().until(context.getBean(Cluster.class).members()::list, (members) -> members.size() == count)
 			.forEach((member) -> context.publishEvent(new MemberEvent(MemberEvent.Kind.JOINED, member, 1)));
 	}
 

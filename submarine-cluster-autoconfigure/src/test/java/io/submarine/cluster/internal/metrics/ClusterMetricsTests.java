@@ -9,9 +9,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.event.DeadLetter;
@@ -39,7 +39,7 @@ class ClusterMetricsTests {
 	@Test
 	void viewAndRetryQueueOfAClusterAreShown() {
 		Cluster cluster = cluster("a");
-		ClusterView view = new ClusterView("a", "10.0.0.1:6060", ClusterRole.LEADER, ClusterStatus.READ_ONLY,
+		ClusterView view = new ClusterView("a", "10.0.0.1:6060", RaftRole.LEADER, ClusterStatus.READ_ONLY,
 				new ServerAddress("10.0.0.1", 6060), 3, 42, 0, List.of(new ServerAddress("10.0.0.1", 6060)),
 				Duration.ofMillis(1_500), null);
 		given(cluster.view()).willReturn(view);
@@ -79,7 +79,7 @@ class ClusterMetricsTests {
 	}
 
 	private static LeaderChangedEvent leader(String cluster, @Nullable Integer leader) {
-		ClusterView view = new ClusterView(cluster, "x:1", ClusterRole.FOLLOWER, ClusterStatus.AVAILABLE,
+		ClusterView view = new ClusterView(cluster, "x:1", RaftRole.FOLLOWER, ClusterStatus.AVAILABLE,
 				(leader != null) ? new ServerAddress("10.0.0." + leader, 6060) : null, 1, 1, 1, List.of(),
 				Duration.ZERO, null);
 		return new LeaderChangedEvent(view, view);

@@ -19,9 +19,9 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -121,7 +121,7 @@ class MetricsDocumentationTests {
 
 	private void bind(Optional<MonitoredServer> server) {
 		given(this.cluster.name()).willReturn("submarine-server");
-		ClusterView view = new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE, null,
+		ClusterView view = new ClusterView("submarine-server", "a:1", RaftRole.LEADER, ClusterStatus.AVAILABLE, null,
 				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.retryQueue()).willReturn(RetryQueueView.EMPTY);

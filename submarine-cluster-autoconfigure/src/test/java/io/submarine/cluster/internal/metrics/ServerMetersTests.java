@@ -14,9 +14,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -66,7 +66,7 @@ class ServerMetersTests {
 	}
 
 	private static ClusterView viewWith(ServerAddress peer) {
-		return new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE, SELF, 1, 1, 1,
+		return new ClusterView("submarine-server", "a:1", RaftRole.LEADER, ClusterStatus.AVAILABLE, SELF, 1, 1, 1,
 				List.of(SELF, peer), Duration.ZERO, null);
 	}
 

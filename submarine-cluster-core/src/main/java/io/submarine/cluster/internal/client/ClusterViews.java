@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
@@ -80,7 +80,7 @@ final class ClusterViews {
 			this.last = now;
 			// Log only in the client role, because a local server logs its own status
 			// changes.
-			if (before.status() != now.status() && now.role() == ClusterRole.CLIENT) {
+			if (before.status() != now.status() && now.role() == RaftRole.CLIENT) {
 				boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
 				logger.atLevel(impaired ? Level.WARN : Level.INFO)
 					.log("The status of cluster '{}', as seen by this client, is now {}{}", now.cluster(), now.status(),
@@ -122,11 +122,11 @@ final class ClusterViews {
 	 */
 	ClusterView now(@Nullable Router router) {
 		ClusterView own = (this.local != null) ? this.local.view() : null;
-		if (own != null && own.role() != ClusterRole.CLIENT) {
+		if (own != null && own.role() != RaftRole.CLIENT) {
 			return own;
 		}
 		if (own != null && router != null
-				&& own.peers().stream().map(ServerAddress::toString).allMatch(own.self()::equals)) {
+				&& own.servers().stream().map(ServerAddress::toString).allMatch(own.self()::equals)) {
 			// The local server is the only server, so there is no other server to fall
 			// back to.
 			return view(ClusterStatus.UNAVAILABLE, null, router, own.detail());
@@ -136,7 +136,7 @@ final class ClusterViews {
 			return view;
 		}
 		return new ClusterView(view.cluster(), view.self(), view.role(), view.status(), view.leader(), view.term(),
-				view.revision(), 0, view.peers(), view.staleness(),
+				view.revision(), 0, view.servers(), view.staleness(),
 				"%s; in addition, this instance's own server is not participating in the cluster: %s"
 					.formatted(view.detail(), own.detail()));
 	}
@@ -227,7 +227,7 @@ final class ClusterViews {
 		ServerRoute leader = (router != null) ? router.leader() : null;
 		long term = (router != null) ? Math.max(router.term(), reply.getTerm()) : 0;
 		Duration staleness = (answer != null) ? age(answer).plusMillis(reply.getStalenessMillis()) : Duration.ZERO;
-		return new ClusterView(this.settings.cluster(), this.settings.memberName(), ClusterRole.CLIENT, status,
+		return new ClusterView(this.settings.cluster(), this.settings.memberName(), RaftRole.CLIENT, status,
 				(leader != null) ? leader.identity() : null, term, Math.max(this.revision.get(), reply.getRevision()),
 				0, peers, staleness, detail);
 	}

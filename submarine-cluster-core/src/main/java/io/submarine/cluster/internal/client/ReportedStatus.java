@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.client;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.protocol.StatusReply;
 
 /**
@@ -19,11 +19,11 @@ record ReportedStatus(StatusReply reply, long receivedAt) {
 	 * and can only refer this client to the servers.
 	 */
 	boolean isClient() {
-		return is(ClusterRole.CLIENT);
+		return is(RaftRole.CLIENT);
 	}
 
 	boolean isLeader() {
-		return is(ClusterRole.LEADER);
+		return is(RaftRole.LEADER);
 	}
 
 	/**
@@ -69,7 +69,7 @@ record ReportedStatus(StatusReply reply, long receivedAt) {
 		return this.reply.getDataSet();
 	}
 
-	private boolean is(ClusterRole role) {
+	private boolean is(RaftRole role) {
 		return this.reply.getRole().equals(role.name());
 	}
 

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
 import org.slf4j.Logger;
 
 /**
@@ -25,7 +25,7 @@ final class MemberEventQueue {
 	 */
 	static final int LIMIT = 4_096;
 
-	private static final Logger logger = Loggers.get(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterMembers.class);
 
 	private final Consumer<MemberEvent> listener;
 

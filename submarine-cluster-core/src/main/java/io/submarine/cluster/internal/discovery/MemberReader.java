@@ -11,8 +11,6 @@ import java.util.function.LongSupplier;
 import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.FeedGap;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.FeedCursor;
@@ -30,6 +28,8 @@ import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.slf4j.Logger;
@@ -43,7 +43,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class MemberReader {
 
-	private static final Logger logger = Loggers.get(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterMembers.class);
 
 	private static final FeedFilter FILTER = FeedFilter.nothing()
 		.withEntries(MemberKeys.PREFIXES.toArray(String[]::new))

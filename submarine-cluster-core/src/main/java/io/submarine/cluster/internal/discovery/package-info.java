@@ -1,6 +1,6 @@
 /**
  * Maintains this instance's local copy of the cluster members. Start reading at
- * {@code FeedClusterDirectory}, which serves lookups from an immutable
+ * {@code FeedClusterMembers}, which serves lookups from an immutable
  * {@code MemberTable}. {@code MemberReader} loads the members and keeps the table up to
  * date from the change feed.
  * <p>

@@ -20,12 +20,11 @@ import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RetryQueueView;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -36,7 +35,7 @@ import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
 import io.submarine.cluster.internal.job.JobControl;
@@ -56,6 +55,7 @@ import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,7 +101,7 @@ public final class ClusterNode implements EventSource {
 
 	private final ClusterRegistration registration;
 
-	private final FeedClusterDirectory members;
+	private final FeedClusterMembers members;
 
 	private final ClusterMetadataTemplate metadata;
 
@@ -181,7 +181,7 @@ public final class ClusterNode implements EventSource {
 				settings.registered(), application::orphaned,
 				() -> CompletableFuture.allOf(application.listenersPositioned(), accepted));
 		Duration timeout = settings.client().operationTimeout();
-		this.members = new FeedClusterDirectory(this.client, this.registration::id, heartbeats.interval(), timeout);
+		this.members = new FeedClusterMembers(this.client, this.registration::id, heartbeats.interval(), timeout);
 		closeLater.accept(this.members::stop);
 		this.locks = new TicketLocks(this.client, self::id, heartbeats.timeout(), timeout,
 				application::leadershipChanged);
@@ -306,7 +306,7 @@ public final class ClusterNode implements EventSource {
 	}
 
 	@Override
-	public FeedClusterDirectory members() {
+	public FeedClusterMembers members() {
 		return this.members;
 	}
 
@@ -555,7 +555,7 @@ public final class ClusterNode implements EventSource {
 		awaitJobs(resigned, timeout);
 		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
 				+ "and does not take part in leader elections.", name());
-		if (this.server != null && this.server.view().role() == ClusterRole.LEADER) {
+		if (this.server != null && this.server.view().role() == RaftRole.LEADER) {
 			handOver(this.server, timeout);
 		}
 	}
@@ -574,7 +574,7 @@ public final class ClusterNode implements EventSource {
 	}
 
 	private void handOver(ClusterServer leader, Duration timeout) {
-		if (leader.reachablePeers().size() < 2) {
+		if (leader.reachableServers().size() < 2) {
 			log.info("This instance is drained but remains the Raft leader of cluster '{}', because no other "
 					+ "server is responding", name());
 			return;

@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.node;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.DatabaseView;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * cluster bean, for example with a mock. The server is also {@code null} if this instance
  * is a client, and the database is {@code null} unless database mode is used.
  */
-public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
+public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterMembers directory,
 		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application,
 		@Nullable Supplier<DatabaseView> database, @Nullable Topics topics) {
 
-	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
+	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterMembers directory,
 			@Nullable TicketLocks locks, @Nullable Jobs jobs) {
 		this(cluster, server, directory, locks, jobs, null, null, null);
 	}

@@ -116,7 +116,7 @@ public final class QuorumWait {
 		return new ClusterStartException(
 				"Cluster '%s' is not available after waiting %s ms at startup. Its status is %s.%s%s".formatted(
 						view.cluster(), waited.toMillis(), view.status(),
-						(client.isRefused() || view.peers().isEmpty()) ? "" : " " + reached(client.unreached()),
+						(client.isRefused() || view.servers().isEmpty()) ? "" : " " + reached(client.unreached()),
 						detail),
 				(client.isRefused()
 						? "Configure this instance with the same secret as the servers, or with a certificate from "

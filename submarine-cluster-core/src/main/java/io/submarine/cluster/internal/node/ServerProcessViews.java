@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.node;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class ServerProcessViews {
 		if (this.last == null) {
 			this.last = before;
 		}
-		this.asClient = now.role() == ClusterRole.CLIENT;
+		this.asClient = now.role() == RaftRole.CLIENT;
 		show(this.asClient ? this.client.get() : now);
 	}
 
@@ -47,7 +47,7 @@ final class ServerProcessViews {
 		ClusterView before = this.last;
 		// Skip a view that does not match the expected role. It means that the role has
 		// changed again, and the server will report that change next.
-		if (before != null && this.asClient == (now.role() == ClusterRole.CLIENT)) {
+		if (before != null && this.asClient == (now.role() == RaftRole.CLIENT)) {
 			this.last = now;
 			this.listener.accept(before, now);
 		}

@@ -22,9 +22,9 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 import com.alipay.sofa.jraft.Node;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
@@ -173,7 +173,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (server != null) {
 			return server.status.view();
 		}
-		return new ClusterView(cluster(), this.settings.self().toString(), ClusterRole.FOLLOWER,
+		return new ClusterView(cluster(), this.settings.self().toString(), RaftRole.FOLLOWER,
 				this.starting ? ClusterStatus.STARTING : ClusterStatus.STOPPED, null, this.term, 0, 0,
 				this.settings.peers(), Duration.ZERO, null);
 	}
@@ -419,11 +419,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public CompletableFuture<Void> transferLeadership(ServerAddress target, Duration timeout) {
 		ServerRuntime server = this.running.get();
-		if (target.equals(address()) || !view().peers().contains(target)) {
+		if (target.equals(address()) || !view().servers().contains(target)) {
 			return CompletableFuture.failedFuture(new IllegalArgumentException(
 					("Cannot transfer leadership to %s because it is not one of the other servers of cluster "
 							+ "'%s'. The servers are %s.")
-						.formatted(target, cluster(), view().peers())));
+						.formatted(target, cluster(), view().servers())));
 		}
 		if (server == null || !server.status.now().leading()) {
 			return failed("This server is not the leader");
@@ -453,7 +453,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Override
-	public List<ServerAddress> reachablePeers() {
+	public List<ServerAddress> reachableServers() {
 		ServerRuntime server = this.running.get();
 		return (server != null) ? server.node.alive() : List.of();
 	}

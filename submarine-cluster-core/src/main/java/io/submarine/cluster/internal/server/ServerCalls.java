@@ -283,7 +283,7 @@ class ServerCalls implements ClusterService {
 		if (instance != null) {
 			reply.setName(DiscoveryName.of(instance.name()));
 		}
-		view.peers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
+		view.servers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();
 	}
 

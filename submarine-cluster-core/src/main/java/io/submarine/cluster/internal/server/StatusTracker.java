@@ -9,9 +9,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
@@ -522,8 +522,8 @@ final class StatusTracker {
 		String pause = (now.status() == ClusterStatus.AVAILABLE) ? pause() : null;
 		ClusterStatus shown = (pause == null) ? now.status()
 				: this.settings.localReadsWithoutQuorum() ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
-		ClusterRole role = now.leading() ? ClusterRole.LEADER : now.client() ? ClusterRole.CLIENT
-				: this.host.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
+		RaftRole role = now.leading() ? RaftRole.LEADER : now.client() ? RaftRole.CLIENT
+				: this.host.isCandidate() ? RaftRole.CANDIDATE : RaftRole.FOLLOWER;
 		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(), now.term(),
 				this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
 				Duration.ofMillis(stalenessMillis()), (pause != null) ? pause : now.detail());
@@ -533,7 +533,7 @@ final class StatusTracker {
 		ClusterView before = this.notified;
 		if (before.status() != now.status() || before.role() != now.role() || before.term() != now.term()
 				|| !Objects.equals(before.leader(), now.leader()) || !Objects.equals(before.detail(), now.detail())
-				|| !before.peers().equals(now.peers())) {
+				|| !before.servers().equals(now.servers())) {
 			this.notified = now;
 			boolean failed = failure() != null;
 			this.listenerThread.execute(() -> notifyListeners(before, now, failed));
@@ -541,9 +541,9 @@ final class StatusTracker {
 	}
 
 	private void notifyListeners(ClusterView before, ClusterView now, boolean failed) {
-		if (now.role() == ClusterRole.CLIENT) {
+		if (now.role() == RaftRole.CLIENT) {
 			// Do not log a failure here, because the Supervisor already logs it.
-			if (before.role() != ClusterRole.CLIENT && !failed) {
+			if (before.role() != RaftRole.CLIENT && !failed) {
 				logger.info("The instance of cluster '{}' at {} now has the role CLIENT: {}", now.cluster(), now.self(),
 						now.detail());
 			}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the index of the last Raft log entry on this server's disk
  * @param committedIndex the highest log index that this server knows to be committed
  * @param appliedIndex the highest log index that this server has applied
- * @param reachablePeers on the Raft leader, the number of servers that have responded
+ * @param reachableServers on the Raft leader, the number of servers that have responded
  * recently, including the leader itself; 0 on other servers
  * @param replicationLag on the Raft leader, the number of log entries that each other
  * server has not acknowledged yet, excluding servers that the leader has not reached yet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk the statistics of the data directory
  * @param port the statistics of the cluster port
  */
-public record ServerStats(long lastIndex, long committedIndex, long appliedIndex, int reachablePeers,
+public record ServerStats(long lastIndex, long committedIndex, long appliedIndex, int reachableServers,
 		Map<ServerAddress, Long> replicationLag, Writes writes, Feed feed, Store store, Members members, Disk disk,
 		Port port) {
 

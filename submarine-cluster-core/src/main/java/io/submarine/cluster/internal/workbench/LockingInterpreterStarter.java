@@ -13,13 +13,13 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.registration.MemberRecord;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.member.MemberReport;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.workbench.InterpreterMeta;
 import io.submarine.cluster.workbench.InterpreterStart;
@@ -52,7 +52,7 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 	 */
 	private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
-	private final FeedClusterDirectory directory;
+	private final FeedClusterMembers directory;
 
 	private final TicketLocks locks;
 
@@ -60,7 +60,7 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 
 	private final PlacementStrategy strategy;
 
-	public LockingInterpreterStarter(FeedClusterDirectory directory, TicketLocks locks,
+	public LockingInterpreterStarter(FeedClusterMembers directory, TicketLocks locks,
 			ClusterMetadataOperations metadata, PlacementStrategy strategy) {
 		this.directory = directory;
 		this.locks = locks;
@@ -93,7 +93,7 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 			.forEach((start) -> starting.merge(start.server(), 1, Integer::sum));
 		List<ServerLoad> loads = new ArrayList<>();
 		Map<String, MemberReport> reports = this.directory.reports();
-		for (ClusterMember server : this.directory.all()) {
+		for (ClusterMember server : this.directory.list()) {
 			Optional<ServerMeta> meta = ServerMeta.find(this.directory, server.id());
 			if (server.state() == ClusterMember.State.UP && meta.isPresent()) {
 				loads.add(new ServerLoad(server, meta.get().intpProcessList().size(),

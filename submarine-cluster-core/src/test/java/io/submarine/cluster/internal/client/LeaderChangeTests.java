@@ -182,7 +182,7 @@ class LeaderChangeTests {
 			Calls.put(named, "a");
 			assertThat(named.view().leader()).isEqualTo(this.servers.addresses().get(0));
 			assertThat(this.servers.connected()).containsExactly(name);
-			assertThat(named.view().peers()).isEqualTo(this.servers.addresses());
+			assertThat(named.view().servers()).isEqualTo(this.servers.addresses());
 		}
 	}
 

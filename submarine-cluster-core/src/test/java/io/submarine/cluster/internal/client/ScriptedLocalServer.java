@@ -2,9 +2,9 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -53,10 +53,10 @@ final class ScriptedLocalServer implements LocalServer {
 	@Override
 	public ClusterView view() {
 		if (this.server.removed) {
-			return new ClusterView("flock", address().toString(), ClusterRole.CLIENT, ClusterStatus.UNAVAILABLE, null,
+			return new ClusterView("flock", address().toString(), RaftRole.CLIENT, ClusterStatus.UNAVAILABLE, null,
 					1, 0, 0, this.servers.addresses(), Duration.ZERO, "it was removed");
 		}
-		return new ClusterView("flock", address().toString(), ClusterRole.FOLLOWER,
+		return new ClusterView("flock", address().toString(), RaftRole.FOLLOWER,
 				this.server.starting ? ClusterStatus.STARTING
 						: this.server.lonely ? ClusterStatus.READ_ONLY : ClusterStatus.AVAILABLE,
 				null, 1, localRevision(), 0, this.servers.addresses(), Duration.ZERO, null);

@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 import java.util.List;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Query.Consistency;
@@ -57,12 +57,12 @@ class ServerWithoutVoteTests {
 		start(this.servers.local(1));
 		this.listed.removed = true;
 		assertOthersServe();
-		assertThat(this.client.view().role()).isEqualTo(ClusterRole.CLIENT);
+		assertThat(this.client.view().role()).isEqualTo(RaftRole.CLIENT);
 		assertThat(this.client.view().status()).isEqualTo(ClusterStatus.AVAILABLE);
 		assertThat(this.client.view().detail()).isNull();
 		this.listed.removed = false;
 		await().until(() -> this.listed.streams() == 1);
-		assertThat(this.client.view().role()).isEqualTo(ClusterRole.FOLLOWER);
+		assertThat(this.client.view().role()).isEqualTo(RaftRole.FOLLOWER);
 		assertThat(this.client.localServer()).isNotNull();
 	}
 

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.concurrent.Pool;
@@ -422,7 +422,7 @@ public final class StateMachineClient implements ClusterClient {
 
 	@Override
 	public ClusterView view() {
-		return new ClusterView(cluster(), "test", ClusterRole.CLIENT, ClusterStatus.AVAILABLE, null, 1,
+		return new ClusterView(cluster(), "test", RaftRole.CLIENT, ClusterStatus.AVAILABLE, null, 1,
 				this.state.revision(), 0, List.of(), Duration.ZERO, null);
 	}
 

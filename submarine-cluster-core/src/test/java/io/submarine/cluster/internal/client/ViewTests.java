@@ -2,8 +2,8 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,11 +65,11 @@ class ViewTests {
 		var view = this.client.view();
 		assertThat(view.cluster()).isEqualTo("flock");
 		assertThat(view.self()).isEqualTo("m");
-		assertThat(view.role()).isEqualTo(ClusterRole.CLIENT);
+		assertThat(view.role()).isEqualTo(RaftRole.CLIENT);
 		assertThat(view.leader()).isEqualTo(this.servers.addresses().get(2));
 		assertThat(view.term()).isEqualTo(2);
 		assertThat(view.revision()).isEqualTo(1);
-		assertThat(view.peers()).isEqualTo(this.servers.addresses());
+		assertThat(view.servers()).isEqualTo(this.servers.addresses());
 		assertThat(view.staleness()).isBetween(Duration.ZERO, Duration.ofMinutes(1));
 	}
 

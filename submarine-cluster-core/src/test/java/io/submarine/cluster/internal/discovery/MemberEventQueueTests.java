@@ -6,8 +6,8 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember.State;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.member.MemberEvent;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

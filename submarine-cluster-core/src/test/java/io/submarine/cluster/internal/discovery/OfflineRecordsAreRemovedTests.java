@@ -48,7 +48,7 @@ class OfflineRecordsAreRemovedTests {
 		process.stop();
 		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> listener.received().contains("LOST python-1"));
 		for (int i = 0; i < 3; i++) {
-			FeedClusterDirectory directory = this.cluster.directory(i);
+			FeedClusterMembers directory = this.cluster.directory(i);
 			Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> directory.find("python-1").isEmpty());
 		}
 		assertThat(listener.received().stream().filter("JOINED python-1"::equals)).hasSize(1);
@@ -60,7 +60,7 @@ class OfflineRecordsAreRemovedTests {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
 		// A member that comes and leaves before the first read is not reported.
-		assertThat(this.cluster.directory(1).all()).isEmpty();
+		assertThat(this.cluster.directory(1).list()).isEmpty();
 		this.cluster.directory(1).listen(listener);
 		LivingMember.of(process, MemberRecord.client("python-1").build(Map.of())).close();
 		listener.awaitReceived("JOINED python-1", "LEFT python-1");
@@ -87,7 +87,7 @@ class OfflineRecordsAreRemovedTests {
 		try (LivingMember first = LivingMember.of(this.cluster.client(0), server(0));
 				LivingMember second = LivingMember.of(this.cluster.client(1), server(1))) {
 			assertThat(first.leaseId()).isNotEqualTo(second.leaseId());
-			FeedClusterDirectory directory = this.cluster.directory(2);
+			FeedClusterMembers directory = this.cluster.directory(2);
 			for (int i = 0; i < 2; i++) {
 				var found = directory.await(this.cluster.address(i), ThreeServers.TIMEOUT).orElseThrow();
 				assertThat(found.host()).isEqualTo("127.0.0.1");

@@ -31,7 +31,7 @@ class QuorumLostIsNotNoDataTests {
 
 	private RoutedClusterClient outside;
 
-	private FeedClusterDirectory outsider;
+	private FeedClusterMembers outsider;
 
 	@BeforeEach
 	void start() {
@@ -67,9 +67,9 @@ class QuorumLostIsNotNoDataTests {
 		assertThat(this.outsider.await("python-2", ThreeServers.TIMEOUT)).isPresent();
 	}
 
-	private static void awaitOld(RoutedClusterClient client, FeedClusterDirectory directory) {
+	private static void awaitOld(RoutedClusterClient client, FeedClusterMembers directory) {
 		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
-		assertThat(directory.all()).extracting(ClusterMember::id).containsExactly("python-1");
+		assertThat(directory.list()).extracting(ClusterMember::id).containsExactly("python-1");
 		assertThat(directory.find("python-1")).isPresent();
 	}
 
@@ -77,11 +77,11 @@ class QuorumLostIsNotNoDataTests {
 	void directoryThatWasNeverReadFailsInsteadOfBeingEmpty() {
 		this.cluster.servers().forEach((server) -> server.stop());
 		RoutedClusterClient late = this.cluster.newClient("late");
-		FeedClusterDirectory unread = new FeedClusterDirectory(late, () -> null, Duration.ofSeconds(1),
+		FeedClusterMembers unread = new FeedClusterMembers(late, () -> null, Duration.ofSeconds(1),
 				Duration.ofMillis(500));
 		unread.start();
 		try {
-			assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::all);
+			assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::list);
 			assertThatExceptionOfType(ReadFailedException.class)
 				.isThrownBy(() -> unread.await("python-1", Duration.ofMillis(100)))
 				.withMessageContaining("The members could not be read")

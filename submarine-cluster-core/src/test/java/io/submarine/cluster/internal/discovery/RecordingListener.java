@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.member.MemberEvent;
 import org.awaitility.Awaitility;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -28,7 +28,7 @@ public final class ThreeServers implements AutoCloseable {
 
 	private final List<RoutedClusterClient> clients = new ArrayList<>();
 
-	private final List<FeedClusterDirectory> directories = new ArrayList<>();
+	private final List<FeedClusterMembers> directories = new ArrayList<>();
 
 	private final List<Runnable> closings = new ArrayList<>();
 
@@ -68,7 +68,7 @@ public final class ThreeServers implements AutoCloseable {
 	}
 
 	/** The directory in the process of a server. */
-	public FeedClusterDirectory directory(int server) {
+	public FeedClusterMembers directory(int server) {
 		return this.directories.get(server);
 	}
 
@@ -81,8 +81,8 @@ public final class ThreeServers implements AutoCloseable {
 		return client(name, null);
 	}
 
-	public FeedClusterDirectory directory(RoutedClusterClient client, String self) {
-		FeedClusterDirectory directory = new FeedClusterDirectory(client, () -> self, Duration.ofMillis(100), TIMEOUT);
+	public FeedClusterMembers directory(RoutedClusterClient client, String self) {
+		FeedClusterMembers directory = new FeedClusterMembers(client, () -> self, Duration.ofMillis(100), TIMEOUT);
 		directory.start();
 		this.closings.add(0, directory::stop);
 		return directory;

@@ -21,7 +21,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.discovery.LivingMember;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
@@ -216,9 +216,9 @@ class ReplacedDataTests {
 
 		private final long incarnation;
 
-		private final FeedClusterDirectory directory;
+		private final FeedClusterMembers directory;
 
-		private final FeedClusterDirectory stoppedDirectory;
+		private final FeedClusterMembers stoppedDirectory;
 
 		private final ClusterLock lock;
 
@@ -241,8 +241,8 @@ class ReplacedDataTests {
 			assertThat(this.metadata.submit(name, "old")).succeedsWithin(LIMIT);
 		}
 
-		private FeedClusterDirectory directory() {
-			FeedClusterDirectory members = new FeedClusterDirectory(this.client, () -> this.name, LIMIT, LIMIT);
+		private FeedClusterMembers directory() {
+			FeedClusterMembers members = new FeedClusterMembers(this.client, () -> this.name, LIMIT, LIMIT);
 			ReplacedDataTests.this.open.push(members::stop);
 			assertThat(members.await(this.name, LIMIT)).isPresent();
 			return members;
@@ -277,8 +277,8 @@ class ReplacedDataTests {
 				assertThat(this.changes.entries).containsKey("notes/later");
 				assertThat(this.running.notes()).containsExactly("later");
 				assertThat(this.restarted.notes()).containsExactly("later");
-				for (FeedClusterDirectory members : List.of(this.directory, this.stoppedDirectory)) {
-					assertThat(members.all()).hasSize(3).allMatch((each) -> each.incarnation() > this.incarnation);
+				for (FeedClusterMembers members : List.of(this.directory, this.stoppedDirectory)) {
+					assertThat(members.list()).hasSize(3).allMatch((each) -> each.incarnation() > this.incarnation);
 				}
 			});
 			assertThat(gaps())

@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ServerProcessViewsTests {
 
-	private ClusterView present = view(ClusterRole.FOLLOWER, ClusterStatus.AVAILABLE);
+	private ClusterView present = view(RaftRole.FOLLOWER, ClusterStatus.AVAILABLE);
 
-	private static ClusterView view(ClusterRole role, ClusterStatus status) {
+	private static ClusterView view(RaftRole role, ClusterStatus status) {
 		return new ClusterView("flock", "a:1", role, status, null, 1, 0, 0, List.of(), Duration.ZERO, null);
 	}
 
@@ -25,11 +25,11 @@ class ServerProcessViewsTests {
 		ServerProcessViews views = new ServerProcessViews(() -> this.present,
 				(before, now) -> changes.add(before.status() + " > " + now.status()));
 		ClusterView voting = this.present;
-		ClusterView removed = view(ClusterRole.CLIENT, ClusterStatus.UNAVAILABLE);
+		ClusterView removed = view(RaftRole.CLIENT, ClusterStatus.UNAVAILABLE);
 		views.clientChanged();
-		this.present = view(ClusterRole.CLIENT, ClusterStatus.AVAILABLE);
+		this.present = view(RaftRole.CLIENT, ClusterStatus.AVAILABLE);
 		views.serverChanged(voting, removed);
-		this.present = view(ClusterRole.CLIENT, ClusterStatus.READ_ONLY);
+		this.present = view(RaftRole.CLIENT, ClusterStatus.READ_ONLY);
 		views.clientChanged();
 		this.present = voting;
 		views.clientChanged();

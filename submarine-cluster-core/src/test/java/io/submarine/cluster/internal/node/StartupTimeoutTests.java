@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.node;
 import java.time.Duration;
 import java.util.List;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
@@ -111,7 +111,7 @@ class StartupTimeoutTests {
 	}
 
 	private ClusterView view() {
-		return new ClusterView("test", "a:1", ClusterRole.FOLLOWER, this.status, this.leader, 0, 0, 0, SERVERS,
+		return new ClusterView("test", "a:1", RaftRole.FOLLOWER, this.status, this.leader, 0, 0, 0, SERVERS,
 				Duration.ZERO, "no leader");
 	}
 

@@ -43,7 +43,7 @@ class AutomaticRecoveryTests {
 		ChangingCluster.eventually()
 			.atMost(RECOVERY_TIMEOUT)
 			.until(this.cluster.server('c')::view, (view) -> view.status() == ClusterStatus.AVAILABLE
-					&& view.peers().equals(this.cluster.addresses("c")));
+					&& view.servers().equals(this.cluster.addresses("c")));
 
 		assertThat(output).contains("has recovered the cluster without the previous voters");
 		assertThat(this.cluster.has('c', "before")).isTrue();

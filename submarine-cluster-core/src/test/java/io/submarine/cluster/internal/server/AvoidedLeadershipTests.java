@@ -84,7 +84,7 @@ class AvoidedLeadershipTests {
 		server.stop();
 		assertThat(server.avoidsLeadership()).isFalse();
 		assertThat(server.replica()).isEmpty();
-		assertThat(server.reachablePeers()).isEmpty();
+		assertThat(server.reachableServers()).isEmpty();
 		assertThatIllegalStateException().isThrownBy(() -> server.avoidLeadership(true));
 		server.start();
 		assertThat(server.avoidsLeadership()).isFalse();
@@ -96,7 +96,7 @@ class AvoidedLeadershipTests {
 		for (JRaftClusterServer target : this.cluster.servers()) {
 			JRaftClusterServer leader = this.cluster.leader();
 			if (leader != target) {
-				Awaitility.await().atMost(TIMEOUT).until(() -> leader.reachablePeers().contains(target.address()));
+				Awaitility.await().atMost(TIMEOUT).until(() -> leader.reachableServers().contains(target.address()));
 				TestClient.await(leader.transferLeadership(target.address(), Duration.ofSeconds(10)));
 				awaitLeader((server) -> server == target);
 			}
@@ -112,7 +112,7 @@ class AvoidedLeadershipTests {
 		assertThat(leader.transferLeadership(leader.address(), TIMEOUT)).isCompletedExceptionally();
 		assertThat(follower.transferLeadership(leader.address(), TIMEOUT)).isCompletedExceptionally();
 		follower.stop();
-		Awaitility.await().atMost(TIMEOUT).until(() -> !leader.reachablePeers().contains(follower.address()));
+		Awaitility.await().atMost(TIMEOUT).until(() -> !leader.reachableServers().contains(follower.address()));
 		assertThat(leader.transferLeadership(follower.address(), TIMEOUT)).isCompletedExceptionally();
 	}
 

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.Registry;
@@ -194,7 +194,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		each(servers).forEach((name) -> {
 			start(name.toString(), list);
 			eventually().until(server(name)::view,
-					(view) -> view.status() == ClusterStatus.AVAILABLE || view.role() == ClusterRole.CLIENT);
+					(view) -> view.status() == ClusterStatus.AVAILABLE || view.role() == RaftRole.CLIENT);
 		});
 	}
 
@@ -216,12 +216,12 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 					.toList(),
 				(views) -> views.stream()
 					.allMatch((view) -> view.status() == ClusterStatus.AVAILABLE && view.leader() != null
-							&& view.peers().equals(addresses(servers))));
+							&& view.servers().equals(addresses(servers))));
 	}
 
 	void awaitClients(String servers) {
 		each(servers)
-			.forEach((name) -> eventually().until(server(name)::view, (view) -> view.role() == ClusterRole.CLIENT));
+			.forEach((name) -> eventually().until(server(name)::view, (view) -> view.role() == RaftRole.CLIENT));
 	}
 
 	/** Waits until a server says what it waits for, with letters for addresses. */
@@ -241,7 +241,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		return eventually()
 			.until(() -> this.running.keySet()
 				.stream()
-				.filter((name) -> server(name).view().role() == ClusterRole.LEADER)
+				.filter((name) -> server(name).view().role() == RaftRole.LEADER)
 				.findAny(), Optional::isPresent)
 			.orElseThrow();
 	}

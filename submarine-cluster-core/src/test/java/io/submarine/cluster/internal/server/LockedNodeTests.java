@@ -40,7 +40,7 @@ class LockedNodeTests {
 			lock.lock();
 			try {
 				replies = TestClient.await(CompletableFuture.supplyAsync(() -> {
-					server.reachablePeers();
+					server.reachableServers();
 					server.stats();
 					assertThat(server.transferLeadership(Duration.ofSeconds(1))).isNotDone();
 					return List.of(client.send(TestClient.get("key", Query.Consistency.LINEARIZABLE)), client

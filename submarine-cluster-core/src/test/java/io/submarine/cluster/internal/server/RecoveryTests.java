@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +69,7 @@ class RecoveryTests {
 		this.cluster.stop("a");
 		this.cluster.start("bc", "abc");
 		awaitRefusal('b', "a", "was recovered without the data of this server");
-		assertThat(this.cluster.server('b').view().role()).isEqualTo(ClusterRole.CLIENT);
+		assertThat(this.cluster.server('b').view().role()).isEqualTo(RaftRole.CLIENT);
 		assertThat(DataDirectory.term(this.cluster.directory('b'))).isEqualTo(term);
 		assertThat(IdentityFile.read(this.cluster.directory('b'))).isEqualTo(old);
 		this.cluster.wipe("bc");

@@ -17,8 +17,8 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
@@ -150,19 +150,19 @@ class SickServerTests {
 		JRaftClusterServer sick = followers.get(0);
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
-						ClientSettings.of(TestCluster.NAME, "process", sick.view().peers()), connector, sick.local())) {
+						ClientSettings.of(TestCluster.NAME, "process", sick.view().servers()), connector, sick.local())) {
 			client.start();
 			this.faults.hang(sick, "setTermAndVotedFor");
 			TestClient.await(leader.transferLeadership(followers.get(1).address(), Duration.ofSeconds(20)));
 			awaitFailure(sick, "the Raft node has been blocked");
 			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
-			assertThat(client.view().role()).isEqualTo(ClusterRole.CLIENT);
+			assertThat(client.view().role()).isEqualTo(RaftRole.CLIENT);
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 			metadata.put("key", "as a client");
 			assertThat(metadata.get("key", String.class)).hasValue("as a client");
 			this.faults.heal();
 			awaitRecovery(sick);
-			assertThat(client.view().role()).isNotEqualTo(ClusterRole.CLIENT);
+			assertThat(client.view().role()).isNotEqualTo(RaftRole.CLIENT);
 		}
 	}
 
@@ -220,7 +220,7 @@ class SickServerTests {
 		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
-						ClientSettings.of(TestCluster.NAME, "process", server.view().peers()), connector,
+						ClientSettings.of(TestCluster.NAME, "process", server.view().servers()), connector,
 						server.local())) {
 			client.start();
 			await().until(() -> client.view().status() == ClusterStatus.READ_ONLY);

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -38,7 +38,7 @@ class StatusTrackerTests {
 
 	private final StatusTracker tracker = new StatusTracker(SETTINGS, SELF, PEERS, 0,
 			new Replica(ClusterState.empty("test", DefaultLimits.limits())), this.server, this.clock, List.of(),
-			Runnable::run, new ClusterView("test", SELF.toString(), ClusterRole.FOLLOWER, ClusterStatus.STOPPED, null,
+			Runnable::run, new ClusterView("test", SELF.toString(), RaftRole.FOLLOWER, ClusterStatus.STOPPED, null,
 					0, 0, 0, PEERS, Duration.ZERO, null),
 			null, this.readRejections::add);
 

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -218,7 +218,7 @@ class ThreeServersTests {
 				.stream()
 				.map(JRaftClusterServer::view)
 				.allMatch((view) -> after.address().equals(view.leader()) && view.status() == ClusterStatus.AVAILABLE));
-		assertThat(before.view().role()).isEqualTo(ClusterRole.FOLLOWER);
+		assertThat(before.view().role()).isEqualTo(RaftRole.FOLLOWER);
 		TestClient.of(after).apply(TestClient.put("after/transfer", "v"));
 	}
 

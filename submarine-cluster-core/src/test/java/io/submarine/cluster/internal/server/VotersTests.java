@@ -52,7 +52,7 @@ class VotersTests {
 	}
 
 	private static void awaitPeers(JRaftClusterServer server, int count) {
-		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> server.view().peers().size() == count);
+		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> server.view().servers().size() == count);
 	}
 
 	@Test
@@ -68,7 +68,7 @@ class VotersTests {
 			assertThat(servers.get(0).view().status()).isEqualTo(ClusterStatus.STARTING);
 			servers.get(2).start();
 			cluster.put("k", "v");
-			assertThat(cluster.leader().view().peers()).hasSize(3);
+			assertThat(cluster.leader().view().servers()).hasSize(3);
 		}
 	}
 

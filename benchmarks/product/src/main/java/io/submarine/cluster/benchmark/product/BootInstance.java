@@ -40,7 +40,7 @@ public final class BootInstance {
 	public static void main(String[] arguments) {
 		BootInstance instance = new BootInstance();
 		CommandLoop.run(Map.of("start", instance::start, "stop", (request) -> instance.stop(), "fill", instance::fill,
-				"servers", (request) -> Message.of("done").with("count", instance.cluster().view().peers().size()),
+				"servers", (request) -> Message.of("done").with("count", instance.cluster().view().servers().size()),
 				"load", (request) -> ClientProgram.load(new ProductTarget(instance.cluster().metadata().async()))
 					.carryOut(request)));
 	}

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.benchmark.ProcessorTime;
@@ -62,7 +62,7 @@ public final class NamedInstances {
 	private Message size() {
 		System.gc();
 		return Message.of("done")
-			.with("leads", this.clusters.stream().anyMatch((cluster) -> cluster.view().role() == ClusterRole.LEADER))
+			.with("leads", this.clusters.stream().anyMatch((cluster) -> cluster.view().role() == RaftRole.LEADER))
 			.with("threads", ManagementFactory.getThreadMXBean().getThreadCount())
 			.with("heap", ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
 	}

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.grpc.ClientInterceptor;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.benchmark.ProcessorTime;
@@ -83,7 +83,7 @@ public final class ProductServer {
 	}
 
 	private static ServerProgram.Status status(ClusterView view) {
-		return new ServerProgram.Status(view.role() == ClusterRole.LEADER, view.appliedIndex());
+		return new ServerProgram.Status(view.role() == RaftRole.LEADER, view.appliedIndex());
 	}
 
 }

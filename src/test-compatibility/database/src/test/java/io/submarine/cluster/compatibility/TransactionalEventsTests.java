@@ -6,10 +6,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.Transaction;
 import org.junit.jupiter.api.Test;
@@ -55,9 +55,9 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void eventsArePublishedInOrderAfterTheCommit(@Autowired ClusterDirectory members) {
-		await().atMost(LIMIT).until(() -> !members.all().isEmpty());
-		String self = members.all().get(0).id();
+	void eventsArePublishedInOrderAfterTheCommit(@Autowired ClusterMembers members) {
+		await().atMost(LIMIT).until(() -> !members.list().isEmpty());
+		String self = members.list().get(0).id();
 		this.transactions.executeWithoutResult((status) -> {
 			publish("a");
 			assertThat(this.events.publishAsync(new Changed("b")).join().revision()).isZero();

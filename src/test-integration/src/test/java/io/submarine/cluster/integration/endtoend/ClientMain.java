@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.Watch;
@@ -92,7 +92,7 @@ public final class ClientMain {
 			.<CompletableFuture<?>>mapToObj((call) -> metadata.submit("footprint/submitted/" + call, "z"))
 			.toList();
 		submitted.forEach(CompletableFuture::join);
-		var unused = context.getBean(ClusterDirectory.class).await(MEMBER, LIMIT).orElseThrow();
+		var unused = context.getBean(ClusterMembers.class).await(MEMBER, LIMIT).orElseThrow();
 		while (seen.get() < 3 * CALLS) {
 			LockSupport.parkNanos(1_000_000);
 		}

@@ -143,7 +143,7 @@ class PodOrderTests {
 	private void awaitVoters(RoutedClusterClient client, int count) {
 		await().atMost(ClusterProcesses.LIMIT)
 			.untilAsserted(
-					() -> assertThat(client.view().peers()).containsExactlyInAnyOrderElementsOf(addresses(count)));
+					() -> assertThat(client.view().servers()).containsExactlyInAnyOrderElementsOf(addresses(count)));
 	}
 
 	private List<ServerAddress> addresses(int count) {

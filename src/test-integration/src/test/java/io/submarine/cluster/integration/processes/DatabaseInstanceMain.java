@@ -206,7 +206,7 @@ public class DatabaseInstanceMain {
 
 		private static String status(ClusterView view) {
 			return view.role() + " " + view.status() + " "
-					+ view.peers().stream().map(ServerAddress::toString).collect(Collectors.joining(" "));
+					+ view.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(" "));
 		}
 
 		/**

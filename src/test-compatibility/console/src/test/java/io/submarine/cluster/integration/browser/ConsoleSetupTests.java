@@ -17,9 +17,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.member.ClusterMembers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -259,12 +259,12 @@ class ConsoleSetupTests {
 
 		@Bean
 		ClusterEndpoint endpoint(Cluster real) {
-			ClusterDirectory directory = mock(ClusterDirectory.class);
+			ClusterMembers directory = mock(ClusterMembers.class);
 			willReturn(IntStream.range(1000, 2000)
 				.mapToObj((i) -> new ClusterMember("web-" + i, ClusterMember.Kind.CLIENT, real.name(), "host", 8080,
 						Optional.empty(), (i == 1777) ? ClusterMember.State.SUSPECT : ClusterMember.State.UP, i,
 						Instant.parse("2026-01-02T03:04:05Z"), Map.of()))
-				.toList()).given(directory).all();
+				.toList()).given(directory).list();
 			Cluster cluster = mock(Cluster.class, delegatesTo(real));
 			willReturn(directory).given(cluster).members();
 			return new ClusterEndpoint(List.of(new ClusterParts(cluster, null, null, null, null)),

@@ -1,7 +1,7 @@
 /**
  * Discovery of the members of a cluster. Each instance registers itself as a member and
  * can look up all other members. The main entry point is
- * {@link io.submarine.cluster.discovery.ClusterDirectory}.
+ * {@link io.submarine.cluster.member.ClusterMembers}.
  * <p>
  * All types in this package are thread-safe or immutable. Lookups are served from a local
  * copy that is kept up to date through the cluster's change feed. If the quorum is lost,
@@ -10,6 +10,6 @@
  * result.
  */
 @NullMarked
-package io.submarine.cluster.discovery;
+package io.submarine.cluster.member;
 
 import org.jspecify.annotations.NullMarked;

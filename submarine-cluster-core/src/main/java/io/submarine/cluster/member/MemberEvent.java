@@ -1,4 +1,4 @@
-package io.submarine.cluster.discovery;
+package io.submarine.cluster.member;
 
 import io.submarine.cluster.ClusterMember;
 
@@ -11,7 +11,7 @@ import io.submarine.cluster.ClusterMember;
  * <p>
  * At startup, a {@link Kind#JOINED} event is published for each existing member before
  * any other event. The events of a cluster are published one at a time, in revision
- * order. The {@link ClusterDirectory} already reflects a change when its event is
+ * order. The {@link ClusterMembers} already reflects a change when its event is
  * published.
  * <p>
  * Listeners are allowed to block, which only delays subsequent events. If the backlog

@@ -1,4 +1,4 @@
-package io.submarine.cluster.discovery;
+package io.submarine.cluster.member;
 
 import java.time.Duration;
 import java.util.List;
@@ -25,13 +25,13 @@ import io.submarine.cluster.ClusterMember;
  * operation timeout. If the members are still unknown after that time, lookups throw a
  * {@link io.submarine.cluster.ReadFailedException}.
  */
-public interface ClusterDirectory {
+public interface ClusterMembers {
 
 	/**
 	 * Returns all members of the cluster.
 	 * @return the clients followed by the servers, with each group sorted by ID
 	 */
-	List<ClusterMember> all();
+	List<ClusterMember> list();
 
 	/**
 	 * Finds the member with the given ID. If a server and a client have the same ID, the

@@ -1,4 +1,4 @@
-package io.submarine.cluster.discovery;
+package io.submarine.cluster.member;
 
 import java.time.Instant;
 import java.util.Map;

@@ -23,14 +23,14 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.MemberEvent;
-import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberEvent;
+import io.submarine.cluster.member.MemberReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import tools.jackson.core.type.TypeReference;
@@ -38,14 +38,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@link ClusterDirectory} implementation that serves lookups from a local table of
+ * {@link ClusterMembers} implementation that serves lookups from a local table of
  * members. While the directory is running, it updates the table from the change feed.
  * After it has been stopped, it keeps the last known members. Public methods that are not
- * declared by {@link ClusterDirectory} are for internal use by the library.
+ * declared by {@link ClusterMembers} are for internal use by the library.
  */
-public final class FeedClusterDirectory implements ClusterDirectory {
+public final class FeedClusterMembers implements ClusterMembers {
 
-	private static final Logger logger = Loggers.get(ClusterDirectory.class);
+	private static final Logger logger = Loggers.get(ClusterMembers.class);
 
 	private static final Duration MAX_WAIT = Duration.ofHours(1);
 
@@ -106,7 +106,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	 * @param reportPeriod the minimum time between two reads of the member reports
 	 * @param timeout the timeout for a single read
 	 */
-	public FeedClusterDirectory(ClusterClient client, Supplier<@Nullable String> self, Duration reportPeriod,
+	public FeedClusterMembers(ClusterClient client, Supplier<@Nullable String> self, Duration reportPeriod,
 			Duration timeout) {
 		this.client = client;
 		this.self = self;
@@ -209,7 +209,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	}
 
 	@Override
-	public List<ClusterMember> all() {
+	public List<ClusterMember> list() {
 		return table().members().values().stream().map(MemberTable.Known::member).toList();
 	}
 
@@ -406,34 +406,34 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 
 		@Override
 		public void onMembers(MemberReader.Members members) {
-			FeedClusterDirectory.this.reports = members.reports();
+			FeedClusterMembers.this.reports = members.reports();
 			List<MemberEvent> news = new ArrayList<>();
-			MemberTable.difference(FeedClusterDirectory.this.table, members.table(), news::add);
+			MemberTable.difference(FeedClusterMembers.this.table, members.table(), news::add);
 			show(members.table(), news);
-			FeedClusterDirectory.this.loaded.countDown();
+			FeedClusterMembers.this.loaded.countDown();
 		}
 
 		@Override
 		public void onChanges(List<FeedItem> items) {
 			List<MemberEvent> news = new ArrayList<>();
-			show(FeedClusterDirectory.this.table.after(items, news::add), news);
+			show(FeedClusterMembers.this.table.after(items, news::add), news);
 		}
 
 		private void show(MemberTable next, List<MemberEvent> news) {
 			MemberEventQueue queue;
-			FeedClusterDirectory.this.lock.lock();
+			FeedClusterMembers.this.lock.lock();
 			try {
-				FeedClusterDirectory.this.table = next;
-				queue = FeedClusterDirectory.this.events;
+				FeedClusterMembers.this.table = next;
+				queue = FeedClusterMembers.this.events;
 				if (queue != null) {
 					queue.add(next, news);
 				}
 				if (!news.isEmpty()) {
-					FeedClusterDirectory.this.changed.signalAll();
+					FeedClusterMembers.this.changed.signalAll();
 				}
 			}
 			finally {
-				FeedClusterDirectory.this.lock.unlock();
+				FeedClusterMembers.this.lock.unlock();
 			}
 			if (queue != null) {
 				queue.deliver();

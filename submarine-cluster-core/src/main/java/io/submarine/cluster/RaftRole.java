@@ -3,7 +3,7 @@ package io.submarine.cluster;
 /**
  * The current Raft role of an instance in its cluster.
  */
-public enum ClusterRole {
+public enum RaftRole {
 
 	/**
 	 * The instance is the Raft leader, which is the server that orders all writes.

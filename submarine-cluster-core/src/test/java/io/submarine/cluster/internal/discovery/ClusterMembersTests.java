@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -23,6 +22,7 @@ import io.submarine.cluster.internal.protocol.MemberState;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.registration.MemberRecord;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.member.MemberEvent;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 @ExtendWith(OutputCaptureExtension.class)
-class ClusterDirectoryTests {
+class ClusterMembersTests {
 
 	private static final String SERVER = "10.0.0.1:6060";
 
@@ -45,7 +45,7 @@ class ClusterDirectoryTests {
 
 	private final Registrations registrations = new Registrations(this.client);
 
-	private final FeedClusterDirectory directory = new FeedClusterDirectory(this.client, () -> SERVER,
+	private final FeedClusterMembers directory = new FeedClusterMembers(this.client, () -> SERVER,
 			Duration.ofHours(1), Duration.ofSeconds(30));
 
 	private final RecordingListener listener = new RecordingListener();
@@ -74,7 +74,7 @@ class ClusterDirectoryTests {
 		assertThat(python).isEqualTo(new ClusterMember("python-1", ClusterMember.Kind.CLIENT, "submarine-server",
 				"10.0.0.9", 9000, Optional.of(URI.create("https://10.0.0.9:9000/python")), ClusterMember.State.UP,
 				lease, Instant.parse("2026-01-02T03:04:05Z"), Map.of("gpu", "true")));
-		assertThat(this.directory.all()).extracting(ClusterMember::id).containsExactly("python-1", SERVER);
+		assertThat(this.directory.list()).extracting(ClusterMember::id).containsExactly("python-1", SERVER);
 		assertThat(this.directory.self()).map(ClusterMember::id).contains(SERVER);
 	}
 
@@ -89,12 +89,12 @@ class ClusterDirectoryTests {
 			this.registrations.joinServer(SERVER);
 			try (LivingMember member = LivingMember.joining(this.client,
 					MemberRecord.client("python-1").build(Map.of()))) {
-				Awaitility.await().until(() -> this.directory.all().size() == 2);
+				Awaitility.await().until(() -> this.directory.list().size() == 2);
 				Awaitility.await()
 					.untilAsserted(() -> assertThat(this.directory.find("python-1")).map(ClusterMember::incarnation)
 						.contains(member.leaseId()));
 			}
-			Awaitility.await().until(() -> this.directory.all().size() == 1);
+			Awaitility.await().until(() -> this.directory.list().size() == 1);
 		}
 		finally {
 			blocked.countDown();
@@ -140,7 +140,7 @@ class ClusterDirectoryTests {
 	@Test
 	void tellsEachChangeOfAMemberInOrderAndShowsItBefore() {
 		this.directory.start();
-		this.directory.all();
+		this.directory.list();
 		List<String> shown = new CopyOnWriteArrayList<>();
 		this.directory.listen((event) -> {
 			this.listener.accept(event);
@@ -170,7 +170,7 @@ class ClusterDirectoryTests {
 	void membersThatDoNotFitIntoOneAnswerAreAllRead() {
 		IntStream.range(0, 1_500).forEach((i) -> this.registrations.join(MemberKeys.CLIENTS + i, "{}"));
 		this.registrations.joinServer(SERVER);
-		assertThat(this.directory.all()).hasSize(1_501).last().returns(SERVER, ClusterMember::id);
+		assertThat(this.directory.list()).hasSize(1_501).last().returns(SERVER, ClusterMember::id);
 	}
 
 	@Test
@@ -179,7 +179,7 @@ class ClusterDirectoryTests {
 		this.registrations.report(key, this.registrations.joinInterpreter("a"), MemberState.MEMBER_STATE_SUSPECT, "{}");
 		this.registrations.joinServer(SERVER);
 		this.directory.start();
-		this.directory.all();
+		this.directory.list();
 		this.directory.listen(this.listener);
 		this.listener.awaitReceived("JOINED a", "SUSPECT a", "JOINED " + SERVER);
 		this.directory.listen(null);
@@ -207,7 +207,7 @@ class ClusterDirectoryTests {
 		long gone = this.registrations.joinInterpreter("gone");
 		long stays = this.registrations.joinInterpreter("stays");
 		this.directory.start();
-		this.directory.all();
+		this.directory.list();
 		this.directory.listen(this.listener);
 		this.listener.awaitReceived("JOINED gone", "JOINED stays");
 		CountDownLatch engine = new CountDownLatch(1);
@@ -231,9 +231,9 @@ class ClusterDirectoryTests {
 	@Test
 	void lookUpBeforeAnythingWasReadFailsInsteadOfBeingEmpty() {
 		this.client.fallSilent(true);
-		FeedClusterDirectory unread = new FeedClusterDirectory(this.client, () -> null, Duration.ofHours(1),
+		FeedClusterMembers unread = new FeedClusterMembers(this.client, () -> null, Duration.ofHours(1),
 				Duration.ofMillis(50));
-		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::all)
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::list)
 			.withMessageContaining("could not be read within PT0.05S");
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> unread.find("a"));
 		assertThat(unread.revision()).isZero();
@@ -253,7 +253,7 @@ class ClusterDirectoryTests {
 	@Test
 	void waitForAMemberThatDoesNotJoinEndsInTime() {
 		this.directory.start();
-		this.directory.all();
+		this.directory.list();
 		assertThat(this.directory.await("python-1", Duration.ofMillis(50))).isEmpty();
 		assertThatIllegalArgumentException().isThrownBy(() -> this.directory.await("a", Duration.ZERO));
 	}
