@@ -32,5 +32,5 @@ body:
     id: logs
     attributes:
       label: Logs and status
-      description: If possible, include the logs of all servers and the responses of `/actuator/health` and `/actuator/cluster/submarine-server/peers`.
+      description: If possible, include the logs of all servers and the responses of `/actuator/health` and `/actuator/cluster/submarine-server/servers`.
       render: text

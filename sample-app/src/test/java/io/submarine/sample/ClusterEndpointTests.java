@@ -41,10 +41,10 @@ class ClusterEndpointTests {
 
 	@Test
 	void peersAreShown() {
-		JsonNode peers = json(this.server.get(PATH + "/peers"));
-		assertThat(peers.get("peers")).hasSize(1);
-		JsonNode peer = peers.get("peers").get(0);
-		assertThat(peer.get("address")).isEqualTo(peers.get("leader"));
+		JsonNode servers = json(this.server.get(PATH + "/servers"));
+		assertThat(servers.get("servers")).hasSize(1);
+		JsonNode peer = servers.get("servers").get(0);
+		assertThat(peer.get("address")).isEqualTo(servers.get("leader"));
 		assertThat(peer.get("id").asInt()).isPositive();
 		assertThat(List.of(peer.get("self"), peer.get("leader"), peer.get("voter"), peer.get("reachable")))
 			.allSatisfy((flag) -> assertThat(flag.asBoolean()).isTrue());

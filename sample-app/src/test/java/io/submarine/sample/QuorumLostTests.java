@@ -144,7 +144,7 @@ class QuorumLostTests {
 	@Order(Integer.MAX_VALUE)
 	void recoveryContinuesWithTheDataOfTheSurvivor() {
 		Awaitility.await()
-			.until(() -> json(server.get("/actuator/cluster/submarine-server/peers")).get("peers")
+			.until(() -> json(server.get("/actuator/cluster/submarine-server/servers")).get("servers")
 				.valueStream()
 				.filter((peer) -> peer.get("reachable").asBoolean())
 				.count() == 1);

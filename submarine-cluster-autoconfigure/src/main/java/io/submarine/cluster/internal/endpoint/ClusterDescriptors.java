@@ -102,13 +102,13 @@ final class ClusterDescriptors {
 
 	}
 
-	record Peers(@Nullable String leader, @Nullable String waitingFor,
-			List<Peer> peers) implements OperationResponseBody {
+	record Servers(@Nullable String leader, @Nullable String waitingFor,
+			List<Peer> servers) implements OperationResponseBody {
 
-		static Peers of(ClusterParts parts) {
+		static Servers of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
 			VotersView voters = voters(parts.server());
-			return new Peers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
+			return new Servers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
 					? view.servers().stream().map((address) -> Peer.of(view, address, null)).toList()
 					: voters.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
 		}

@@ -100,7 +100,7 @@ public class ClusterEndpoint {
 	 * Returns one part of this instance's local view of a cluster, such as the members or
 	 * the locks.
 	 * @param cluster the name of the cluster
-	 * @param part one of status, peers, members, jobs, locks, entries, tree, leases,
+	 * @param part one of status, servers, members, jobs, locks, entries, tree, leases,
 	 * queue, changes, quotas, local-state or limits
 	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
 	 * for members and 100 for all other parts.
@@ -119,7 +119,7 @@ public class ClusterEndpoint {
 		NameFilter names = new NameFilter(this.showEntries == ShowEntries.NONE);
 		return switch (part) {
 			case "status" -> ClusterDescriptors.Status.of(shown);
-			case "peers" -> ClusterDescriptors.Peers.of(shown);
+			case "servers" -> ClusterDescriptors.Servers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown, (limit != null) ? selection : selection.unlimited());
 			case "jobs" -> JobPage.of(shown, selection, this.showEntries == ShowEntries.VALUES,
 					Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
@@ -140,7 +140,7 @@ public class ClusterEndpoint {
 			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					("Unknown part '%s'. The available parts are status, peers, members, jobs, locks, "
+					("Unknown part '%s'. The available parts are status, servers, members, jobs, locks, "
 							+ "entries, tree, leases, queue, changes, quotas, local-state and limits.")
 						.formatted(part));
 		};

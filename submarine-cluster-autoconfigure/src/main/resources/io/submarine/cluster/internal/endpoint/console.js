@@ -563,11 +563,11 @@ function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
 	const role = ({ leader, standby, voter }) => (leader ? badge('Leader', 'accent') : standby ? 'Standby' : voter ? 'Voter' : voter === false ? 'Non-voter' : 'Server');
-	panel(app, body, () => app.read('peers'), ({ peers }) => {
+	panel(app, body, () => app.read('servers'), ({ servers }) => {
 		const { status } = app;
-		app.unreachable = peers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
-		const leads = peers.some(({ self, leader }) => self && leader);
-		const lost = peers.filter(({ self, voter, reachable, standby }) => !self && !standby && !(voter && reachable));
+		app.unreachable = servers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
+		const leads = servers.some(({ self, leader }) => self && leader);
+		const lost = servers.filter(({ self, voter, reachable, standby }) => !self && !standby && !(voter && reachable));
 		show(actions, app.writable && status && [
 			status.quorum?.reachable < status.quorum?.needed && button('Recover', () => recover(app, lost)),
 			status.server && button('Snapshot', () => snapshot(app)),
@@ -579,7 +579,7 @@ function serversSection(app) {
 			{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
-		], peers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
+		], servers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
 	});
 	return h('section', { 'aria-label': 'Servers' }, h('div', { class: 'row' }, h('h2', {}, 'Servers'), actions), body);
 }

@@ -127,9 +127,9 @@ class ClusterEndpointTests {
 		assertShown("status", """
 				{"cluster":"submarine-server","self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
 				"staleness":"PT1.5S","drained":false}""");
-		assertShown("peers",
+		assertShown("servers",
 				"""
-						{"peers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
+						{"servers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
 		assertProblem(look("leases"), 409, "This instance is not a server of cluster 'submarine-server'");
 		assertProblem(operate("snapshot", null), 409, "This instance is not a server of cluster 'submarine-server'");
 	}
@@ -139,8 +139,8 @@ class ClusterEndpointTests {
 		given(this.server.voters())
 			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null, false, null),
 					new VotersView.Server(PEER, 12, false, false, 5L, false, null)), "start b:2"));
-		assertShown("peers", """
-				{"leader":"a:1","waitingFor":"start b:2","peers":[\
+		assertShown("servers", """
+				{"leader":"a:1","waitingFor":"start b:2","servers":[\
 				{"address":"a:1","self":true,"leader":true,"id":11,"voter":true,"reachable":true},\
 				{"address":"b:2","self":false,"leader":false,"id":12,"voter":false,"reachable":false,"lag":5}]}""");
 		assertThat(look("status").getBody()).extracting("waitingFor").isEqualTo("start b:2");

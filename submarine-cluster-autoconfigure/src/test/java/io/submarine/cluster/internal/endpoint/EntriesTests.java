@@ -202,7 +202,7 @@ class EntriesTests {
 			names.forEach((key) -> metadata.put(key, 1, WriteOptions.lease(lease.id())));
 			metadata.put("TOKEN5", 1);
 			metadata.delete("TOKEN5");
-			for (String part : List.of("status", "peers", "members", "jobs", "locks", "entries", "tree", "leases",
+			for (String part : List.of("status", "servers", "members", "jobs", "locks", "entries", "tree", "leases",
 					"queue", "changes", "limits")) {
 				assertThat(json(ShowEntries.NONE, part)).as(part).doesNotContain("TOKEN");
 			}

@@ -102,7 +102,7 @@ record Operator(SampleServers servers) {
 	}
 
 	private List<String> reachable(int server) {
-		return JsonPath.read(show(server, "peers").body(), "$.peers[?(@.reachable == true)].address");
+		return JsonPath.read(show(server, "servers").body(), "$.servers[?(@.reachable == true)].address");
 	}
 
 	private String address(int server) {

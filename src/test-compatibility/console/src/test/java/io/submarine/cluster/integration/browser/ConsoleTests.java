@@ -290,7 +290,7 @@ class ConsoleTests {
 			.run("""
 					const send = fetch;
 					window.changes = { status: { quorum: { voters: 5, reachable: 4, needed: 3 }, waitingFor: 'the data is being copied to d:6060' },
-						peers: { peers: [{ address: 'd:6060', voter: false, reachable: true, standby: true, zone: 'north' }, { address: 'e:6060', voter: false, reachable: true }] } };
+						servers: { servers: [{ address: 'd:6060', voter: false, reachable: true, standby: true, zone: 'north' }, { address: 'e:6060', voter: false, reachable: true }] } };
 					window.fetch = async (url, options) => {
 						const [response, change] = [await send(url, options), changes[url.split('/').at(-1)]];
 						return change ? Response.json({ ...await response.json(), ...change }) : response;
@@ -302,7 +302,7 @@ class ConsoleTests {
 		this.window.awaitText("[data-key='e:6060']", "Non-voter");
 		this.window.takeScreenshot("degraded");
 		this.window.run(
-				"changes.peers.peers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
+				"changes.servers.servers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
 		this.window.run(
 				"changes.status = { status: 'READ_ONLY', leader: null, quorum: { voters: 3, reachable: 2, needed: 2 } }");
