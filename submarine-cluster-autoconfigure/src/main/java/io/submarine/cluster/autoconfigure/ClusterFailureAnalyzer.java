@@ -2,7 +2,6 @@ package io.submarine.cluster.autoconfigure;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.internal.client.retry.JournalException;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -29,10 +28,6 @@ final class ClusterFailureAnalyzer implements FailureAnalyzer {
 			if (cause instanceof ServerStartException server) {
 				return new FailureAnalysis("The cluster server could not start: " + server.getMessage(), action(server),
 						server);
-			}
-			if (cause instanceof JournalException journal) {
-				return new FailureAnalysis("The cluster client could not start: " + journal.getMessage(),
-						journal.action(), journal);
 			}
 			if (cause instanceof BeanCreationException creation) {
 				bean = creation.getBeanName();

@@ -348,16 +348,13 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * Settings for the retry queue, which holds submitted changes until they are
 	 * committed.
 	 *
-	 * @param journal Directory for a journal that preserves submitted changes across
-	 * restarts of this instance. It must not be shared with another instance. By default,
-	 * submitted changes are only held in memory until they are committed.
 	 * @param maxSubmissions Maximum number of submitted changes that can wait in the
 	 * retry queue to be committed.
 	 * @param maxSize Maximum total size of the submitted changes that can wait in the
 	 * retry queue to be committed. Defaults to one sixteenth of the maximum heap size, up
 	 * to 16MB.
 	 */
-	record RetryQueue(@Nullable Path journal, @DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
+	record RetryQueue(@DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
 
 	}
 

@@ -170,14 +170,12 @@ final class EngineSettings {
 	}
 
 	private RetryQueueSettings retryQueue() {
-		Path journal = this.properties.retryQueue().journal();
 		DataSize size = this.properties.retryQueue().maxSize();
 		return new RetryQueueSettings(
 				(int) positive("retry-queue.max-submissions", this.properties.retryQueue().maxSubmissions()),
 				(size != null) ? positive("retry-queue.max-size", size.toBytes())
 						: RetryQueueSettings.DEFAULT.maxBytes(),
-				this.options.submissionShutdownTimeout,
-				(journal != null) ? journal.resolve(this.role.cluster() + ".retry-queue") : null);
+				this.options.submissionShutdownTimeout);
 	}
 
 	private HeartbeatSettings heartbeats() {

@@ -54,10 +54,6 @@ final class IsolatedCluster {
 			properties.put(cluster.property("data-dir"), this.directory.toString());
 			CLEARED.forEach((name) -> properties.put(cluster.property(name), ""));
 			NAMES.forEach((name) -> names.add(cluster.property(name)));
-			String journal = cluster.property("retry-queue.journal");
-			if (environment.containsProperty(journal)) {
-				properties.put(journal, this.directory.resolve("journal").toString());
-			}
 		}
 		PropertyCheck check = new PropertyCheck(environment);
 		names.stream().filter((name) -> check.unresolved(name) != null).forEach((name) -> properties.put(name, ""));

@@ -92,7 +92,7 @@ final class Layers {
 			entry("internal.transport.raft",
 					Set.of(ROOT, "internal.protocol", "internal.security", "internal.transport",
 							"internal.transport.guard")),
-			entry("internal.client.retry", Set.of(ROOT, "internal.protocol", "internal.file")),
+			entry("internal.client.retry", Set.of(ROOT, "internal.protocol")),
 			entry("internal.client",
 					Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry", "internal.lease",
 							DATABASE)),

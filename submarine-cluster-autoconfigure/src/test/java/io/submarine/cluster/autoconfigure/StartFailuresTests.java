@@ -203,20 +203,6 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void journalOfAnotherProcess() {
-		String journal = "submarine.cluster.retry-queue.journal=" + this.directory.resolve("journal");
-		String client = "submarine.server.addr=233.252.0.1";
-		runner(client, journal).run((running) -> {
-			assertThat(running).hasNotFailed();
-			FailureAnalysis analysis = fail(client, journal);
-			assertThat(analysis.getDescription())
-				.startsWith("The cluster client could not start: the retry queue journal " + this.directory)
-				.endsWith(" is in use by another process");
-			assertThat(analysis.getAction()).contains("submarine.cluster.retry-queue.journal");
-		});
-	}
-
-	@Test
 	void noLeaderInTime() {
 		FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3",
 				"submarine.cluster.role=client", "submarine.cluster.await-quorum=100ms");

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * a server, has one such client for each cluster that it uses. The public API is
  * implemented on top of this interface.
  * <p>
- * Implementations are thread-safe. No method blocks, except for {@link #stop},
- * {@link #enqueue} when a journal is configured, and the first call on a client that has
+ * Implementations are thread-safe. No method blocks, except for {@link #stop} and the first call on a client that has
  * not been started yet.
  * <p>
  * The returned futures complete on engine threads, which must not be blocked. Never

@@ -126,7 +126,6 @@ final class RunningClient implements Router.Listener, TopicTransport {
 
 	void start() {
 		this.router.start();
-		this.retryQueue.start();
 		this.topics.forEach((observer) -> observer.started(this));
 	}
 
@@ -253,7 +252,6 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		this.thread.stopCalls();
 		this.retryQueue.close();
 		this.commitThread.stop(THREAD_LIMIT);
-		this.retryQueue.closeJournal();
 	}
 
 	/**

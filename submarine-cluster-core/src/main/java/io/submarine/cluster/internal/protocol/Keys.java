@@ -28,12 +28,6 @@ public final class Keys {
 	public static final String TICKETS = RESERVED + "/locks/";
 
 	/**
-	 * The key prefix of commit markers. Each retry queue journal has one marker, which
-	 * stores the number of the journal's last committed submission.
-	 */
-	public static final String COMMIT_MARKERS = RESERVED + "/retry-queues/";
-
-	/**
 	 * The key prefix of the entries that store the state of scheduled jobs, one entry per
 	 * job.
 	 */

@@ -29,12 +29,12 @@ final class Ownership {
 	}
 
 	/**
-	 * Returns whether the key is a commit marker, a job record or a transient entry.
+	 * Returns whether the key is a job record or a transient entry.
 	 * These entries have no owner, because another instance, or the same instance after a
 	 * restart, must be able to update them.
 	 */
 	private static boolean isShared(String key) {
-		return key.startsWith(Keys.COMMIT_MARKERS) || key.startsWith(Keys.JOBS) || Keys.isTransient(key);
+		return key.startsWith(Keys.JOBS) || Keys.isTransient(key);
 	}
 
 	private static boolean isOwned(String key) {

@@ -197,7 +197,7 @@ class StopTests {
 				Operation.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), true);
 		this.client.stop();
 		assertThat(submitted).isCompletedExceptionally();
-		assertThat(output).contains("shutting down with 1 submitted changes", "retry-queue.journal");
+		assertThat(output).contains("shutting down with 1 submitted changes", "may be lost");
 	}
 
 	@Test

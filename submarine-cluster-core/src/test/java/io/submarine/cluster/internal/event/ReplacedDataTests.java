@@ -108,7 +108,7 @@ class ReplacedDataTests {
 		RoutedClusterClient client = closing(new RoutedClusterClient(
 				new ClientSettings(TestCluster.NAME, name, this.addresses, null, LIMIT, LIMIT, 1024,
 						ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, 3,
-						new RetryQueueSettings(100, 1 << 20, LIMIT, this.root.resolve(name + ".journal")), true),
+						new RetryQueueSettings(100, 1 << 20, LIMIT), true),
 				connector, local));
 		client.start();
 		return client;

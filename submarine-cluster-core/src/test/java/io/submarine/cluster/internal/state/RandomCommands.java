@@ -38,7 +38,7 @@ final class RandomCommands {
 
 	private static final List<String> KEYS = List.of("a", "b", "a/b", "a/c", "_cluster/servers/h:1",
 			"_cluster/servers/h:2", "_cluster/interpreters/h:1", "_cluster/interpreters/py", "_cluster/x",
-			"_cluster/locks/l/!1", "_cluster/retry-queues/q", "\u00e4\u20ac", "a//b");
+			"_cluster/locks/l/!1", "_cluster/jobs/send-mail", "\u00e4\u20ac", "a//b");
 
 	private final Random random;
 

@@ -130,7 +130,7 @@ final class ReferenceCommands {
 	private void checkWritten(String key) {
 		checkKey(key);
 		if ((key + "/").startsWith("_cluster/")
-				&& !(this.reserved && key.matches("_cluster/(servers|interpreters|locks|retry-queues)/.+"))) {
+				&& !(this.reserved && key.matches("_cluster/(servers|interpreters|locks|jobs)/.+"))) {
 			throw Refused.because(Failure.Code.RESERVED_KEY, key);
 		}
 	}

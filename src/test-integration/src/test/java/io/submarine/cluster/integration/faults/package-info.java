@@ -37,8 +37,7 @@
  * </tr>
  * <tr>
  * <td>unchecked writes, and a retry queue without bounds, order or disk</td>
- * <td>{@code RetryQueueOverFaultsTests}, {@code QuorumLostAndBackTests},
- * {@code SubmitterKilledTests}</td>
+ * <td>{@code RetryQueueOverFaultsTests}, {@code QuorumLostAndBackTests}</td>
  * </tr>
  * <tr>
  * <td>one record for two servers of a host; addresses that failed without a word</td>

@@ -8,26 +8,17 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A group of submissions that are committed together in a single command.
  */
-record Batch(List<Submission> submissions, @Nullable CommitMarker marker) {
-
-	/**
-	 * Returns the journal sequence number of the last submission, which is the highest
-	 * number in this batch.
-	 */
-	long lastNumber() {
-		return this.submissions.get(this.submissions.size() - 1).number;
-	}
+record Batch(List<Submission> submissions) {
 
 	/**
 	 * Splits this batch into batches of one submission each, preserving their order.
 	 */
 	List<Batch> split() {
-		return this.submissions.stream().map((submission) -> new Batch(List.of(submission), this.marker)).toList();
+		return this.submissions.stream().map((submission) -> new Batch(List.of(submission))).toList();
 	}
 
 	String what() {
@@ -37,13 +28,10 @@ record Batch(List<Submission> submissions, @Nullable CommitMarker marker) {
 	}
 
 	Command command() {
-		if (this.submissions.size() > 1 || this.marker != null) {
+		if (this.submissions.size() > 1) {
 			Transaction.Builder all = Transaction.newBuilder();
 			this.submissions.forEach((submission) -> all.addSuccess(submission.change));
-			if (this.marker != null) {
-				this.marker.guard(all, lastNumber());
-			}
-			return Command.newBuilder().setTransaction(all).setReservedKeys(this.marker != null).build();
+			return Command.newBuilder().setTransaction(all).build();
 		}
 		Operation change = this.submissions.get(0).change;
 		return (change.hasPut() ? Command.newBuilder().setPut(change.getPut())

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.client.retry;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +17,6 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,10 +49,6 @@ final class Committer {
 
 	private final RetryQueue.Submitter submitter;
 
-	private final @Nullable Journal journal;
-
-	private final @Nullable CommitMarker marker;
-
 	private final AtomicLong retried = new AtomicLong();
 
 	/**
@@ -65,11 +58,9 @@ final class Committer {
 
 	private volatile boolean stopped;
 
-	Committer(SubmissionQueue queue, RetryQueue.Submitter submitter, @Nullable Journal journal) {
+	Committer(SubmissionQueue queue, RetryQueue.Submitter submitter) {
 		this.queue = queue;
 		this.submitter = submitter;
-		this.journal = journal;
-		this.marker = (journal != null) ? new CommitMarker(journal.id()) : null;
 	}
 
 	long retried() {
@@ -86,7 +77,7 @@ final class Committer {
 	}
 
 	/**
-	 * Commits queued writes until no more writes are ready. Runs on the commit thread.
+	 * Commits queued writes until no more writes are waiting. Runs on the commit thread.
 	 */
 	void run() {
 		for (List<QueuedWrite> next = this.queue.next(); !next.isEmpty(); next = this.queue.next()) {
@@ -95,7 +86,7 @@ final class Committer {
 					submit(write);
 				}
 				else {
-					commit(new Batch(next.stream().map(Submission.class::cast).toList(), this.marker));
+					commit(new Batch(next.stream().map(Submission.class::cast).toList()));
 				}
 			}
 			catch (RuntimeException | Error ex) {
@@ -146,8 +137,7 @@ final class Committer {
 	}
 
 	private boolean mayRetry(ClusterException failure) {
-		return !isEnding() && ((this.marker != null && failure instanceof OutcomeUnknownException)
-				|| (failure instanceof NotAppliedException ex && RETRIED.contains(ex.reason())));
+		return !isEnding() && failure instanceof NotAppliedException ex && RETRIED.contains(ex.reason());
 	}
 
 	/**
@@ -172,7 +162,7 @@ final class Committer {
 
 	/**
 	 * Makes one attempt to commit a batch. Returns the failure, or {@code null} if the
-	 * batch needs no further attempt.
+	 * batch was committed.
 	 */
 	private @Nullable ClusterException attempt(Batch batch) {
 		Reply reply;
@@ -191,93 +181,21 @@ final class Committer {
 					+ " may have been applied or may still be applied later: the commit thread was interrupted "
 					+ "while waiting for the response", null, ex);
 		}
-		if (this.marker != null) {
-			if (!reply.getTransaction().getSucceeded()) {
-				commitRest(batch, this.marker.found(reply.getTransaction()));
-				return null;
-			}
-			this.marker.advanced(batch.lastNumber());
-		}
 		for (int i = 0; i < batch.submissions().size(); i++) {
-			complete(batch.submissions().get(i), batch.revision(i, reply));
+			Submission submission = batch.submissions().get(i);
+			this.queue.done(submission);
+			submission.complete(batch.revision(i, reply));
 		}
-		settled(batch);
 		return null;
 	}
 
-	/**
-	 * Handles a commit marker that did not have the expected value. Submissions up to the
-	 * marker's actual value have already been committed, possibly by an earlier process,
-	 * and are only completed. The remaining submissions are committed now.
-	 */
-	private void commitRest(Batch batch, @Nullable Entry found) {
-		List<Submission> rest = new ArrayList<>();
-		for (Submission submission : batch.submissions()) {
-			if (found != null && submission.number <= CommitMarker.number(found)) {
-				complete(submission, found.getModRevision());
-			}
-			else {
-				rest.add(submission);
-			}
-		}
-		if (!rest.isEmpty()) {
-			commit(new Batch(rest, this.marker));
-		}
-	}
-
-	private void complete(Submission submission, long revision) {
-		this.queue.done(submission);
-		submission.complete(revision);
-	}
-
-	/**
-	 * Records in the journal that the batch has an outcome and no longer needs to be
-	 * kept. A failure is only logged, because the commit marker prevents committed
-	 * submissions from being applied again after a restart.
-	 */
-	private void settled(Batch batch) {
-		if (this.journal != null) {
-			try {
-				this.journal.settled(batch.lastNumber());
-			}
-			catch (IOException ex) {
-				logger.warn("Failed to write to the retry queue journal {}. New submissions will be rejected until "
-						+ "this instance is restarted.", this.journal.file(), ex);
-			}
-		}
-	}
-
 	private void fail(Batch batch, ClusterException failure) {
-		boolean left = isEnding();
-		if (batch.submissions().size() > 1 && !left && !(failure instanceof OutcomeUnknownException)) {
+		if (batch.submissions().size() > 1 && !isEnding() && !(failure instanceof OutcomeUnknownException)) {
 			batch.split().forEach(this::commit);
 			return;
 		}
 		batch.submissions().forEach(this.queue::done);
-		if (!left) {
-			settled(batch);
-		}
-		for (Submission submission : batch.submissions()) {
-			submission.fail(left ? notCommitted(submission, failure) : failure);
-			if (submission.recovered && !left) {
-				logger.warn("The cluster rejected a write that was recovered from the retry queue journal after a "
-						+ "restart. The write has been discarded: {}", submission.what, failure);
-			}
-		}
-	}
-
-	/**
-	 * Returns the exception for a write that is still not committed when the client
-	 * stops. A submission in the journal has an unknown outcome, because it is retried at
-	 * the next startup.
-	 */
-	ClusterException notCommitted(QueuedWrite write, ClusterException failure) {
-		return (this.journal == null || write instanceof DirectWrite) ? failure
-				: new OutcomeUnknownException(
-						("%s was not committed before the cluster client stopped. The write remains in the retry "
-								+ "queue journal %s and will be retried at the next startup.")
-							.formatted(write.what, this.journal.file()),
-						null, failure);
+		batch.submissions().forEach((submission) -> submission.fail(failure));
 	}
 
 }

@@ -70,23 +70,6 @@ abstract sealed class QueuedWrite {
 		 */
 		Queue<CompletableFuture<Long>> results = new ArrayDeque<>(1);
 
-		/**
-		 * The sequence number in the journal, or 0 if no journal is configured.
-		 */
-		long number;
-
-		/**
-		 * Whether this submission was made by an earlier process and recovered from the
-		 * journal.
-		 */
-		boolean recovered;
-
-		/**
-		 * Whether this submission is ready to be committed. If a journal is configured,
-		 * the submission must be synced to disk first.
-		 */
-		volatile boolean durable = true;
-
 		Submission(String what, Operation change, boolean replaceable) {
 			super(what);
 			this.change = change;

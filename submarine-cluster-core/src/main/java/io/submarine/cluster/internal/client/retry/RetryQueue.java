@@ -1,7 +1,5 @@
 package io.submarine.cluster.internal.client.retry;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,7 +7,6 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
@@ -18,7 +15,6 @@ import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -46,24 +42,14 @@ public final class RetryQueue {
 
 	private final SubmissionQueue queue;
 
-	private final @Nullable Journal journal;
-
-	/**
-	 * Held while a submission is added to the queue and to the journal, so that both
-	 * contain the submissions in the same order.
-	 */
-	private final Object order = new Object();
-
 	private final Committer committer;
 
 	/**
-	 * Creates a retry queue. If a journal is configured, the queue starts with the
-	 * submissions that an earlier process left in the journal.
-	 * @param settings the limits of the queue and the location of the journal
+	 * Creates an empty retry queue.
+	 * @param settings the limits of the queue
 	 * @param submitter sends writes to the leader
 	 * @param loop the event loop that times out waiting direct writes
 	 * @param commitThread a single-threaded executor whose tasks are allowed to block
-	 * @throws JournalException if a journal is configured and cannot be opened
 	 */
 	public RetryQueue(RetryQueueSettings settings, Submitter submitter, Loop loop, Executor commitThread) {
 		this.settings = settings;
@@ -71,47 +57,23 @@ public final class RetryQueue {
 		this.loop = loop;
 		this.commitThread = commitThread;
 		this.queue = new SubmissionQueue(settings, loop.clock());
-		Path file = settings.journal();
-		this.journal = (file != null) ? Journal.open(file) : null;
-		this.committer = new Committer(this.queue, submitter, this.journal);
-		if (this.journal != null) {
-			this.journal.recovered().forEach(this.queue::append);
-		}
-		if (!this.queue.isEmpty()) {
-			logger.info("The retry queue journal {} contains {} pending submissions from before the restart, "
-					+ "which will now be committed", file, this.queue.submissions().size());
-		}
+		this.committer = new Committer(this.queue, submitter);
 	}
 
 	/**
-	 * Starts committing the submissions that were recovered from the journal.
-	 */
-	public void start() {
-		commitSoon();
-	}
-
-	/**
-	 * Adds a submission to the queue. If a journal is configured, this method blocks
-	 * until the submission has been synced to disk.
+	 * Adds a submission to the queue.
 	 * @param what a description of the operation for error messages
 	 * @param change an unconditional put or delete
 	 * @param replaceable whether a later submission for the same key may replace this one
 	 * @return a future with the revision at which the submission was committed. If a
 	 * newer submission replaces this one, the future completes or fails together with the
 	 * newer submission
-	 * @throws NotAppliedException if a queue limit would be exceeded, the client is
-	 * stopping, or an earlier write to the journal has failed
-	 * @throws OutcomeUnknownException if writing this submission to the journal fails, in
-	 * which case the change may still be applied after the next startup
+	 * @throws NotAppliedException if a queue limit would be exceeded or the client is
+	 * stopping
 	 */
 	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		Submission submission = new Submission(what, change, replaceable);
-		if (this.journal != null) {
-			addDurably(submission, this.journal);
-		}
-		else {
-			this.queue.add(submission);
-		}
+		this.queue.add(submission);
 		for (CompletableFuture<Long> dropped = this.queue
 			.dropOldestResult(submission); dropped != null; dropped = this.queue.dropOldestResult(submission)) {
 			dropped.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
@@ -123,46 +85,6 @@ public final class RetryQueue {
 		}
 		commitSoon();
 		return submission.result;
-	}
-
-	private void addDurably(Submission submission, Journal file) {
-		submission.durable = false;
-		try {
-			synchronized (this.order) {
-				rejectIfFailed(submission, file);
-				this.queue.add(submission);
-				file.append(submission);
-				if (file.isLarge(this.queue.bytes())) {
-					file.compact(this.queue::submissions);
-				}
-			}
-			file.fsync(submission.number);
-			submission.durable = true;
-		}
-		catch (IOException ex) {
-			OutcomeUnknownException failure = new OutcomeUnknownException(
-					("%s could not be written reliably to the retry queue journal %s. The write may still be "
-							+ "applied after the next startup. Cause: %s")
-						.formatted(submission.what, file.file(), ex.getMessage()),
-					null, ex);
-			if (this.queue.withdraw(submission)) {
-				submission.fail(failure);
-			}
-			// A direct write may have been waiting behind the withdrawn submission.
-			commitSoon();
-			throw failure;
-		}
-	}
-
-	private static void rejectIfFailed(Submission submission, Journal file) {
-		IOException failure = file.failure();
-		if (failure != null) {
-			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					("%s was not applied because an earlier write to the retry queue journal %s failed. Fix "
-							+ "the cause and restart this instance. Cause: %s")
-						.formatted(submission.what, file.file(), failure.getMessage()),
-					failure);
-		}
 	}
 
 	/**
@@ -248,44 +170,23 @@ public final class RetryQueue {
 		}
 		this.committer.stop();
 		int left = view().depth();
-		if (left > 0 && this.journal == null) {
+		if (left > 0) {
 			// Log a warning, because few callers check the future of a submission.
 			logger.warn("This instance is shutting down with {} submitted changes that are not committed and may "
-					+ "be lost. To keep such changes until the next startup, set "
-					+ "submarine.cluster.retry-queue.journal.", left);
+					+ "be lost. Use put or delete instead of a submission if a change must not be lost.", left);
 		}
 	}
 
 	/**
-	 * Fails the futures of all writes that are still queued. If a journal is configured,
-	 * the submissions remain in it for the next startup. Writes that were in flight have
+	 * Fails the futures of all writes that are still queued. Writes that were in flight have
 	 * already been failed, together with the client's other pending calls.
 	 */
 	public void close() {
 		for (QueuedWrite write : this.queue.waiting()) {
 			if (this.queue.withdraw(write)) {
-				write.fail(this.committer.notCommitted(write, new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-						"%s was not applied: the cluster client was stopped".formatted(write.what), null)));
+				write.fail(new NotAppliedException(Reason.SERVER_UNAVAILABLE,
+						"%s was not applied: the cluster client was stopped".formatted(write.what), null));
 			}
-		}
-	}
-
-	/**
-	 * Closes the journal, if there is one. Call this method only after the commit thread
-	 * has stopped.
-	 */
-	public void closeJournal() {
-		if (this.journal == null) {
-			return;
-		}
-		try {
-			synchronized (this.order) {
-				this.journal.close();
-			}
-		}
-		catch (IOException ex) {
-			logger.warn("Failed to close the retry queue journal {}. No submissions were lost.", this.journal.file(),
-					ex);
 		}
 	}
 

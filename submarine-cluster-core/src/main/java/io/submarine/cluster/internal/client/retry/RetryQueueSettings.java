@@ -1,9 +1,6 @@
 package io.submarine.cluster.internal.client.retry;
 
-import java.nio.file.Path;
 import java.time.Duration;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a retry queue.
@@ -12,16 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes the maximum total size of the queued submissions, in bytes
  * @param drainTimeout how long the client waits during shutdown for queued submissions to
  * be committed
- * @param journal the file in which submissions are stored so that they survive a restart,
- * or {@code null} to keep them only in memory
  */
-public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration drainTimeout, @Nullable Path journal) {
+public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration drainTimeout) {
 
 	/**
-	 * The default settings, which do not use a journal.
+	 * The default settings.
 	 */
 	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000,
-			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5), null);
+			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5));
 
 	static final String MAX_SUBMISSIONS_PROPERTY = "submarine.cluster.retry-queue.max-submissions";
 

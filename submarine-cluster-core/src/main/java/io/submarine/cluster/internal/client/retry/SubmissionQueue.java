@@ -139,20 +139,14 @@ final class SubmissionQueue {
 		}
 	}
 
-	/**
-	 * Adds a submission without checking the limits. Submissions recovered from the
-	 * journal are added this way, because they have already been accepted.
-	 */
-	synchronized void append(Submission submission) {
+	private void append(Submission submission) {
 		submission.submittedAt = this.clock.nanoTime();
 		Submission older = replacedBy(submission);
 		if (older != null) {
 			this.waiting.remove(older);
 			subtract(older);
-			if (!older.recovered) {
-				older.results.add(submission.result);
-				submission.results = older.results;
-			}
+			older.results.add(submission.result);
+			submission.results = older.results;
 		}
 		this.waiting.add(submission);
 		this.depth++;
@@ -208,7 +202,7 @@ final class SubmissionQueue {
 	/**
 	 * Returns the next writes to commit and marks them as in flight. The result is either
 	 * a single direct write or a batch of submissions with distinct keys. It is empty if
-	 * no write is ready.
+	 * no write is waiting.
 	 */
 	synchronized List<QueuedWrite> next() {
 		List<QueuedWrite> next = new ArrayList<>();
@@ -223,7 +217,7 @@ final class SubmissionQueue {
 			}
 			size += submission.bytes();
 			boolean fits = next.isEmpty() || (next.size() < MAX_BATCH && size <= MAX_BATCH_BYTES);
-			if (!submission.durable || !fits || !keys.add(submission.key)) {
+			if (!fits || !keys.add(submission.key)) {
 				break;
 			}
 			next.add(submission);
@@ -272,21 +266,10 @@ final class SubmissionQueue {
 		return List.copyOf(this.waiting);
 	}
 
-	/**
-	 * Returns all submissions in queue order, starting with those in flight.
-	 */
-	synchronized List<Submission> submissions() {
-		return inOrder().toList();
-	}
-
 	private Stream<Submission> inOrder() {
 		return Stream.concat(this.inFlight.stream(), this.waiting.stream())
 			.filter(Submission.class::isInstance)
 			.map(Submission.class::cast);
-	}
-
-	synchronized long bytes() {
-		return this.bytes;
 	}
 
 	synchronized RetryQueueView view(long retried) {

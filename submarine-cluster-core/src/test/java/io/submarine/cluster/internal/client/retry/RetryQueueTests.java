@@ -38,7 +38,7 @@ class RetryQueueTests {
 
 	private final Loop timer = Scheduler.SYSTEM.newLoop("timer");
 
-	private RetryQueue queue = queue(new RetryQueueSettings(100, 100_000, Duration.ZERO, null));
+	private RetryQueue queue = queue(new RetryQueueSettings(100, 100_000, Duration.ZERO));
 
 	@AfterEach
 	void stop() {
@@ -90,7 +90,7 @@ class RetryQueueTests {
 
 	@Test
 	void queueContinuesAfterAnErrorWhileCommitting() {
-		this.queue = new RetryQueue(new RetryQueueSettings(100, 100_000, Duration.ZERO, null),
+		this.queue = new RetryQueue(new RetryQueueSettings(100, 100_000, Duration.ZERO),
 				(what, command, limit) -> {
 					if (what.contains("first")) {
 						throw new OutOfMemoryError("of the test");
@@ -142,7 +142,7 @@ class RetryQueueTests {
 	 */
 	@Test
 	void oldestResultsFailWhenTooManyReplacedSubmissionsWait() {
-		this.queue = queue(new RetryQueueSettings(3, 100_000, Duration.ZERO, null));
+		this.queue = queue(new RetryQueueSettings(3, 100_000, Duration.ZERO));
 		CompletableFuture<Long> first = occupy();
 		List<CompletableFuture<Long>> results = IntStream.range(0, 10).mapToObj((i) -> put("a", "" + i)).toList();
 		results.subList(0, 6)
@@ -291,7 +291,7 @@ class RetryQueueTests {
 
 	@Test
 	void fullQueueRejectsAndNamesLimitAndProperty() {
-		this.queue = queue(new RetryQueueSettings(2, 100_000, Duration.ZERO, null));
+		this.queue = queue(new RetryQueueSettings(2, 100_000, Duration.ZERO));
 		occupy();
 		put("a", "1");
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "1"))
@@ -304,7 +304,7 @@ class RetryQueueTests {
 
 	@Test
 	void bytesOfTheQueueAreLimitedToo() {
-		this.queue = queue(new RetryQueueSettings(100, 5_000, Duration.ZERO, null));
+		this.queue = queue(new RetryQueueSettings(100, 5_000, Duration.ZERO));
 		occupy();
 		put("a", "x".repeat(2_000));
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "x".repeat(3_000)))
@@ -324,7 +324,7 @@ class RetryQueueTests {
 
 	@Test
 	void cleanStopWaitsForWhatIsLeft() {
-		this.queue = queue(new RetryQueueSettings(100, 100_000, Duration.ofMinutes(1), null));
+		this.queue = queue(new RetryQueueSettings(100, 100_000, Duration.ofMinutes(1)));
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("a", "1");
 		CompletableFuture<Void> draining = CompletableFuture.runAsync(this.queue::drain);
