@@ -3,7 +3,6 @@ package io.submarine.cluster;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the port at which the member can be reached, or 0 if it did not register
  * one. For a server, this is its cluster port
  * @param uri the base URI of the member's web server, including the context path and
- * without a trailing slash (for example {@code https://10.0.0.9:8443/notes}), or an empty
- * {@code Optional} if the member has no web server
+ * without a trailing slash (for example {@code https://10.0.0.9:8443/notes}), or
+ * {@code null} if the member has no web server
  * @param state whether the member's heartbeats are arriving on time
  * @param incarnation a number that identifies this registration. It increases each time
  * that the same member registers from scratch
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * member's clock
  * @param attributes the custom attributes that the member has registered
  */
-public record ClusterMember(String id, Kind kind, String cluster, String host, int port, Optional<URI> uri, State state,
+public record ClusterMember(String id, Kind kind, String cluster, String host, int port, @Nullable URI uri, State state,
 		long incarnation, Instant startedAt, Map<String, String> attributes) {
 
 	public ClusterMember {

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
  * data of its cluster and takes part in Raft leader elections. This interface provides
  * administrative operations. To read and write data, use {@link Cluster} instead.
  * <p>
- * Implementations are thread-safe. A server can be restarted after it has been stopped.
+ * Implementations are thread-safe. The server starts and stops with the application. To
+ * take it out of service for maintenance, use {@link Cluster#drain}.
  */
-public interface ClusterServer extends AutoCloseable {
+public interface ClusterServer {
 
 	/**
 	 * Returns the name of the cluster that this server belongs to.
@@ -34,26 +35,6 @@ public interface ClusterServer extends AutoCloseable {
 	 * @return an immutable view of the current state
 	 */
 	ClusterView view();
-
-	/**
-	 * Starts this server. The server binds its port, opens its data directory and joins
-	 * the cluster. This method returns without waiting for other servers or for a Raft
-	 * leader. Does nothing if the server is already running.
-	 * @throws IllegalStateException if the server cannot be started. The message
-	 * describes the cause and how to fix it. No resources are left open
-	 */
-	void start();
-
-	/**
-	 * Stops this server gracefully. If the server is the Raft leader, it first transfers
-	 * leadership. It then closes its files and stops its threads. Does nothing if the
-	 * server is not running.
-	 * <p>
-	 * With DNS discovery, the server also arranges for another instance to replace it as
-	 * a voter, and waits up to {@code spring.lifecycle.timeout-per-shutdown-phase} for
-	 * that membership change.
-	 */
-	void stop();
 
 	/**
 	 * Returns whether this server has been started and not stopped since. This is not a
@@ -82,27 +63,6 @@ public interface ClusterServer extends AutoCloseable {
 	 * {@link IllegalArgumentException}
 	 */
 	CompletableFuture<Void> transferLeadership(ServerAddress target, Duration timeout);
-
-	/**
-	 * Sets whether this server avoids being the Raft leader. The setting applies until
-	 * you change it or the server is stopped.
-	 * <p>
-	 * A server that avoids leadership transfers it as soon as another server is able to
-	 * take over. The server continues to vote and to store data, and it still acts as the
-	 * leader if no other server can. The fault tolerance of the cluster is therefore not
-	 * reduced.
-	 * @param avoid {@code true} to avoid leadership, or {@code false} to restore the
-	 * normal behavior
-	 * @throws IllegalStateException if the server is not running
-	 */
-	void avoidLeadership(boolean avoid);
-
-	/**
-	 * Returns whether this server {@linkplain #avoidLeadership avoids being the Raft
-	 * leader}.
-	 * @return {@code true} if the server is running and avoids leadership
-	 */
-	boolean avoidsLeadership();
 
 	/**
 	 * Returns the servers that have recently responded to this server in its role as the
@@ -136,13 +96,5 @@ public interface ClusterServer extends AutoCloseable {
 	 * and a restore rejects it
 	 */
 	void backup(OutputStream out) throws IOException;
-
-	/**
-	 * Stops this server by calling {@link #stop()}.
-	 */
-	@Override
-	default void close() {
-		stop();
-	}
 
 }

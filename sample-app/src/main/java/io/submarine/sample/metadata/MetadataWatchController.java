@@ -1,5 +1,7 @@
 package io.submarine.sample.metadata;
 
+import java.util.Optional;
+
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.metadata.MetadataChange;
@@ -44,7 +46,7 @@ class MetadataWatchController {
 
 		@Override
 		public void onNext(MetadataChange<byte[]> change) {
-			change.entry()
+			Optional.ofNullable(change.entry())
 				.ifPresentOrElse((entry) -> this.stream.send(change.revision(), "PUT", EntryJson.of(entry)),
 						() -> this.stream.send(change.revision(), "DELETE",
 								new DeletionJson(change.key(), change.revision())));

@@ -2,6 +2,7 @@ package io.submarine.docs.members;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.member.ClusterMembers;
@@ -21,7 +22,8 @@ class InstanceAddresses {
 		return this.members.list()
 			.stream()
 			.filter((member) -> member.state() == ClusterMember.State.UP)
-			.flatMap((member) -> member.uri().stream())
+			.map(ClusterMember::uri)
+			.filter(Objects::nonNull)
 			.toList();
 	}
 

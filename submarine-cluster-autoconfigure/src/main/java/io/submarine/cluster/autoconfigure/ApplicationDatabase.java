@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import org.slf4j.Logger;
 
 import org.springframework.aop.scope.ScopedProxyUtils;

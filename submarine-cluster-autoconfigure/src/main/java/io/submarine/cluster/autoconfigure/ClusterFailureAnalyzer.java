@@ -1,8 +1,8 @@
 package io.submarine.cluster.autoconfigure;
 
 import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +22,12 @@ final class ClusterFailureAnalyzer implements FailureAnalyzer {
 		String bean = null;
 		ClusterException unanswered = null;
 		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-			if (cause instanceof ClusterStartException start) {
-				return new FailureAnalysis(start.getMessage(), start.action(), start);
-			}
 			if (cause instanceof ServerStartException server) {
 				return new FailureAnalysis("The cluster server could not start: " + server.getMessage(), action(server),
 						server);
+			}
+			if (cause instanceof ClusterStartException start) {
+				return new FailureAnalysis(start.getMessage(), start.action(), start);
 			}
 			if (cause instanceof BeanCreationException creation) {
 				bean = creation.getBeanName();

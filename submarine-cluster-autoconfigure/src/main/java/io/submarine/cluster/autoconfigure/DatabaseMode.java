@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseSettings;
@@ -21,7 +22,6 @@ import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import org.jspecify.annotations.Nullable;

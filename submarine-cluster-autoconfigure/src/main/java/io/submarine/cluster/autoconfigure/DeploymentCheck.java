@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.OnQuorumLoss;
 import io.submarine.cluster.internal.client.ClientSettings;
@@ -16,7 +17,6 @@ import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;

@@ -1,7 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

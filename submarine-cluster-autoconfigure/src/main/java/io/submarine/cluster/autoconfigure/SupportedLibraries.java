@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;

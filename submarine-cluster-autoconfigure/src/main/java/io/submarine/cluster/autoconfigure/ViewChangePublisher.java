@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.LeaderChangedEvent;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
-import io.submarine.cluster.internal.node.ClusterStartException;
-import io.submarine.cluster.internal.stats.LeaderChangedEvent;
+import io.submarine.cluster.LeaderChangedEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.LongStream;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.server.ServerSettings;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

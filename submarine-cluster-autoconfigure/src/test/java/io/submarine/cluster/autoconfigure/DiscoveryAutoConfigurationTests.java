@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
@@ -105,13 +105,13 @@ class DiscoveryAutoConfigurationTests {
 		int port = FreePorts.next();
 		String[] web = (properties + ",local.server.port=8081").split(", *");
 		server(port).withPropertyValues(web).run((server) -> {
-			assertThat(awaitSelf(server).uri()).contains(uri);
+			assertThat(awaitSelf(server).uri()).isEqualTo(uri);
 			client(port, web).withPropertyValues("submarine.interpreter.port=9000").run((client) -> {
 				assertThat(awaitSelf(client).port()).isEqualTo(9000);
-				assertThat(awaitSelf(client).uri()).contains(uri);
+				assertThat(awaitSelf(client).uri()).isEqualTo(uri);
 			});
 			client(port, "submarine.interpreter.port=9000")
-				.run((client) -> assertThat(awaitSelf(client).uri()).isEmpty());
+				.run((client) -> assertThat(awaitSelf(client).uri()).isNull());
 		});
 	}
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.InterpreterStarter;
@@ -55,13 +55,13 @@ class DrainTests {
 			assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
 				.isThrownBy(() -> starter.start("group", TIMEOUT, (start) -> {
 				}));
-			assertThat(context.getBean(ClusterServer.class).avoidsLeadership()).isTrue();
+			assertThat(context.getBean(MonitoredServer.class).avoidsLeadership()).isTrue();
 			metadata.put("k", "v");
 			assertThat(metadata.get("k", String.class)).contains("v");
 			cluster.undrain();
 			assertThat(cluster.isDrained()).isFalse();
 			assertThat(awaitSelf(cluster).incarnation()).isGreaterThan(first);
-			assertThat(context.getBean(ClusterServer.class).avoidsLeadership()).isFalse();
+			assertThat(context.getBean(MonitoredServer.class).avoidsLeadership()).isFalse();
 		});
 	}
 

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.FreePorts;

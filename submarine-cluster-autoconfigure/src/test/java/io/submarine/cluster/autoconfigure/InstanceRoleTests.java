@@ -2,9 +2,9 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -39,7 +39,7 @@ class LocksInARecoveryTests {
 			Instances.await().until(() -> holder.view().status() == ClusterStatus.AVAILABLE);
 			ClusterLock lock = holder.locks().tryAcquire("stock", Duration.ofMinutes(1));
 			assertThat(lock).isNotNull();
-			second.getBean(ClusterServer.class).stop();
+			second.getBean(MonitoredServer.class).stop();
 			MonitoredServer server = (MonitoredServer) first.getBean(ClusterServer.class);
 			Instances.await()
 				.ignoreException(IllegalStateException.class)

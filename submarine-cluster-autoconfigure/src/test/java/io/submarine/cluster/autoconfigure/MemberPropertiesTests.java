@@ -1,7 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -12,10 +12,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.OwnNameCheck;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;

@@ -2,8 +2,8 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

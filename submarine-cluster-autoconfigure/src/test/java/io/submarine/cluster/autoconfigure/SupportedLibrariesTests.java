@@ -2,7 +2,7 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.Map;
 
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
+import io.submarine.cluster.LeaderChangedEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.member.MemberEvent;

@@ -283,7 +283,7 @@ final class MetadataCalls {
 
 	static <T> MetadataEntry<T> stored(String key, T value, PutResult result) {
 		return new MetadataEntry<>(key, value, result.getCreateRevision(), result.getModRevision(), result.getVersion(),
-				result.getLeaseId(), ExpiryTime.of(result));
+				result.getLeaseId(), ExpiryTime.of(result).orElse(null));
 	}
 
 	ReplyReader<?, Boolean> delete(String key, WriteOptions options) {

@@ -1,7 +1,8 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Instant;
-import java.util.Optional;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry in the key-value store, consisting of a key, a value and versioning
@@ -18,11 +19,11 @@ import java.util.Optional;
  * @param leaseId the ID of the lease that the entry is attached to, or 0 if there is none
  * @param expiresAt when the time to live of the entry elapses, according to the system
  * clock of the Raft leader at the write that set it. The time can be in the past, because
- * the {@linkplain WriteOptions#expireAfter deletion can be late}. The {@code Optional} is
- * empty if the entry has no time to live, which includes an entry with a lease
+ * the {@linkplain WriteOptions#expireAfter deletion can be late}. The time is
+ * {@code null} if the entry has no time to live, which includes an entry with a lease
  * @param <T> the value type
  */
 public record MetadataEntry<T>(String key, T value, long createRevision, long modRevision, long version, long leaseId,
-		Optional<Instant> expiresAt) {
+		@Nullable Instant expiresAt) {
 
 }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -170,7 +169,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	private MetadataChange<T> removal(String key, long revision, Kind kind) {
-		return new MetadataChange<>(key, Optional.empty(), revision, kind, Optional.empty());
+		return new MetadataChange<>(key, null, revision, kind, null);
 	}
 
 	private static Kind kindOf(EntryDeleted deletion) {
@@ -191,11 +190,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	private void addChange(List<MetadataChange<T>> changes, Entry entry) {
 		try {
 			changes.add(new MetadataChange<>(entry.getKey(),
-					Optional.of(this.metadataCalls.codec.entry(entry, this.type)), entry.getModRevision()));
+					this.metadataCalls.codec.entry(entry, this.type), entry.getModRevision()));
 		}
 		catch (ReadFailedException ex) {
-			changes.add(new MetadataChange<>(entry.getKey(), Optional.empty(), entry.getModRevision(), Kind.PUT,
-					Optional.of(ex)));
+			changes.add(new MetadataChange<>(entry.getKey(), null, entry.getModRevision(), Kind.PUT,
+					ex));
 			report(ex);
 		}
 	}

@@ -99,7 +99,7 @@ final class ValueCodec {
 	<T> MetadataEntry<T> entry(Entry entry, ParameterizedTypeReference<T> type) {
 		return new MetadataEntry<>(entry.getKey(), read(entry.getKey(), entry.getValue(), type),
 				entry.getCreateRevision(), entry.getModRevision(), entry.getVersion(), entry.getLeaseId(),
-				ExpiryTime.of(entry));
+				ExpiryTime.of(entry).orElse(null));
 	}
 
 	/**

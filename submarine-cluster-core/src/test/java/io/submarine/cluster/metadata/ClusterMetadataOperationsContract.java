@@ -2,7 +2,6 @@ package io.submarine.cluster.metadata;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.ConditionFailedException;
@@ -63,7 +62,7 @@ abstract class ClusterMetadataOperationsContract {
 		MetadataEntry<Long> first = metadata().getEntry("counter:1", Long.class).orElseThrow();
 		assertThat(metadata().async().increment("counter:1", 4, WriteOptions.expireAfter(Duration.ofHours(2))).join())
 			.isEqualTo(5);
-		assertThat(metadata().list("counter:", Long.class).entries().get(0).expiresAt()).isPresent()
+		assertThat(metadata().list("counter:", Long.class).entries().get(0).expiresAt()).isNotNull()
 			.isEqualTo(first.expiresAt());
 	}
 
@@ -193,7 +192,7 @@ abstract class ClusterMetadataOperationsContract {
 		TransactionResult moved = metadata().commit(move);
 		assertThat(moved.succeeded()).isTrue();
 		assertThat(moved.entry("tx/trash/1", Note.class)).contains(new MetadataEntry<>("tx/trash/1", note.value(),
-				moved.revision() - 1, moved.revision() - 1, 1, 0, Optional.empty()));
+				moved.revision() - 1, moved.revision() - 1, 1, 0, null));
 		assertThat(moved.deleted("tx/notes/1")).isTrue();
 		TransactionResult again = metadata().commit(move);
 		assertThat(again.succeeded()).isFalse();
@@ -291,7 +290,7 @@ abstract class ClusterMetadataOperationsContract {
 			metadata().put("elsewhere/1", 1);
 			metadata().delete("watch/0");
 			await().until(() -> seen.size() == 3);
-			assertThat(seen.get(1).entry()).contains(put);
+			assertThat(seen.get(1).entry()).isEqualTo(put);
 			assertThat(seen.get(2).key()).isEqualTo("watch/0");
 			assertThat(seen.get(2).value()).isEmpty();
 			await().until(() -> watch.revision() >= seen.get(2).revision());

@@ -32,16 +32,16 @@ class EntryExpiryTests {
 	void everyOperationReportsTheExpirationAsASystemTime() {
 		this.client.setTime(1_000, 500_000);
 		MetadataEntry<Integer> stored = this.metadata.put("a", 1, WriteOptions.expireAfter(Duration.ofSeconds(5)));
-		assertThat(stored.expiresAt()).contains(Instant.ofEpochMilli(505_000));
+		assertThat(stored.expiresAt()).isEqualTo(Instant.ofEpochMilli(505_000));
 		this.client.setTime(2_000, 900_000);
 		List<MetadataEntry<Integer>> entries = new ArrayList<>(this.metadata.list("a", Integer.class).entries());
-		this.metadata.watchKey("a", Integer.class, (change) -> entries.add(change.entry().orElseThrow())).close();
+		this.metadata.watchKey("a", Integer.class, (change) -> entries.add(change.entry())).close();
 		entries.add(this.metadata.getEntry("a", Integer.class).orElseThrow());
 		entries.add(this.metadata.update("a", Integer.class, (value) -> value));
 		entries.add(this.metadata.update("a", Integer.class, (value) -> value + 1));
 		entries.add(this.metadata.put("a", 3, WriteOptions.keepExpiry()));
 		assertThat(entries).hasSize(6).allMatch((entry) -> entry.expiresAt().equals(stored.expiresAt()));
-		assertThat(this.metadata.put("a", 4).expiresAt()).isEmpty();
+		assertThat(this.metadata.put("a", 4).expiresAt()).isNull();
 	}
 
 	@Test
@@ -53,7 +53,7 @@ class EntryExpiryTests {
 		this.metadata.submit("a", 3, window).join();
 		this.metadata.commit(Transaction.create().thenPut("a", 4, window));
 		this.metadata.increment("a", window);
-		assertThat(this.metadata.put("a", 6, window).expiresAt()).contains(Instant.ofEpochMilli(6_000));
+		assertThat(this.metadata.put("a", 6, window).expiresAt()).isEqualTo(Instant.ofEpochMilli(6_000));
 	}
 
 	@Test

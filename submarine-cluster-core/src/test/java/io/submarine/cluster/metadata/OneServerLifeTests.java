@@ -52,7 +52,7 @@ class OneServerLifeTests {
 				assertThat(metadata.getEntry("a", String.class)).contains(stored);
 				MetadataEntry<String> after = metadata.put("b", "y", WriteOptions.lease(lease));
 				await().until(() -> seen.size() == 1);
-				assertThat(seen.get(0).entry()).contains(after);
+				assertThat(seen.get(0).entry()).isEqualTo(after);
 				assertThat(watch.revision()).isGreaterThanOrEqualTo(stored.modRevision());
 			}
 		}

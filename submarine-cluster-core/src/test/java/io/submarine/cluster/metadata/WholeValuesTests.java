@@ -183,7 +183,7 @@ class WholeValuesTests {
 		Map<String, Object> copy = new ConcurrentHashMap<>();
 		this.metadata.put("a/1", 1);
 		this.metadata.watch("a/", Integer.class, (change) -> copy.put(change.key(),
-				change.value().<Object>map((value) -> value).orElseGet(() -> change.unreadable().orElseThrow())));
+				change.value().<Object>map((value) -> value).orElseGet(() -> change.unreadable())));
 		await().until(() -> copy.equals(Map.of("a/1", 1)));
 		this.metadata.put("a/1", "one");
 		await().until(() -> copy.get("a/1") instanceof ReadFailedException);

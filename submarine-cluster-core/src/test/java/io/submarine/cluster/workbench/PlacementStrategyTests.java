@@ -3,7 +3,6 @@ package io.submarine.cluster.workbench;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ class PlacementStrategyTests {
 	}
 
 	private static ClusterMember server(String id) {
-		return new ClusterMember(id, ClusterMember.Kind.SERVER, "c", id, 6060, Optional.empty(), ClusterMember.State.UP,
+		return new ClusterMember(id, ClusterMember.Kind.SERVER, "c", id, 6060, null, ClusterMember.State.UP,
 				1, Instant.EPOCH, Map.of());
 	}
 

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.submarine.cluster.Cluster;
@@ -70,7 +71,7 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 					&& !"false".equals(member.attribute(ServiceRegistration.READY))) {
 				// Skip a member whose host name java.net.URI cannot parse, such as a
 				// name that contains '_', because callers could not reach that member.
-				member.uri()
+				Optional.ofNullable(member.uri())
 					.filter((uri) -> uri.getHost() != null)
 					.ifPresent((uri) -> instances.add(new Instance(member, service, uri)));
 			}

@@ -118,7 +118,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		details.put("committedIndex", stats.committedIndex());
 		details.put("appliedIndex", stats.appliedIndex());
 		details.put("indexLag", Math.max(0, stats.committedIndex() - stats.appliedIndex()));
-		details.put("servers", view.servers().size());
+		details.put("voters", view.servers().size());
 		if (view.role() == RaftRole.LEADER) {
 			details.put("reachableServers", stats.reachableServers());
 		}

@@ -14,7 +14,7 @@ import java.util.Objects;
 
 import javax.sql.DataSource;
 
-import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.ClusterStartException;
 
 /**
  * Creates and checks the tables.

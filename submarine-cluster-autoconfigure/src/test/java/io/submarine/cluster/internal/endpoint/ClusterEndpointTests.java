@@ -205,7 +205,7 @@ class ClusterEndpointTests {
 	}
 
 	private static ClusterMember member(String id) {
-		return new ClusterMember(id, ClusterMember.Kind.SERVER, NAME, "a", 8080, Optional.empty(),
+		return new ClusterMember(id, ClusterMember.Kind.SERVER, NAME, "a", 8080, null,
 				ClusterMember.State.UP, 9, TIME, Map.of("zone", "x"));
 	}
 

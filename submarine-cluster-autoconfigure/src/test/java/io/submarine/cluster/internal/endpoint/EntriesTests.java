@@ -129,7 +129,7 @@ class EntriesTests {
 	void entryShowsItsExpirationTimeAndKeepsItWhenEdited() {
 		var entry = metadata.put("expiring", 1, WriteOptions.expireAfter(Duration.ofHours(1)));
 		assertThat(put("expiring", entry.modRevision(), "2", null).getStatus()).isEqualTo(200);
-		assertThat(json(ShowEntries.KEYS, "tree")).contains("\"expiresAt\":\"" + entry.expiresAt().orElseThrow());
+		assertThat(json(ShowEntries.KEYS, "tree")).contains("\"expiresAt\":\"" + entry.expiresAt());
 	}
 
 	@Test

@@ -75,7 +75,7 @@ class ClusterHealthIndicatorTests {
 					List.of(Map.of("address", "a:1", "id", 11, "voter", true, "reachable", true, "lag", 0L),
 							Map.of("address", "b:2", "voter", false, "reachable", false)));
 		assertThat(health.getDetails()).containsEntry("server",
-				Map.of("committedIndex", 10L, "appliedIndex", 7L, "indexLag", 3L, "servers", 0, "queueDepth", 4,
+				Map.of("committedIndex", 10L, "appliedIndex", 7L, "indexLag", 3L, "voters", 0, "queueDepth", 4,
 						"diskFreeBytes", 5000L, "lastSnapshot", "1970-01-01T00:00:00Z"));
 	}
 

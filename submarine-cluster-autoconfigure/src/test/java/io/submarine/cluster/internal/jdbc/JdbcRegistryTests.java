@@ -29,6 +29,7 @@ import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariDataSource;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.database.ClusterRow;
@@ -39,7 +40,6 @@ import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PgBouncer;

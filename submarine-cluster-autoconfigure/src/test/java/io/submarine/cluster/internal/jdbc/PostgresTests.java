@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariDataSource;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
-import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import org.junit.jupiter.api.AfterAll;

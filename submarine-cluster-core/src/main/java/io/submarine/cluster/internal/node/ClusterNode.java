@@ -21,6 +21,7 @@ import java.util.stream.StreamSupport;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;

@@ -11,11 +11,60 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends {@link ClusterServer} with the operations that the metrics, the health
- * indicator and the cluster endpoint need. Every server that this library creates
+ * Extends {@link ClusterServer} with the operations that only the library uses: starting,
+ * stopping and draining, and those for metrics, health and the cluster endpoint. Every server that this library creates
  * implements this interface. Implementations are thread-safe.
  */
-public interface MonitoredServer extends ClusterServer {
+public interface MonitoredServer extends ClusterServer, AutoCloseable {
+
+	/**
+	 * Starts this server. The server binds its port, opens its data directory and joins
+	 * the cluster. This method returns without waiting for other servers or for a Raft
+	 * leader. Does nothing if the server is already running.
+	 * @throws IllegalStateException if the server cannot be started. The message
+	 * describes the cause and how to fix it. No resources are left open
+	 */
+	void start();
+
+	/**
+	 * Stops this server gracefully. If the server is the Raft leader, it first transfers
+	 * leadership. It then closes its files and stops its threads. Does nothing if the
+	 * server is not running.
+	 * <p>
+	 * In database mode, the server also arranges for another instance to replace it as
+	 * a voter, and waits up to {@code spring.lifecycle.timeout-per-shutdown-phase} for
+	 * that membership change.
+	 */
+	void stop();
+
+	/**
+	 * Stops this server by calling {@link #stop()}.
+	 */
+	@Override
+	default void close() {
+		stop();
+	}
+
+	/**
+	 * Sets whether this server avoids being the Raft leader. The setting applies until
+	 * you change it or the server is stopped.
+	 * <p>
+	 * A server that avoids leadership transfers it as soon as another server is able to
+	 * take over. The server continues to vote and to store data, and it still acts as the
+	 * leader if no other server can. The fault tolerance of the cluster is therefore not
+	 * reduced.
+	 * @param avoid {@code true} to avoid leadership, or {@code false} to restore the
+	 * normal behavior
+	 * @throws IllegalStateException if the server is not running
+	 */
+	void avoidLeadership(boolean avoid);
+
+	/**
+	 * Returns whether this server {@linkplain #avoidLeadership avoids being the Raft
+	 * leader}.
+	 * @return {@code true} if the server is running and avoids leadership
+	 */
+	boolean avoidsLeadership();
 
 	/**
 	 * Collects the statistics of this server. This method does not contact other servers

@@ -37,7 +37,6 @@ import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataChange;
-import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
@@ -307,7 +306,7 @@ class ReplacedDataTests {
 
 		@Override
 		public void onNext(MetadataChange<String> change) {
-			this.entries.compute(change.key(), (key, before) -> change.entry().map(MetadataEntry::value).orElse(null));
+			this.entries.compute(change.key(), (key, before) -> change.value().orElse(null));
 		}
 
 		@Override

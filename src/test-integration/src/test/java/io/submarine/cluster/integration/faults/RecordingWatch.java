@@ -35,7 +35,7 @@ final class RecordingWatch implements WatchListener<MetadataChange<String>> {
 
 	@Override
 	public void onNext(MetadataChange<String> change) {
-		MetadataEntry<String> entry = change.entry().orElseThrow();
+		MetadataEntry<String> entry = change.entry();
 		this.history.watched(entry.key(), entry.value(), entry.version());
 		this.revisions.add(change.revision());
 		this.versions.computeIfAbsent(entry.key(), (key) -> new ConcurrentLinkedQueue<>()).add(entry.version());

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.LeaderChangedEvent;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.autoconfigure.ClusterCustomizer;
 import io.submarine.cluster.event.ClusterEvent;
@@ -13,7 +14,6 @@ import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;

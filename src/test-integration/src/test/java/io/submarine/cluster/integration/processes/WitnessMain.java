@@ -67,7 +67,7 @@ public class WitnessMain {
 
 		@Override
 		public void onNext(MetadataChange<String> change) {
-			System.out.println("watched " + change.entry().orElseThrow().value());
+			System.out.println("watched " + change.entry().value());
 		}
 
 		@Override

@@ -40,7 +40,7 @@ public final class NodeHandle {
 			if (FORBIDDEN_METHODS.contains(method.getName())) {
 				throw new UnsupportedOperationException(
 						("Node.%s must not be called directly, because it would bypass the cluster server. Use "
-								+ "ClusterMetadataTemplate to write data, and ClusterServer to start and stop the server.")
+								+ "ClusterMetadataTemplate to write data. The server starts and stops with the application.")
 							.formatted(method.getName()));
 			}
 			Node present = node.get();

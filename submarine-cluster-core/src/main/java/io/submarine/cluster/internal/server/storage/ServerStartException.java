@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.storage;
 
 import java.nio.file.Path;
 
+import io.submarine.cluster.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * its startup fails.
  * <p>
  * Callers embed the message in a longer text, so it must be a clause without a final
- * period.
+ * period. The action uses the property names of the {@code submarine-server} cluster.
  */
-public final class ServerStartException extends IllegalStateException {
+public final class ServerStartException extends ClusterStartException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -25,7 +26,7 @@ public final class ServerStartException extends IllegalStateException {
 	private volatile String cluster = "";
 
 	public ServerStartException(Problem problem, String message, @Nullable Throwable cause) {
-		super(message, cause);
+		super(message, problem.action, cause);
 		this.problem = problem;
 	}
 
@@ -67,14 +68,6 @@ public final class ServerStartException extends IllegalStateException {
 
 	public Problem problem() {
 		return this.problem;
-	}
-
-	/**
-	 * Returns instructions for fixing the problem. The instructions use the property
-	 * names of the {@code submarine-server} cluster.
-	 */
-	public String action() {
-		return this.problem.action;
 	}
 
 	/**

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -262,7 +261,7 @@ class ConsoleSetupTests {
 			ClusterMembers directory = mock(ClusterMembers.class);
 			willReturn(IntStream.range(1000, 2000)
 				.mapToObj((i) -> new ClusterMember("web-" + i, ClusterMember.Kind.CLIENT, real.name(), "host", 8080,
-						Optional.empty(), (i == 1777) ? ClusterMember.State.SUSPECT : ClusterMember.State.UP, i,
+						null, (i == 1777) ? ClusterMember.State.SUSPECT : ClusterMember.State.UP, i,
 						Instant.parse("2026-01-02T03:04:05Z"), Map.of()))
 				.toList()).given(directory).list();
 			Cluster cluster = mock(Cluster.class, delegatesTo(real));
