@@ -44,16 +44,25 @@ public final class Attempt {
 
 	private final Jobs jobs;
 
-	private final JobTimer timer;
+	private final Job job;
+
+	private final JobStore store;
+
+	private final JobPlanner planner;
+
+	private final JobProgress progress;
 
 	private final CompletableFuture<Optional<Start>> started = new CompletableFuture<>();
 
 	private final CompletableFuture<Result> ended = new CompletableFuture<>();
 
-	Attempt(Jobs jobs, JobTimer timer) {
+	Attempt(Jobs jobs, Job job, JobStore store, JobPlanner planner, JobProgress progress) {
 		this.jobs = jobs;
-		this.timer = timer;
-		this.dispatch = new Dispatch(jobs, timer, () -> timer.job.dispatcher().accept(this));
+		this.job = job;
+		this.store = store;
+		this.planner = planner;
+		this.progress = progress;
+		this.dispatch = new Dispatch(jobs, job, planner, progress, () -> job.dispatcher().accept(this));
 		var unused = this.finished.whenComplete((stored, failure) -> this.started.complete(Optional.empty()));
 	}
 
@@ -101,14 +110,14 @@ public final class Attempt {
 			return CompletableFuture.completedFuture(Optional.empty());
 		}
 		this.jobs.loop.execute(() -> {
-			if (!this.timer.isLeader()) {
+			if (!this.planner.isLeader()) {
 				this.finished.cancel(false);
 				return;
 			}
 			this.jobs.inFlight(this.finished);
 			var unused = this.jobs.locks
-				.withLock(LOCKS + this.timer.job.name(), Duration.ZERO, this.jobs.loop,
-						(lock) -> this.timer.store.read()
+				.withLock(LOCKS + this.job.name(), Duration.ZERO, this.jobs.loop,
+						(lock) -> this.store.read()
 							.thenComposeAsync((stored) -> storeStart(stored, lock), this.jobs.loop))
 				.whenComplete((stored, failure) -> {
 					if (failure == null) {
@@ -189,21 +198,21 @@ public final class Attempt {
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
 		return this.jobs.checksDataLoss
-				? this.timer.store.readDataLoss()
+				? this.store.readDataLoss()
 					.thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop)
 				: storeStart(stored, Instant.MIN, lock);
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, Instant dataLoss, ClusterLock lock) {
-		if (stored.record() == null || !this.timer.isLeader()) {
+		if (stored.record() == null || !this.planner.isLeader()) {
 			return CompletableFuture.completedFuture(stored);
 		}
-		Instant now = this.timer.now();
-		JobRecord next = this.timer.plan(stored, now, dataLoss, this.jobs.self.get(), lock.token());
+		Instant now = this.planner.now();
+		JobRecord next = this.planner.plan(stored, now, dataLoss, this.jobs.self.get(), lock.token());
 		if (next.equals(stored.record())) {
 			return CompletableFuture.completedFuture(stored);
 		}
-		return this.timer.store.replace(stored, next, now, lock.key(), lock::isHeld).thenComposeAsync((written) -> {
+		return this.store.replace(stored, next, now, lock.key(), lock::isHeld).thenComposeAsync((written) -> {
 			// Compare only the run, because an operator may already have changed the
 			// record again.
 			boolean recorded = next.isRunning() && Objects.equals(next.run(), written.run());
@@ -215,14 +224,15 @@ public final class Attempt {
 	private CompletableFuture<Stored> runAndStoreEnd(Stored before, Stored written, JobRecord record,
 			ClusterLock lock) {
 		JobRun run = Objects.requireNonNull(record.run());
-		this.timer.started(Objects.requireNonNull(before.record()), record, lock);
+		this.planner.started(Objects.requireNonNull(before.record()), record);
+		this.progress.started(lock, record.next());
 		this.started.complete(Optional.of(new Start(run, lock)));
 		return this.ended.thenComposeAsync((result) -> {
-			this.timer.ended();
-			Instant now = this.timer.now();
-			JobRecord last = this.timer.coverRun(record, now)
+			this.progress.ended();
+			Instant now = this.planner.now();
+			JobRecord last = this.planner.coverRun(record, now)
 				.endRun(now, result.outcome(), result.failure(), result.message())
-				.following(this.timer.job.schedule());
+				.following(this.job.schedule());
 			return storeEnd(written, run, last, now, lock).whenComplete((stored, failure) -> {
 				JobRun found = (failure == null) ? stored.run() : null;
 				if (found == null || found.token() != run.token() || found.outcome() != result.outcome()) {
@@ -246,7 +256,7 @@ public final class Attempt {
 		if (record == null || !run.equals(record.run())) {
 			return CompletableFuture.completedFuture(current);
 		}
-		return this.timer.store.replace(current, last.with(record.control()), now, null, lock::isHeld)
+		return this.store.replace(current, last.with(record.control()), now, null, lock::isHeld)
 			.thenComposeAsync((stored) -> storeEnd(stored, run, last, now, lock), this.jobs.loop);
 	}
 

@@ -42,7 +42,11 @@ final class Dispatch {
 
 	private final Jobs jobs;
 
-	private final JobTimer timer;
+	private final Job job;
+
+	private final JobPlanner planner;
+
+	private final JobProgress progress;
 
 	private final Runnable submission;
 
@@ -56,9 +60,11 @@ final class Dispatch {
 
 	private boolean resigned;
 
-	Dispatch(Jobs jobs, JobTimer timer, Runnable submission) {
+	Dispatch(Jobs jobs, Job job, JobPlanner planner, JobProgress progress, Runnable submission) {
 		this.jobs = jobs;
-		this.timer = timer;
+		this.job = job;
+		this.planner = planner;
+		this.progress = progress;
 		this.submission = submission;
 	}
 
@@ -92,7 +98,7 @@ final class Dispatch {
 		}
 		Duration delay = Collections.min(List.of(MAX_DELAY, Collections.max(List.of(MIN_DELAY, waited.dividedBy(4)))));
 		this.retry = this.jobs.loop.schedule(() -> submit(waited.plus(delay)), delay);
-		if (waited.compareTo(JobWatchdog.LIMIT) >= 0 && this.timer.isLeader()) {
+		if (waited.compareTo(JobWatchdog.LIMIT) >= 0 && this.planner.isLeader()) {
 			resign();
 			return;
 		}
@@ -110,7 +116,7 @@ final class Dispatch {
 				"Job '{}' cannot run because the task scheduler has not started it for {} s. This instance resigns from "
 						+ "election '{}' so that another instance can run the jobs, and becomes a candidate again when "
 						+ "the scheduler starts the task. Cause: {}",
-				this.timer.job.name(), JobWatchdog.LIMIT.toSeconds(), this.jobs.electionName(),
+				this.job.name(), JobWatchdog.LIMIT.toSeconds(), this.jobs.electionName(),
 				(this.failure != null) ? this.failure.toString()
 						: "The scheduler accepted the task. Check whether its TaskDecorator throws, blocks or skips "
 								+ "tasks, and whether a concurrency limit or thread limit has been reached.");
@@ -120,7 +126,7 @@ final class Dispatch {
 	void ifSchedulerIsBusy(Runnable task) {
 		this.jobs.loop.schedule(() -> {
 			if (!this.claimed.isDone() && this.spareThreads.tryAcquire()) {
-				this.timer.reportSpareThread();
+				this.progress.reportSpareThread();
 				this.jobs.spareThreads.execute(() -> runOnSpareThread(task));
 			}
 		}, THREAD_WAIT);
@@ -146,7 +152,7 @@ final class Dispatch {
 		// Rejections are expected while the application shuts down, so they are reported
 		// only if they last until this instance resigns.
 		if (!(cause instanceof RejectedExecutionException)) {
-			this.timer.reportFailure(cause);
+			this.progress.reportFailure(cause);
 		}
 	}
 

@@ -302,7 +302,7 @@ public final class Jobs {
 	 * so it keeps growing while that loop is stalled.
 	 */
 	public Duration overdue(String job) {
-		return longest(job, JobTimer::overdue);
+		return longest(job, JobProgress::overdue);
 	}
 
 	/**
@@ -310,13 +310,13 @@ public final class Jobs {
 	 * running.
 	 */
 	public Duration running(String job) {
-		return longest(job, JobTimer::running);
+		return longest(job, JobProgress::running);
 	}
 
-	private Duration longest(String job, Function<JobTimer, Duration> value) {
+	private Duration longest(String job, Function<JobProgress, Duration> value) {
 		return this.timers.stream()
 			.filter((timer) -> timer.job.name().equals(job))
-			.map(value)
+			.map((timer) -> value.apply(timer.progress))
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 	}

@@ -28,6 +28,10 @@
  * <li>Store the end time and the outcome, provided that the record still shows the run,
  * and release the lock.</li>
  * </ol>
+ * <p>
+ * An attempt never calls the timer, which only waits for the attempt's result. Both leave
+ * all decisions about due, missed and skipped runs to {@code JobPlanner}, access the record
+ * through {@code JobStore}, and report to {@code JobProgress}, which the metrics read.
  * <h2>Instructions</h2> {@code JobControl} and {@code DisabledJob} change the record with
  * a compare-and-set operation but without the lock, so a hung job can be paused.
  * {@code JobFeed} then wakes the timer. The write that starts a run also removes a

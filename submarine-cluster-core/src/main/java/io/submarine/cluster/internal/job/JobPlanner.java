@@ -1,0 +1,441 @@
+package io.submarine.cluster.internal.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.job.JobRecord.Control;
+import io.submarine.cluster.internal.job.JobStore.Stored;
+import io.submarine.cluster.internal.job.Jobs.Cause;
+import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobRun.Outcome;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides when one job is due and which run starts, and reports the runs that were missed,
+ * skipped or interrupted. The planner neither sends requests nor sets timers.
+ * {@link JobTimer} uses it to determine how long to wait, and {@link Attempt} uses it to
+ * compute the records to store. Accessed only on the {@link Jobs} loop.
+ */
+final class JobPlanner {
+
+	private static final Logger logger = Loggers.get(Jobs.class);
+
+	private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
+
+	/**
+	 * A run that starts later than this is logged as caught up.
+	 */
+	private static final Duration PUNCTUAL = Duration.ofSeconds(2);
+
+	private static final String MAY_HAVE_RUN = "The cluster may have lost recent writes in a takeover, so the job may "
+			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
+
+	private final Jobs jobs;
+
+	private final Job job;
+
+	private final JobProgress progress;
+
+	private final long addedAt;
+
+	/**
+	 * The current leadership, or null while this instance is not the leader of the job
+	 * election.
+	 */
+	private @Nullable Leadership leadership;
+
+	private Stored known = new Stored(null, null, false);
+
+	private long knownSince;
+
+	/**
+	 * This field and the next one track what has already been logged, so that retrying
+	 * after a failed write does not log the same warning again.
+	 */
+	private boolean interruptionReported;
+
+	private Instant reportedUntil = Instant.MIN;
+
+	JobPlanner(Jobs jobs, Job job, JobProgress progress) {
+		this.jobs = jobs;
+		this.job = job;
+		this.progress = progress;
+		this.addedAt = jobs.loop.clock().nanoTime();
+	}
+
+	Instant now() {
+		return this.job.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+	}
+
+	/**
+	 * Records the start or, if the argument is null, the end of a leadership.
+	 */
+	void lead(@Nullable BooleanSupplier holds) {
+		this.leadership = (holds != null) ? new Leadership(now(), holds) : null;
+	}
+
+	/**
+	 * Returns whether a leadership has started and its end has not been reported yet. Use
+	 * {@link #isLeader} to decide whether a run may start.
+	 */
+	boolean isElected() {
+		return this.leadership != null;
+	}
+
+	boolean isCurrentLeadership(@Nullable BooleanSupplier holds) {
+		return Objects.equals(holds, (this.leadership != null) ? this.leadership.holds : null);
+	}
+
+	/**
+	 * Returns whether this instance is still the leader of the job election. This method
+	 * checks the lease against the clocks instead of relying on leadership events,
+	 * because after a process pause the event that reports the loss arrives too late.
+	 */
+	boolean isLeader() {
+		return this.leadership != null && this.leadership.holds.getAsBoolean();
+	}
+
+	/**
+	 * Returns the record that was read or written most recently.
+	 */
+	Stored known() {
+		return this.known;
+	}
+
+	void know(Stored stored) {
+		if (!Objects.equals(stored.value(), this.known.value())) {
+			this.known = stored;
+			this.knownSince = this.jobs.loop.clock().nanoTime();
+			this.interruptionReported = false;
+			this.progress.recordChanged();
+		}
+	}
+
+	/**
+	 * Returns the time until the next scheduled or manual run, or null if there is none.
+	 * Also notes the pause and the schedule in the record, because {@link #plan} depends on
+	 * what this election leader has seen while it waited.
+	 */
+	@Nullable Duration planWait(JobRecord record, Instant now) {
+		currentLeadership().sawPause |= record.control().paused();
+		Duration left = (record.control().requested() != null) ? Duration.ZERO : untilDue(record, now);
+		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
+		return left;
+	}
+
+	/**
+	 * Returns whether an attempt must correct the record even if no run is due.
+	 */
+	boolean needsSettling(JobRecord record, Instant now) {
+		return record.isRunning() || record.control().needsSettling() || isAhead(record, now) || hasNewSchedule(record);
+	}
+
+	/**
+	 * Returns the time until the job is due, zero if it is due now, or null if it is
+	 * paused or will never be due again.
+	 */
+	private @Nullable Duration untilDue(JobRecord record, Instant now) {
+		Schedule schedule = this.job.schedule();
+		Instant next = (schedule instanceof Schedule.Once && !currentLeadership().hasRun) ? now : schedule.next(record);
+		if (next == null || record.control().paused()) {
+			return null;
+		}
+		Duration left = Duration.between(now, next);
+		Duration interval = schedule.interval();
+		if (interval != null) {
+			// Wait at most one interval, measured with the monotonic clock. Otherwise
+			// the job would be delayed if the local wall clock is behind the clock of
+			// the instance that recorded the last run.
+			left = Collections.min(List.of(left,
+					(record.scheduledRun() != null) ? interval.minus(since(this.knownSince)) : Duration.ZERO));
+		}
+		return Collections.max(List.of(left, schedule.initialDelay().minus(since(this.addedAt)), Duration.ZERO));
+	}
+
+	private Duration since(long nanos) {
+		return Duration.ofNanos(this.jobs.loop.clock().nanoTime() - nanos);
+	}
+
+	private Leadership currentLeadership() {
+		return Objects.requireNonNull(this.leadership);
+	}
+
+	private boolean isAhead(JobRecord record, Instant now) {
+		return this.job.schedule() instanceof Cron && record.coveredUntil().isAfter(now.plus(MAX_CLOCK_SKEW));
+	}
+
+	private boolean hasNewSchedule(JobRecord record) {
+		return !record.schedule().equals(this.job.schedule().toString());
+	}
+
+	/**
+	 * Computes the record that should replace the one that was read while holding the
+	 * job's lock, and reports any runs that were missed or interrupted.
+	 * @param dataLoss the time of the last takeover that may have lost writes
+	 * @return the new record, which is {@linkplain JobRecord#isRunning() marked as
+	 * running} if the job is due
+	 */
+	JobRecord plan(Stored stored, Instant now, Instant dataLoss, String instance, long token) {
+		know(stored);
+		JobRecord record = settle(Objects.requireNonNull(stored.record()), now).withElection(this.jobs.electionName());
+		// A time far in the future comes from a wrong clock, and would stop the job.
+		if (dataLoss.isBefore(now.plus(MAX_CLOCK_SKEW))) {
+			Instant until = Collections.min(List.of(dataLoss, now));
+			record = missUnrecorded(dropRequest(record, until), Objects.requireNonNull(stored.record()).control(),
+					until);
+		}
+		Schedule schedule = this.job.schedule();
+		if (!Duration.ZERO.equals(untilDue(record, now))) {
+			if (record.control().requested() != null) {
+				record = record
+					.startRun(new JobRun(now, now, null, Outcome.RUNNING, null, null, instance, token, true));
+			}
+			return record.following(schedule);
+		}
+		Instant planned = Objects.requireNonNullElse(schedule.next(record), now);
+		Duration interval = schedule.interval();
+		if (schedule instanceof Cron cron) {
+			planned = cron.last(planned, now);
+			boolean late = Duration.between(planned, currentLeadership().since).compareTo(this.jobs.maxDelay) > 0;
+			record = miss(cron, record, late ? planned : planned.minusMillis(1), late).covering(planned);
+			if (late) {
+				return record.following(schedule);
+			}
+		}
+		else if (interval == null || record.scheduledRun() == null || planned.isAfter(now)
+				|| !planned.plus(interval).isAfter(now)) {
+			// Restart the schedule from now, to avoid a burst of catch-up runs.
+			planned = now;
+		}
+		return record.startRun(new JobRun(planned, now, null, Outcome.RUNNING, null, null, instance, token, false))
+			.following(schedule);
+	}
+
+	/**
+	 * Corrects a stored record before the next run is planned. Handles a run that was
+	 * interrupted, a record that is too far ahead of the local clock, and a changed
+	 * schedule.
+	 */
+	private JobRecord settle(JobRecord found, Instant now) {
+		JobRecord record = found;
+		JobRun run = record.run();
+		if (run != null && record.isRunning()) {
+			record = record.endRun(null, Outcome.INTERRUPTED, null, null).plusMissed(1);
+			if (!this.interruptionReported) {
+				this.interruptionReported = true;
+				this.jobs.missed(record.name(), Cause.INTERRUPTED, 1);
+				logger.warn("Job '{}' was interrupted during its run scheduled for {}. Instance {} terminated or "
+						+ "lost the job's lock before it recorded the end of the run. The run will not be retried, "
+						+ "so check whether its work was completed.", record.name(), run.planned(), run.instance());
+			}
+		}
+		if (isAhead(record, now)) {
+			logger.warn("Job '{}' is recorded as having run up to {}, but the clock of this instance shows {}. "
+					+ "The job continues from the current time, so a scheduled run may be executed twice. "
+					+ "Check the clocks of all instances.", record.name(), record.coveredUntil(), now);
+			record = record.withCoveredUntil(now);
+			this.reportedUntil = Instant.MIN;
+		}
+		if (hasNewSchedule(record)) {
+			if (currentLeadership().sawOwnSchedule) {
+				logger.warn("Job '{}' has the schedule '{}' on this instance, but the schedule '{}' on another "
+						+ "instance that has a different set of jobs. The job runs on both schedules until one of "
+						+ "the two instances stops.", record.name(), this.job.schedule(), record.schedule());
+			}
+			else {
+				logger.info("Job '{}' now uses the schedule '{}' instead of '{}'", record.name(), this.job.schedule(),
+						record.schedule());
+			}
+			// Past occurrences of the new schedule were never planned, so they must not
+			// be caught up or reported as missed.
+			Instant next = record.next();
+			if (next == null || next.isAfter(currentLeadership().since)) {
+				record = record.covering(currentLeadership().since);
+			}
+		}
+		return skipWhileOff(record, now);
+	}
+
+	private static JobRecord dropRequest(JobRecord record, Instant dataLoss) {
+		Instant requested = record.control().requested();
+		if (requested == null || !requested.isBefore(dataLoss)) {
+			return record;
+		}
+		logger.warn("Job '{}' does not start the manual run that was requested at {}. {}", record.name(), requested,
+				MAY_HAVE_RUN);
+		return record.with(record.control().withoutRequest());
+	}
+
+	/**
+	 * Counts the runs that were due before a possible data loss as missed. They may have
+	 * started although the restored record does not show them.
+	 * @param control the stored instructions, before they were settled
+	 */
+	private JobRecord missUnrecorded(JobRecord record, Control control, Instant dataLoss) {
+		Schedule schedule = this.job.schedule();
+		Instant due = schedule.next(record);
+		if (due == null || due.isAfter(dataLoss)) {
+			return record;
+		}
+		if (schedule instanceof Cron cron) {
+			return reportUnrecorded(record, due, dataLoss, cron.count(record.coveredUntil(), dataLoss))
+				.covering(dataLoss);
+		}
+		Duration overdue = Duration.between(due, dataLoss);
+		if (control.isOff()
+				|| overdue.compareTo((record.scheduledRun() != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
+			return record;
+		}
+		// An interval is measured from the last run, so record the latest run that may
+		// have started. Its outcome is unknown, as after a crash.
+		Instant last = dataLoss;
+		if (schedule instanceof Schedule.FixedRate rate && !rate.interval().isZero()) {
+			last = due.plus(rate.interval().multipliedBy(overdue.dividedBy(rate.interval())));
+		}
+		return reportUnrecorded(record, due, dataLoss, 1)
+			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", 0, false))
+			.with(record.control());
+	}
+
+	private JobRecord reportUnrecorded(JobRecord record, Instant due, Instant dataLoss, int count) {
+		if (dataLoss.isAfter(this.reportedUntil)) {
+			this.reportedUntil = dataLoss;
+			this.jobs.missed(record.name(), Cause.LATE, count);
+			logger.warn("Job '{}' does not catch up the runs that were due from {} to {}. {}", record.name(), due,
+					dataLoss, MAY_HAVE_RUN);
+		}
+		return record.plusMissed(count);
+	}
+
+	/**
+	 * Skips the cron runs that were due while the job was paused or disabled.
+	 */
+	private JobRecord skipWhileOff(JobRecord found, Instant now) {
+		JobRecord record = found;
+		Control control = record.control();
+		Leadership current = currentLeadership();
+		Instant resumed = control.resumed();
+		if (control.paused() || resumed != null) {
+			// A leader that has seen the pause learns of its end immediately, so it does
+			// not have to rely on the clock of the operator's instance.
+			boolean untilNow = resumed == null || current.sawPause || resumed.isAfter(now);
+			record = skip(record, untilNow ? now : Objects.requireNonNull(resumed), "the job was paused");
+		}
+		else {
+			current.sawPause = false;
+		}
+		// If no run was due while the job was disabled, an earlier run was missed in an
+		// outage and is handled as usual.
+		Instant disabled = control.disabled();
+		if (disabled != null && this.job.schedule() instanceof Cron cron
+				&& cron.first(disabled, current.since) != null) {
+			record = skip(record, current.since, "the job was disabled");
+		}
+		return record.with(control.settled());
+	}
+
+	private JobRecord miss(Cron cron, JobRecord record, Instant until, boolean late) {
+		Instant from = Collections.max(List.of(record.coveredUntil(), this.reportedUntil));
+		int count = cron.count(from, until);
+		if (count > 0) {
+			this.reportedUntil = until;
+			this.jobs.missed(record.name(), Cause.LATE, count);
+			logger.warn("Job '{}' has missed {}. {}", record.name(), describe(cron, from, until, count),
+					late ? ("No instance was able to run the job within the maximum delay of %s s "
+							+ "(submarine.cluster.jobs.max-delay).")
+						.formatted(this.jobs.maxDelay.toSeconds())
+							: "The job could not start on time, and only the most recent run is caught up.");
+		}
+		return record.plusMissed(cron.count(record.coveredUntil(), until));
+	}
+
+	/**
+	 * Notes that the start of a planned run has been stored, and determines when the
+	 * following run is due.
+	 */
+	void started(JobRecord before, JobRecord record) {
+		JobRun run = Objects.requireNonNull(record.run());
+		if (run.manual()) {
+			logger.info("Job '{}' starts a manual run", record.name());
+		}
+		else {
+			reportCatchUp(before, run);
+		}
+		this.progress.notDue();
+		Instant next = record.next();
+		if (this.leadership != null) {
+			this.leadership.hasRun |= !run.manual();
+			if (next != null && !record.control().paused()) {
+				this.progress.dueIn(Duration.between(now(), next));
+			}
+		}
+	}
+
+	private void reportCatchUp(JobRecord before, JobRun run) {
+		Instant due = run.planned();
+		if (this.job.schedule().interval() != null) {
+			if (before.scheduledRun() == null || before.control().isOff()) {
+				return;
+			}
+			due = Objects.requireNonNull(this.job.schedule().next(before));
+		}
+		if ((this.leadership != null && due.isBefore(this.leadership.since))
+				|| due.plus(PUNCTUAL).isBefore(run.started())) {
+			logger.info("Job '{}' is catching up its run scheduled for {}, which could not start on time",
+					before.name(), due);
+		}
+	}
+
+	/**
+	 * Skips the cron runs that became due while the job was running, as Spring's
+	 * scheduler does.
+	 */
+	JobRecord coverRun(JobRecord record, Instant end) {
+		return skip(record, end, "the previous run was still in progress");
+	}
+
+	private JobRecord skip(JobRecord record, Instant end, String reason) {
+		if (this.job.schedule() instanceof Cron cron) {
+			int count = cron.count(record.coveredUntil(), end);
+			if (count > 0) {
+				logger.info("Job '{}' skips {} because {}", record.name(),
+						describe(cron, record.coveredUntil(), end, count), reason);
+			}
+		}
+		return record.covering(end);
+	}
+
+	private static String describe(Cron cron, Instant from, Instant until, int count) {
+		Instant first = Objects.requireNonNull(cron.first(from, until));
+		return (count == 1) ? "its run scheduled for " + first : "its %s%s runs scheduled from %s to %s"
+			.formatted(count, (count == Cron.MAX_COUNT) ? " or more" : "", first, cron.last(first, until));
+	}
+
+	private static final class Leadership {
+
+		private final Instant since;
+
+		private final BooleanSupplier holds;
+
+		private boolean hasRun;
+
+		private boolean sawPause;
+
+		private boolean sawOwnSchedule;
+
+		Leadership(Instant since, BooleanSupplier holds) {
+			this.since = since;
+			this.holds = holds;
+		}
+
+	}
+
+}
