@@ -277,7 +277,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	/**
 	 * Runs a task after a transaction completes. This code is in a separate class because
-	 * spring-tx is an optional dependency.
+	 * spring-tx is an optional dependency. {@code AfterCommit} is not suitable, because a
+	 * cache must also be corrected after a rollback.
 	 */
 	private static final class AfterTransaction implements TransactionSynchronization {
 

@@ -11,12 +11,14 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Runs non-blocking actions after the current Spring transaction has committed. Requires
+ * Runs actions in order after the current Spring transaction has committed. Requires
  * spring-tx on the classpath.
  * <p>
  * The actions run in {@code afterCompletion}, because Spring skips the remaining
- * {@code afterCommit} callbacks if one of them fails. Failures are logged, because a
- * caller that received an exception would assume a rollback.
+ * {@code afterCommit} callbacks if one of them fails, and because those callbacks may add
+ * actions. Failures are logged, because a
+ * caller that received an exception would assume a rollback and might repeat a committed
+ * transaction.
  */
 public final class AfterCommit implements TransactionSynchronization {
 
@@ -31,11 +33,18 @@ public final class AfterCommit implements TransactionSynchronization {
 	}
 
 	/**
-	 * Adds an action to the current transaction.
+	 * Adds a non-blocking task to the current transaction.
 	 * @param what a description that completes the sentence "Failed to ..."
 	 */
-	public static void run(String what, Runnable action) {
-		current().actions.add(new Action(what, action));
+	public static void run(String what, Runnable task) {
+		add(new Task(what, task));
+	}
+
+	/**
+	 * Adds an action to the current transaction.
+	 */
+	public static void add(Action action) {
+		current().actions.add(action);
 	}
 
 	private static AfterCommit current() {
@@ -49,7 +58,10 @@ public final class AfterCommit implements TransactionSynchronization {
 		return created;
 	}
 
-	/** Runs after local cache evictions, but before locks are released. */
+	/**
+	 * Runs after local cache evictions, but before locks are released and before
+	 * transactional event listeners publish later events.
+	 */
 	@Override
 	public int getOrder() {
 		return HIGHEST_PRECEDENCE + 1;
@@ -69,23 +81,57 @@ public final class AfterCommit implements TransactionSynchronization {
 
 	@Override
 	public void afterCompletion(int status) {
-		for (Action action : this.actions) {
-			if (status == STATUS_UNKNOWN) {
-				logger.error("Failed to {} because the outcome of the database transaction is unknown", action.what());
+		if (status == STATUS_COMMITTED) {
+			// The caller still occupies a database connection, so it waits for at most
+			// one timeout if the cluster is unavailable.
+			boolean mayBlock = true;
+			for (Action action : this.actions) {
+				mayBlock &= action.committed(mayBlock);
 			}
-			else if (status == STATUS_COMMITTED) {
-				try {
-					action.task().run();
-				}
-				catch (RuntimeException ex) {
-					logger.error("Failed to {} after the commit. The database transaction remains committed.",
-							action.what(), ex);
-				}
-			}
+		}
+		else if (status == STATUS_UNKNOWN) {
+			this.actions.forEach(Action::outcomeUnknown);
 		}
 	}
 
-	private record Action(String what, Runnable task) {
+	/**
+	 * Work that depends on the commit. Implementations log failures instead of throwing.
+	 */
+	public interface Action {
+
+		/**
+		 * Performs the work.
+		 * @param mayBlock whether the action may wait for the cluster
+		 * @return false if the action found that the cluster is unavailable
+		 */
+		boolean committed(boolean mayBlock);
+
+		/**
+		 * Reports that the work is skipped although the transaction may have committed.
+		 */
+		void outcomeUnknown();
+
+	}
+
+	private record Task(String what, Runnable task) implements Action {
+
+		@Override
+		public boolean committed(boolean mayBlock) {
+			try {
+				this.task.run();
+			}
+			catch (RuntimeException ex) {
+				logger.error("Failed to {} after the commit. The database transaction remains committed.", this.what,
+						ex);
+			}
+			return true;
+		}
+
+		@Override
+		public void outcomeUnknown() {
+			logger.error("Failed to {} because the outcome of the database transaction is unknown", this.what);
+		}
+
 	}
 
 }

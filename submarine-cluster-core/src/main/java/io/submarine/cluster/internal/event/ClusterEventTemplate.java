@@ -13,6 +13,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.event.PublishedEvent;
+import io.submarine.cluster.internal.caller.AfterCommit;
 import io.submarine.cluster.internal.caller.CallSiteWarning;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
@@ -140,7 +141,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private PublishedEvent defer(EventMessage message, boolean blocking) {
-		DeferredEvents.add(this, message, blocking);
+		AfterCommit.add(new DeferredEvent(this, message, blocking));
 		return new PublishedEvent(message.id(), 0);
 	}
 
