@@ -46,8 +46,8 @@ import org.springframework.context.annotation.Primary;
  * The {@code submarine.server.addr} property configures the {@code submarine-server}
  * cluster. If the property contains a server list, an instance that has one of the listed
  * addresses is a server, and all other instances are clients. If the property contains
- * {@code dns:} followed by a DNS name, the instances discover each other through DNS.
- * With {@code database:} followed by a name, they use the application's database instead
+ * {@code database:} followed by a name, the instances find each other through the
+ * application's database
  * (see {@link ClusterDataSource}). Some of them become servers, and the rest are
  * standbys. The {@code workbench.server.addr} property configures the
  * {@code workbench-server} cluster in the same way. If neither property is set, the
@@ -62,7 +62,7 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnCluster
 @Import(ClusterPropertiesConfiguration.class)
-@ImportRuntimeHints(DatabaseMode.Hints.class)
+@ImportRuntimeHints(DatabaseSetup.Hints.class)
 public final class ClusterAutoConfiguration {
 
 	private static final String SUBMARINE = "submarine.cluster";
@@ -158,19 +158,14 @@ public final class ClusterAutoConfiguration {
 
 	@Bean("submarine.clusterFactory")
 	ClusterFactory clusterFactory(ConfigurableApplicationContext context, ClusterCloser closer,
-			ClusterEventListeners listeners, ReadinessProbeCheck probeCheck) {
-		return new ClusterFactory(context, closer, listeners, probeCheck);
+			ClusterEventListeners listeners) {
+		return new ClusterFactory(context, closer, listeners);
 	}
 
 	@Bean("submarine.applicationAvailability")
 	@ConditionalOnMissingBean(ApplicationAvailability.class)
-	ClusterAvailability applicationAvailability(ObjectProvider<ClusterNode> clusters, ReadinessProbeCheck probeCheck) {
-		return new ClusterAvailability(() -> clusters.stream().allMatch(ClusterNode::isReady), probeCheck::probed);
-	}
-
-	@Bean("submarine.readinessProbeCheck")
-	ReadinessProbeCheck readinessProbeCheck() {
-		return new ReadinessProbeCheck();
+	ClusterAvailability applicationAvailability(ObjectProvider<ClusterNode> clusters) {
+		return new ClusterAvailability(() -> clusters.stream().allMatch(ClusterNode::isReady));
 	}
 
 	@Bean("submarine.clusterLifecycle")
@@ -194,7 +189,7 @@ public final class ClusterAutoConfiguration {
 	}
 
 	@Bean("submarine.clusterRegistration")
-	ClusterLifecycle clusterRegistration(ListableBeanFactory beans, ReadinessProbeCheck probeCheck) {
+	ClusterLifecycle clusterRegistration(ListableBeanFactory beans) {
 		// Only a SpringApplication calls application runners and then publishes an
 		// ApplicationReadyEvent. We detect it by its ApplicationArguments bean. A
 		// SpringApplication that created a parent context is ignored, because the events
@@ -205,10 +200,7 @@ public final class ClusterAutoConfiguration {
 			if (!announcesReadiness) {
 				cluster.applicationReady();
 			}
-		}, (cluster) -> {
-			probeCheck.check();
-			return cluster.leave();
-		});
+		}, ClusterNode::leave);
 	}
 
 	@Bean("submarine.clusterReadiness")

@@ -25,24 +25,12 @@ final class ClusterAvailability extends ApplicationAvailabilityBean {
 
 	private final BooleanSupplier joined;
 
-	private final Runnable onProbe;
-
 	/**
 	 * Creates the bean.
 	 * @param joined returns whether this instance has joined all of its clusters
-	 * @param onProbe called whenever the readiness state is queried
 	 */
-	ClusterAvailability(BooleanSupplier joined, Runnable onProbe) {
+	ClusterAvailability(BooleanSupplier joined) {
 		this.joined = joined;
-		this.onProbe = onProbe;
-	}
-
-	@Override
-	public <S extends AvailabilityState> @Nullable S getState(Class<S> stateType) {
-		if (stateType.equals(ReadinessState.class)) {
-			this.onProbe.run();
-		}
-		return super.getState(stateType);
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +44,6 @@ import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
@@ -83,20 +80,12 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	private final DeploymentCheck deployment;
 
-	private final ReadinessProbeCheck probeCheck;
-
-	/**
-	 * Whether a missing readiness probe can cause the loss of all data.
-	 */
-	private volatile boolean needsProbe;
-
 	/**
 	 * Names of the clusters for which this factory has created a {@link ClusterNode}.
 	 */
 	private final Set<String> created = ConcurrentHashMap.newKeySet();
 
-	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners,
-			ReadinessProbeCheck probeCheck) {
+	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners) {
 		this.context = context;
 		this.environment = context.getEnvironment();
 		this.closer = closer;
@@ -112,9 +101,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		this.serializer = context.getBeanProvider(MetadataSerializer.class)
 			.getIfAvailable(() -> new JsonMetadataSerializer(this.mapper));
 		this.eventTypes = EventTypes.of(context);
-		this.deployment = new DeploymentCheck(this.environment, new Container(Path.of("/")),
-				LocalAddresses.ofThisMachine());
-		this.probeCheck = probeCheck;
+		this.deployment = new DeploymentCheck(this.environment, new Container(Path.of("/")));
 	}
 
 	/**
@@ -172,14 +159,6 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	 */
 	void applicationReady() {
 		this.context.getBeansOfType(ClusterNode.class).values().forEach(ClusterNode::applicationReady);
-		if (this.needsProbe && this.context.getBeanNamesForType(ClusterAvailability.class).length > 0
-				&& Platform.hasHealthEndpoint(this::hasClass)) {
-			this.probeCheck.expectProbe(Scheduler.SYSTEM);
-		}
-	}
-
-	private boolean hasClass(String name) {
-		return ClassUtils.isPresent(name, this.context.getClassLoader());
 	}
 
 	/**
@@ -207,8 +186,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	ClusterNode create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
-		ProcessRole processRole = ProcessRoleResolver.claimRoleIn(name, this.environment, properties, this.closer);
-		this.deployment.rejectUnsupportedPlatform(name, processRole);
+		ModeSetup setup = ModeSetup.of(name, this.environment, properties);
+		ProcessRole processRole = setup.claimRole(this.closer);
 		// OnClusterCondition also checks the libraries, but conditions are not evaluated
 		// at runtime in an AOT-processed application.
 		SupportedLibraries.check();
@@ -216,34 +195,25 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			SupportedLibraries.checkForServer();
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
-		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name),
-				this.context.getBeanProvider(SslBundles.class).getIfAvailable(),
-				DatabaseMode.poller(name, processRole, properties, this.context));
+		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
 		Path data = processRole.server()
-				? this.closer.add(DataDirectoryChoice.of(name, processRole, properties, this.application)).path()
+				? this.closer.add(setup.dataDirectory(processRole, this.application)).path()
 				: null;
 		String clientName = clientName();
-		ClusterNode node = new ClusterNode(settings.node(data, clientName, stopTimeout()),
-				new SpringBeans(name, processRole, properties, settings, data, clientName), this.closer::add);
+		ClusterNode node = new ClusterNode(settings.node(data, clientName), settings.mode(),
+				new SpringBeans(name, setup, properties, settings, data, clientName), this.closer::add);
 		node.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, node.events());
 		}
-		InstanceRole.warnOfMistakes(name, processRole, properties, this.environment);
+		setup.warnOfMistakes(processRole, data, this.deployment);
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
 			exitIfListedLater(name, processRole, properties, node);
 		}
-		this.deployment.check(name, processRole, properties, data);
-		if (processRole.dnsDiscovery() && processRole.server() && properties.ephemeral()
-				&& new Platform(this.environment).isKubernetes()) {
-			this.needsProbe = true;
-		}
 		this.created.add(node.name());
-		// In database mode, starting the cluster creates beans such as the DataSource,
-		// which must not happen on a background thread.
-		if (!endsOnRefresh() && processRole.database() == null) {
+		if (!endsOnRefresh()) {
 			node.startInBackground();
 		}
 		return node;
@@ -258,12 +228,6 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			.of(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME, DefaultLifecycleProcessor.EXIT_PROPERTY_NAME)
 			.map(SpringProperties::getProperty)
 			.anyMatch(DefaultLifecycleProcessor.ON_REFRESH_VALUE::equalsIgnoreCase);
-	}
-
-	private Duration stopTimeout() {
-		return Binder.get(this.environment)
-			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-			.orElse(Duration.ofSeconds(30));
 	}
 
 	private void exitIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
@@ -333,7 +297,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 		private final ClusterName name;
 
-		private final ProcessRole role;
+		private final ModeSetup setup;
 
 		private final ClusterProperties properties;
 
@@ -343,10 +307,10 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 		private final String clientName;
 
-		SpringBeans(ClusterName name, ProcessRole role, ClusterProperties properties, EngineSettings settings,
+		SpringBeans(ClusterName name, ModeSetup setup, ClusterProperties properties, EngineSettings settings,
 				@Nullable Path data, String clientName) {
 			this.name = name;
-			this.role = role;
+			this.setup = setup;
 			this.properties = properties;
 			this.settings = settings;
 			this.data = data;
@@ -360,7 +324,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 		@Override
 		public LocalMember member(@Nullable ClusterServer server) {
-			return new LocalMember(this.name, this.role, this.properties.member(), server,
+			return new LocalMember(this.name, this.setup, this.properties.member(), server,
 					ClusterFactory.this.application, this.clientName, ClusterFactory.this.environment,
 					ClusterFactory.this.context.getBeanProvider(ClusterMemberCustomizer.class));
 		}
@@ -396,11 +360,6 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		@Override
 		public CompletableFuture<Void> listenersPositioned() {
 			return ClusterFactory.this.listeners.positioned(this.name.cluster());
-		}
-
-		@Override
-		public boolean isReadyWhenStarted() {
-			return new Platform(ClusterFactory.this.environment).isReadyWhenStarted(ClusterFactory.this::hasClass);
 		}
 
 		@Override

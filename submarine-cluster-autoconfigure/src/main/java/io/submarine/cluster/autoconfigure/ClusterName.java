@@ -91,7 +91,7 @@ enum ClusterName {
 	 * properties that it does not set from the submarine cluster, with three exceptions.
 	 * It never inherits {@code restore-from} or the port in {@code bind-address}, and it
 	 * does not inherit {@code self} if that address is only valid in the submarine
-	 * cluster. The defaults of the {@link Platform} apply last.
+	 * cluster.
 	 */
 	private Binder binder(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
@@ -105,7 +105,6 @@ enum ClusterName {
 			sources.add(new MapConfigurationPropertySource(bindHostOfSubmarine(environment)));
 			sources.addAll(inherited);
 		}
-		sources.add(new MapConfigurationPropertySource(new Platform(environment).defaults(this)));
 		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
 	}
 
@@ -115,7 +114,7 @@ enum ClusterName {
 	 */
 	private static Map<String, Object> bindHostOfSubmarine(Environment environment) {
 		String bind = Binder.get(environment).bind(SUBMARINE.property("bind-address"), String.class).orElse("");
-		return (InstanceRole.hasPort(bind) && SUBMARINE.isWanted(environment))
+		return (ServerAddresses.hasPort(bind) && SUBMARINE.isWanted(environment))
 				? Map.of(WORKBENCH.property("bind-address"), bind.strip().replaceAll("^\\[|]?:\\d+$", "")) : Map.of();
 	}
 
@@ -128,11 +127,10 @@ enum ClusterName {
 	}
 
 	private boolean isListed(Environment environment, String self) {
-		if (ServerAddresses.isName(environment, this.addressProperty)
-				|| ServerAddresses.databaseName(environment, this.addressProperty) != null) {
-			// With DNS discovery, inherit 'self' only if it has no port. The instance
+		if (ServerAddresses.databaseName(environment, this.addressProperty) != null) {
+			// In database mode, inherit 'self' only if it has no port. The instance
 			// has the same host in both clusters, but a different port.
-			return StringUtils.hasText(self) && !InstanceRole.hasPort(self);
+			return StringUtils.hasText(self) && !ServerAddresses.hasPort(self);
 		}
 		return StringUtils.hasText(self) && ServerAddresses.read(environment, this.addressProperty)
 			.contains(ServerAddresses.parse(SUBMARINE.property("self"), self));

@@ -19,40 +19,26 @@ import org.springframework.util.unit.DataSize;
  * @param enabled Whether this instance takes part in the cluster.
  * @param role Role of this instance. With a server list, 'auto' makes the instance a
  * server if exactly one listed address belongs to this machine, and a client otherwise.
- * With 'server', startup fails if the instance is not one of the listed servers. With DNS
- * discovery or database mode, both 'auto' and 'server' allow the instance to become a
+ * With 'server', startup fails if the instance is not one of the listed servers. In database mode, both 'auto' and 'server' allow the instance to become a
  * server. With 'client', the instance is always a client and stores no data.
  * @param self Address at which other instances reach this instance. With a server list,
  * it selects which of the listed servers this instance is, and is required if several or
- * none of the listed addresses belong to this machine. With DNS discovery, it defaults to
- * an address of this machine. The same applies in database mode, where the port defaults
+ * none of the listed addresses belong to this machine. In database mode, it defaults to
+ * an address of this machine, and the port defaults
  * to the first free port from 6060.
- * @param serverCount Target number of servers with DNS discovery or database mode. If there
+ * @param serverCount Target number of servers in database mode. If there
  * are fewer instances, all of them are servers. Additional instances are standbys. The
  * value configured on the Raft leader applies to the whole cluster.
- * @param zone Name of the machine or availability zone in which this instance runs. With
- * DNS discovery or database mode, the cluster prefers instances in different zones when
+ * @param zone Name of the machine or availability zone in which this instance runs. In database mode, the cluster prefers instances in different zones when
  * it promotes standbys to servers.
- * @param ephemeral Whether an instance permanently loses its data directory when it is
- * removed from DNS, as in a Kubernetes Deployment. If enabled, the remaining instances
- * recover the cluster automatically after a majority of the servers has been removed from
- * DNS, which can lose data. Only applies to DNS discovery. On Kubernetes, the default is
- * true unless the pod belongs to a StatefulSet.
- * @param bootstrapDelay Time for which all instances must have been running before they
- * bootstrap or recover a cluster with DNS discovery. Set it to at least the longest time
- * for which DNS responses are cached. Otherwise, a new instance that reuses the IP
- * address of an earlier instance can mistake an outdated DNS response for a current one.
- * On Kubernetes, the default is 40 seconds.
  * @param bindAddress Host name or IP address, optionally followed by a port, on which
- * this server listens. With a server list, defaults to this server's listed address. With
- * DNS discovery or database mode, defaults to all network interfaces. Specify a port only
+ * this server listens. With a server list, defaults to this server's listed address. In database mode, defaults to all network interfaces. Specify a port only
  * if the port in 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a
  * different port, as with Docker's published ports.
  * @param dataDir Directory in which this server stores its data. It must not be shared
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
- * cluster restores its initial data. Ignored if any listed server already has data. With
- * DNS discovery, all instances must name the same data. In database mode, it applies only
+ * cluster restores its initial data. Ignored if any listed server already has data. In database mode, it applies only
  * to the first bootstrap. The workbench cluster does not inherit this property.
  * @param environment Name of the deployment environment, such as 'production'. Instances
  * with different environment names do not connect to each other. A server records the
@@ -66,13 +52,12 @@ import org.springframework.util.unit.DataSize;
  * server. Below half of this value, the server rejects writes.
  * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
  * leader after this time, the application fails to start. Set to 0 to start without
- * waiting. With DNS discovery, a server or standby always waits for up to twice the
- * heartbeat timeout plus the bootstrap delay, but that wait does not cause startup to
+ * waiting. In database mode, a server or standby always waits for up to twice the
+ * heartbeat timeout plus the duration of a takeover, but that wait does not cause startup to
  * fail.
  * @param startupTimeout Maximum time for which calls wait for the cluster while the
  * application is starting, for example in a PostConstruct method or an application
- * runner. The time is measured from the first such call. With DNS discovery, the
- * bootstrap delay is added to it. In database mode, the time that a takeover can take is
+ * runner. The time is measured from the first such call. In database mode, the time that a takeover can take is
  * added. Set to 0 to use only the operation timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
@@ -113,8 +98,7 @@ import org.springframework.util.unit.DataSize;
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
-		@DefaultValue("3") int serverCount, @Nullable String zone, @DefaultValue("false") boolean ephemeral,
-		@DefaultValue("0") Duration bootstrapDelay, @Nullable String bindAddress, @Nullable Path dataDir,
+		@DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress, @Nullable Path dataDir,
 		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
 		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
@@ -460,7 +444,7 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		 * instance and the trusted certificate authorities.
 		 * @param serverNames Host names that identify a certificate as belonging to a
 		 * server, such as '*.example.com'. Defaults to each server's host in the server
-		 * list, or to the DNS name when DNS discovery is used. Required for mutual TLS in
+		 * list. Required for mutual TLS in
 		 * database mode.
 		 */
 		record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {

@@ -51,8 +51,7 @@ final class ClusterPropertiesConfiguration {
 	 * Server addresses of the submarine cluster.
 	 *
 	 * @param addr Addresses of the servers of the 'submarine-server' cluster. Specify a
-	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', a
-	 * single name for DNS discovery, such as 'dns:shop-cluster', or a name for database
+	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', or a name for database
 	 * mode, such as 'database:shop'. The default port is 6060. If no cluster has
 	 * addresses, the application runs as a single-instance cluster.
 	 */

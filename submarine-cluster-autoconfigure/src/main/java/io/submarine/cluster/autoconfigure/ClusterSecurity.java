@@ -35,49 +35,83 @@ final class ClusterSecurity {
 	private final @Nullable SslBundles bundles;
 
 	/**
-	 * Supplies the secret from the database, or is {@code null} unless database mode is
-	 * used.
+	 * The address on which the server listens, or {@code null} for a client.
 	 */
-	private final @Nullable Supplier<List<String>> generated;
+	private final @Nullable ServerAddress bind;
 
 	ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles,
-			@Nullable Supplier<List<String>> generated) {
-		this.generated = generated;
+			@Nullable ServerAddress bind) {
+		this.bind = bind;
 		this.name = name;
 		this.properties = properties;
 		this.bundles = bundles;
 	}
 
-	ConnectionSecurity decide(List<ServerAddress> servers, boolean dnsDiscovery, @Nullable ServerAddress bind) {
-		boolean secret = !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
-		Mode mode = this.properties.mode();
-		boolean certificates = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
-		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
-			checkJava(Runtime.version());
-			ServerNames names = names(servers, dnsDiscovery);
-			return new MutualTls(tls(), names);
+	ConnectionSecurity forServerList(List<ServerAddress> servers) {
+		if (!usesCertificates()) {
+			return configuredSecretOrNone();
 		}
-		if (this.generated != null && !secret && mode != Mode.NONE) {
+		List<String> names = this.properties.ssl().serverNames();
+		return mutualTls(names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
+				: new ServerNames(names, true));
+	}
+
+	/**
+	 * Returns the mechanism for database mode, which by default uses the secret that was
+	 * generated for the cluster row.
+	 */
+	ConnectionSecurity forDatabase(Supplier<List<String>> generated) {
+		if (usesCertificates()) {
+			List<String> names = this.properties.ssl().serverNames();
+			if (names.isEmpty()) {
+				throw new ClusterStartException(
+						("Mutual TLS in database mode requires %s, because there is no server list that identifies "
+								+ "the certificates of servers.")
+							.formatted(property("ssl.server-names")),
+						"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
+			}
+			return mutualTls(new ServerNames(names, true));
+		}
+		if (!hasSecret() && this.properties.mode() != Mode.NONE) {
 			checkJava(Runtime.version());
 			log.info(
 					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
 							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
 					this.name.cluster(), property("secret"));
 			return new SharedSecret(
-					ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), this.generated));
+					ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), generated));
 		}
-		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
+		return configuredSecretOrNone();
+	}
+
+	private boolean usesCertificates() {
+		boolean configured = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
+		return this.properties.mode() == Mode.MTLS || (this.properties.mode() == Mode.AUTO && configured);
+	}
+
+	private boolean hasSecret() {
+		return !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
+	}
+
+	private ConnectionSecurity mutualTls(ServerNames names) {
+		checkJava(Runtime.version());
+		return new MutualTls(tls(), names);
+	}
+
+	private ConnectionSecurity configuredSecretOrNone() {
+		Mode mode = this.properties.mode();
+		if (mode == Mode.SECRET || (mode == Mode.AUTO && hasSecret())) {
 			checkJava(Runtime.version());
 			return new SharedSecret(secrets());
 		}
-		if (bind != null && !isLoopback(bind.host())) {
+		if (this.bind != null && !isLoopback(this.bind.host())) {
 			if (mode == Mode.AUTO) {
-				throw open(bind);
+				throw open(this.bind);
 			}
 			log.warn(
 					"Anyone who can connect to {} can read and modify all data of cluster {}, because "
 							+ "authentication is disabled ({} is 'none').",
-					bind, this.name.cluster(), property("mode"));
+					this.bind, this.name.cluster(), property("mode"));
 		}
 		return ConnectionSecurity.NONE;
 	}
@@ -115,24 +149,6 @@ final class ClusterSecurity {
 						.formatted(property("ssl.bundle")),
 					ex);
 		}
-	}
-
-	/**
-	 * Returns the names that a server's certificate is checked against. With DNS
-	 * discovery, the IP addresses of the instances are not known when the certificates
-	 * are issued, so by default the certificates must contain the DNS name instead.
-	 */
-	private ServerNames names(List<ServerAddress> servers, boolean dnsDiscovery) {
-		List<String> configured = this.properties.ssl().serverNames();
-		if (configured.isEmpty() && this.generated != null) {
-			throw new ClusterStartException(
-					("Mutual TLS in database mode requires %s, because there is no server list or DNS name "
-							+ "that identifies the certificates of servers.")
-						.formatted(property("ssl.server-names")),
-					"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
-		}
-		return configured.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), dnsDiscovery)
-				: new ServerNames(configured, true);
 	}
 
 	private ClusterSecrets secrets() {

@@ -66,17 +66,6 @@ record Container(Path root) {
 		return longest == 1 && type.equals("overlay");
 	}
 
-	/**
-	 * Returns whether the resolver looks up the given name without appending the search
-	 * domains. Unlike glibc, musl never tries the search domains for a name that has at
-	 * least {@code ndots} dots.
-	 */
-	boolean skipsSearchDomains(String host) {
-		int ndots = Integer.parseInt(find("etc/resolv.conf", "(?m)^options.*\\bndots:(\\d{1,2})", "1"));
-		return host.chars().filter((character) -> character == '.').count() >= ndots
-				&& read("proc/self/maps").contains("/ld-musl-");
-	}
-
 	private String find(String file, String pattern, String otherwise) {
 		Matcher matcher = Pattern.compile(pattern).matcher(read(file));
 		return matcher.find() ? matcher.group(1) : otherwise;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,7 +34,6 @@ import org.springframework.util.FileSystemUtils;
  * <pre>
  * data-dir is set:      (data-dir)/(cluster)
  * server list:          ~/.submarine-cluster/(cluster)/(host)_(port)
- * DNS discovery:        ~/.submarine-cluster/(cluster)/dns-(name)_(port)
  * database mode:        ~/.submarine-cluster/(cluster)/database-(name)
  * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
@@ -66,26 +64,18 @@ final class DataDirectoryChoice implements AutoCloseable {
 		this.temporary = temporary;
 	}
 
-	static DataDirectoryChoice of(ClusterName name, ProcessRole role, ClusterProperties properties,
+	static DataDirectoryChoice forDatabase(ClusterName name, String qualifiedName, @Nullable Path configured) {
+		return mostRecentFree((configured != null) ? configured.resolve(name.cluster())
+				: defaultRoot(name.cluster()).resolve("database-" + fileName(qualifiedName)), configured != null);
+	}
+
+	static DataDirectoryChoice forServerList(ClusterName name, ProcessRole role, ClusterProperties properties,
 			String application) {
 		Path configured = properties.dataDir();
 		ServerAddress self = role.self();
 		if (self == null) {
 			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
-		}
-		if (role.database() != null) {
-			return mostRecentFree(
-					(configured != null) ? configured.resolve(name.cluster())
-							: defaultRoot(name.cluster())
-								.resolve("database-" + fileName(DatabaseMode.qualifiedName(role, properties))),
-					configured != null);
-		}
-		if (role.dnsDiscovery()) {
-			return new DataDirectoryChoice(
-					(configured != null) ? configured.resolve(name.cluster())
-							: defaultRoot(name.cluster()).resolve("dns-" + fileName(String.valueOf(role.name()))),
-					null, false);
 		}
 		Path path = path(name.cluster(), self, configured);
 		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {

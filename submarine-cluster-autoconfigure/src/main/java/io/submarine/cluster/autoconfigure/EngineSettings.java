@@ -1,10 +1,8 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
@@ -13,28 +11,24 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.OnQuorumLoss;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
-import io.submarine.cluster.internal.database.DatabaseSettings;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.InstanceMode;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
-import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ServerSettings;
-import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
-import io.submarine.cluster.internal.transport.HostNames;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -48,7 +42,7 @@ final class EngineSettings {
 
 	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
 
-	private static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
+	static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
 
 	private final ClusterName name;
 
@@ -58,28 +52,29 @@ final class EngineSettings {
 
 	private final ClusterOptions options;
 
-	private final ConnectionSecurity security;
-
-	private final @Nullable RegistryPoller database;
+	private final ModeSetup.Parts parts;
 
 	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
-			@Nullable SslBundles bundles, @Nullable RegistryPoller database) {
-		this.database = database;
+			ModeSetup setup, ConfigurableApplicationContext context) {
 		this.name = name;
 		this.role = role;
 		this.properties = properties;
 		this.options = options;
-		this.security = new ClusterSecurity(name, properties.security(), bundles,
-				(database != null) ? DatabaseMode.generatedSecret(database) : null)
-			.decide(servers(), role.dnsDiscovery(), role.server() ? bind(self()) : null);
+		ClusterSecurity security = new ClusterSecurity(name, properties.security(),
+				context.getBeanProvider(SslBundles.class).getIfAvailable(), role.server() ? bind(self()) : null);
+		this.parts = setup.createParts(role, security, context);
+	}
+
+	InstanceMode mode() {
+		return this.parts.mode();
 	}
 
 	/**
 	 * Creates the settings for the {@link ClusterNode}. The {@code directory} is the
 	 * server's data directory, or {@code null} if this instance is a client.
 	 */
-	ClusterNode.Settings node(@Nullable Path directory, String clientName, Duration stopTimeout) {
-		ServerSettings server = (directory != null) ? server(directory, stopTimeout) : null;
+	ClusterNode.Settings node(@Nullable Path directory, String clientName) {
+		ServerSettings server = (directory != null) ? server(directory) : null;
 		TransportSettings transport = transport();
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
@@ -95,19 +90,14 @@ final class EngineSettings {
 						.formatted(this.name.property("startup-timeout"), timeout),
 					"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
 		}
-		if (this.database != null && !timeout.isZero()) {
-			return timeout.plus(this.database.settings().lease()).plus(this.database.settings().lockTime());
-		}
-		return (this.role.dnsDiscovery() && !timeout.isZero()) ? timeout.plus(this.properties.bootstrapDelay())
-				: timeout;
+		return timeout.isZero() ? timeout : timeout.plus(this.parts.takeoverTime());
 	}
 
-	private ServerSettings server(Path directory, Duration stopTimeout) {
+	private ServerSettings server(Path directory) {
 		return checked(() -> {
 			ServerAddress self = self();
 			ServerSettings.Builder settings = ServerSettings
-				.builder(this.role.cluster(), self, firstServers(), directory)
-				.instance(instance(self, stopTimeout))
+				.builder(this.role.cluster(), self, this.parts.seeds(), directory)
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
@@ -127,46 +117,17 @@ final class EngineSettings {
 				this.options.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
 				this.options.nodeOptions.forEach((customizer) -> customizer.accept(node));
 			});
+			this.parts.serverSettings().accept(settings);
 			return settings.build();
 		});
 	}
 
-	private @Nullable InstanceSettings instance(ServerAddress self, Duration stopTimeout) {
-		if (!this.role.discovers()) {
-			return null;
-		}
-		Path backup = this.properties.restoreFrom();
-		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
-			throw new IllegalArgumentException(
-					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
-						.formatted(this.name.property("restore-from"), backup));
-		}
-		if (this.database != null) {
-			return InstanceSettings.ofDatabase(this.database, this.properties.serverCount(),
-					Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout());
-		}
-		ServerAddress dnsName = Objects.requireNonNull(this.role.name());
-		return new InstanceSettings(dnsName, this.properties.serverCount(),
-				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.ephemeral(),
-				this.properties.bootstrapDelay(), this.properties.heartbeatTimeout(), stopTimeout,
-				() -> InstanceRole.withSelf(InstanceRole.ofSameFamily(HostNames.instances(dnsName), self), self,
-						bind(self), LocalAddresses.ofThisMachine()));
-	}
-
-	/**
-	 * Returns the initial server addresses. With DNS discovery, a server or standby
-	 * initially knows only its own address and discovers the other instances later.
-	 */
-	private List<ServerAddress> firstServers() {
-		return (this.role.discovers() && this.role.server()) ? List.of(self()) : servers();
-	}
-
 	private ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.role.cluster(), memberName, firstServers(),
-				(this.database != null) ? DatabaseSettings.NAME : this.role.name(), this.properties.operationTimeout(),
+		return checked(() -> new ClientSettings(this.role.cluster(), memberName, this.parts.seeds(),
+				this.properties.operationTimeout(),
 				this.options.sessionTimeout, this.properties.client().maxPending(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
-				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.database));
+				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
 	}
 
 	private RetryQueueSettings retryQueue() {
@@ -197,7 +158,7 @@ final class EngineSettings {
 						(int) positive("server.max-connections-per-address",
 								this.properties.server().maxConnectionsPerAddress()),
 						(int) positive("server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, this.security, List.of(), this.properties.environment()));
+				LinkSettings.DEFAULT, this.parts.security(), List.of(), this.properties.environment()));
 	}
 
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {
@@ -210,17 +171,13 @@ final class EngineSettings {
 		return (this.role.self() != null) ? this.role.self() : EMBEDDED;
 	}
 
-	private List<ServerAddress> servers() {
-		return this.role.embedded() ? List.of(EMBEDDED) : this.role.servers();
-	}
-
 	private ServerAddress bind(ServerAddress self) {
 		String bindAddress = this.role.bindAddress();
 		try {
 			if (bindAddress == null) {
 				return self;
 			}
-			if (!InstanceRole.hasPort(bindAddress)) {
+			if (!ServerAddresses.hasPort(bindAddress)) {
 				return new ServerAddress(bindAddress, self.port());
 			}
 			ServerAddress bind = ServerAddress.parse(bindAddress.strip());

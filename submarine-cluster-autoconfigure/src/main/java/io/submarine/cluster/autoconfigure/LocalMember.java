@@ -11,7 +11,6 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
-import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
@@ -34,7 +33,7 @@ final class LocalMember implements ClusterRegistration.Registrant {
 
 	private final ClusterName name;
 
-	private final ProcessRole role;
+	private final ModeSetup setup;
 
 	private final Environment environment;
 
@@ -50,10 +49,10 @@ final class LocalMember implements ClusterRegistration.Registrant {
 
 	private final @Nullable ClusterServer server;
 
-	LocalMember(ClusterName name, ProcessRole role, Member member, @Nullable ClusterServer server, String application,
+	LocalMember(ClusterName name, ModeSetup setup, Member member, @Nullable ClusterServer server, String application,
 			String clientName, Environment environment, ObjectProvider<ClusterMemberCustomizer> customizers) {
 		this.name = name;
-		this.role = role;
+		this.setup = setup;
 		this.application = application;
 		this.clientName = clientName;
 		this.server = server;
@@ -139,7 +138,7 @@ final class LocalMember implements ClusterRegistration.Registrant {
 			return null;
 		}
 		ClusterProperties properties = other.bind(this.environment);
-		return properties.enabled() ? ProcessRoleResolver.roleIn(other, this.environment, properties).self() : null;
+		return properties.enabled() ? ModeSetup.of(other, this.environment, properties).role().self() : null;
 	}
 
 	private MemberRecord.Builder client() {
@@ -157,10 +156,7 @@ final class LocalMember implements ClusterRegistration.Registrant {
 	private String host() {
 		String host = this.member.host();
 		return (host != null) ? host
-				: webHost().orElseGet(() -> (this.role.database() != null)
-						? new InstanceRole(this.name, LocalAddresses.ofThisMachine())
-							.detectHost(DatabaseMode.databaseHost(this.environment))
-						: LocalAddresses.towards(this.role.servers()));
+				: webHost().orElseGet(this.setup::clientHost);
 	}
 
 	/**

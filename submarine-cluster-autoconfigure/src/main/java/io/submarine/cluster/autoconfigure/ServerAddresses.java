@@ -7,7 +7,6 @@ import java.util.Set;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -16,11 +15,9 @@ import org.springframework.core.env.Environment;
 
 /**
  * Parses an address property such as {@code submarine.server.addr}, which contains either
- * a server list or a name for DNS discovery or database mode.
+ * a server list or a name for database mode.
  */
 final class ServerAddresses {
-
-	private static final String DNS = "dns:";
 
 	private static final String DATABASE = "database:";
 
@@ -35,17 +32,8 @@ final class ServerAddresses {
 		return !list(environment, property).isEmpty();
 	}
 
-	private static List<String> list(Environment environment, String property) {
+	static List<String> list(Environment environment, String property) {
 		return Binder.get(environment).bind(property, Bindable.listOf(String.class)).orElse(List.of());
-	}
-
-	/**
-	 * Returns whether the property selects DNS discovery, which is written as
-	 * {@code dns:} followed by a name. A value such as {@code dns:6060} does not, because
-	 * it is the address of a host named "dns".
-	 */
-	static boolean isName(Environment environment, String property) {
-		return hasPrefix(environment, property, DNS);
 	}
 
 	/**
@@ -71,6 +59,10 @@ final class ServerAddresses {
 		return name;
 	}
 
+	/**
+	 * Returns whether an entry starts with the prefix. An entry such as
+	 * {@code database:6060} does not count, because it is a host name with a port.
+	 */
 	private static boolean hasPrefix(Environment environment, String property, String prefix) {
 		return list(environment, property).stream()
 			.map(String::strip)
@@ -78,34 +70,20 @@ final class ServerAddresses {
 					&& !text.substring(prefix.length()).matches("\\d+"));
 	}
 
-	private static ServerAddress name(String property, List<String> listed) {
-		String advice = "To use DNS discovery, specify exactly one DNS name that resolves to the addresses of "
-				+ "all instances, such as 'dns:shop-cluster' or 'dns:shop-cluster:6060'.";
-		String text = String.join(", ", listed).strip();
-		if (listed.size() > 1) {
-			throw new ClusterStartException(
-					"%s is '%s', but a 'dns:' entry cannot be combined with other entries.".formatted(property, text),
-					advice);
-		}
-		String name = text.substring(DNS.length()).strip();
-		if (!name.matches("(?=[^:]*[A-Za-z])[\\w.-]+(:\\d+)?")) {
-			throw new ClusterStartException(
-					"%s is '%s', but '%s' is not a valid DNS name.".formatted(property, text, name), advice);
-		}
-		return parse(property, name);
-	}
-
 	/**
-	 * Returns the listed server addresses. With DNS discovery, returns the DNS name and
-	 * port as the only element. In database mode, returns a placeholder.
+	 * Returns the listed server addresses.
 	 */
 	static List<ServerAddress> read(Environment environment, String property) {
 		List<String> listed = list(environment, property);
-		if (databaseName(environment, property) != null) {
-			return List.of(DatabaseSettings.NAME);
-		}
-		if (isName(environment, property)) {
-			return List.of(name(property, listed));
+		if (hasPrefix(environment, property, "dns:")) {
+			throw new ClusterStartException(
+					("%s is '%s', but the prefix 'dns:' is not supported. A cluster is formed either from a server "
+							+ "list or through the application's database.")
+						.formatted(property, String.join(", ", listed)),
+					("If the application has a relational database, set %s to 'database:<name>', such as "
+							+ "'database:shop'. Otherwise, list the host name or IP address of each server, such as "
+							+ "'shop-0.shop, shop-1.shop, shop-2.shop' for a Kubernetes StatefulSet.")
+						.formatted(property));
 		}
 		List<ServerAddress> servers = new ArrayList<>();
 		Set<ServerAddress> seen = new HashSet<>();
@@ -151,6 +129,10 @@ final class ServerAddresses {
 					"Specify a fixed port. Other instances must know the port in order to connect to the server.");
 		}
 		return server;
+	}
+
+	static boolean hasPort(String address) {
+		return address.strip().matches("([^:]*|\\[.*]):\\d+");
 	}
 
 }

@@ -38,10 +38,10 @@ final class ForeignCall {
 	static ArchRule nameResolution() {
 		return confine(
 				"InetAddress\\.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\("
-						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.(lookUp|instances)\\(",
+						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.lookUp\\(",
 				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
-				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|GrpcConnector|LeaderProbe|LocalAddresses"
-						+ "|ClusterSecurity|DatabaseMode|EngineSettings|MachineRoutes");
+				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|LocalAddresses"
+						+ "|ClusterSecurity|DatabaseSetup|MachineRoutes");
 	}
 
 	static ArchRule watchThreads() {

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.server.ServerSettings;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.backoff.BackOffExecution;
 
@@ -79,9 +80,12 @@ class ClusterOptionsTests {
 		ClusterProperties properties = name.bind(environment);
 		ClusterOptions options = new ClusterOptions(name.cluster());
 		customizer.customize(options);
-		return new EngineSettings(name, ProcessRoleResolver.roleIn(name, environment, properties), properties, options,
-				null, null)
-			.node(Path.of("target"), "client", Duration.ofSeconds(30));
+		ModeSetup setup = ModeSetup.of(name, environment, properties);
+		try (GenericApplicationContext context = new GenericApplicationContext()) {
+			context.refresh();
+			return new EngineSettings(name, setup.role(), properties, options, setup, context).node(Path.of("target"),
+					"client");
+		}
 	}
 
 }

@@ -118,7 +118,7 @@ class DatabaseModeApplicationTests {
 				.isThrownBy(() -> node(first).raftServer().recover(List.of(node(second).raftServer().address())))
 				.withMessageContaining("database");
 		}));
-		assertThat(log).doesNotContain("DNS", "database.invalid", "ERROR", column("secret", String.class));
+		assertThat(log).doesNotContain("ERROR", column("secret", String.class));
 	}
 
 	@Test

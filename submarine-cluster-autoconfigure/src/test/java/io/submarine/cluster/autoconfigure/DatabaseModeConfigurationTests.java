@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.DefaultApplicationArguments;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -41,6 +46,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
@@ -57,6 +63,9 @@ class DatabaseModeConfigurationTests {
 			submarine.cluster.database.lease=30                        | between 3 seconds and 1 hour
 			submarine.cluster.database.lease=61m                       | between 3 seconds and 1 hour
 			submarine.cluster.self=0.0.0.0                             | wildcard address
+			submarine.server.addr=dns:shop                             | from a server list or through the application
+			submarine.cluster.server-count=0                           | is 0, but it must be between 1 and 9
+			submarine.cluster.restore-from=.                           | is neither a data directory nor an archive
 			submarine.cluster.security.ssl.bundle=cluster              | security.ssl.server-names
 			submarine.cluster.database.lease=3s                        | has no DataSource bean
 			""")
@@ -70,6 +79,61 @@ class DatabaseModeConfigurationTests {
 			.containsExactly(new ServerAddress("database", 6060));
 	}
 
+	/**
+	 * The event that the parent is ready does not reach its children, so a child that
+	 * waited for that event would never be promoted.
+	 */
+	@Test
+	void instanceInAChildContextIsEligibleForPromotionWithoutAReadyEvent() {
+		new ApplicationContextRunner()
+			.withBean("springApplicationArguments", ApplicationArguments.class, () -> new DefaultApplicationArguments())
+			.run((parent) -> application().withUserConfiguration(Qualified.class).withParent(parent)
+				.run((child) -> assertThat(child.getBean(ClusterNode.class))
+					.hasFieldOrPropertyWithValue("applicationReady", true)));
+	}
+
+	@Test
+	void clientReadsWhatTheOnlyServerWroteInAConstructor() {
+		DataSource dataSource = h2();
+		ApplicationContextRunner application = application().withBean(DataSource.class, () -> dataSource);
+		application.withBean(Writer.class)
+			.run((server) -> application.withPropertyValues("submarine.cluster.role=client").run((client) -> {
+				Cluster cluster = client.getBean(Cluster.class);
+				assertThat(cluster.server()).isEmpty();
+				assertThat(cluster.metadata().get("started", Boolean.class)).contains(true);
+			}));
+	}
+
+	@Test
+	void clientThatStartsBeforeAnyServerConnectsLater(CapturedOutput log) {
+		DataSource dataSource = h2();
+		ApplicationContextRunner application = application().withBean(DataSource.class, () -> dataSource);
+		application.run((createsTables) -> assertThat(createsTables).hasNotFailed());
+		application.withPropertyValues("submarine.cluster.role=client").run((client) -> {
+			Cluster cluster = client.getBean(Cluster.class);
+			await().untilAsserted(() -> assertThat(log).contains("No running instance"));
+			assertThat(cluster.status()).isEqualTo(ClusterStatus.STARTING);
+			application.run((server) -> await().until(() -> cluster.status() == ClusterStatus.AVAILABLE));
+		});
+	}
+
+	@Test
+	void evenServerCountIsAcceptedWithAWarning(CapturedOutput log) {
+		application().withUserConfiguration(Qualified.class)
+			.withPropertyValues("submarine.cluster.server-count=2")
+			.run((context) -> assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.AVAILABLE));
+		assertThat(log).contains("submarine.cluster.server-count is 2", "Use an odd number");
+	}
+
+	@Test
+	void propertiesOfDatabaseModeAreReportedAsIgnoredWithAServerList(CapturedOutput log) {
+		application()
+			.withPropertyValues("submarine.server.addr=localhost:" + FreePorts.next(), "submarine.cluster.role=client",
+					"submarine.cluster.zone=east")
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(log).contains("Ignoring submarine.cluster.zone");
+	}
+
 	@Test
 	void severalDataSourcesNeedTheQualifier(CapturedOutput log) {
 		ApplicationContextRunner application = application()
@@ -77,9 +141,8 @@ class DatabaseModeConfigurationTests {
 			.withBean("two", DataSource.class, DatabaseModeConfigurationTests::h2);
 		assertFails(application, "cannot choose between the DataSource beans [one, two]");
 		application.withUserConfiguration(Qualified.class)
-			.withPropertyValues("submarine.cluster.ephemeral=false")
 			.run((context) -> assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(1));
-		assertThat(log).contains("uses an in-memory database", "Ignoring submarine.cluster.ephemeral");
+		assertThat(log).contains("uses an in-memory database");
 	}
 
 	@Test
@@ -140,7 +203,7 @@ class DatabaseModeConfigurationTests {
 	@Test
 	void runtimeHintsIncludeTheSchemaFiles() {
 		RuntimeHints hints = new RuntimeHints();
-		new DatabaseMode.Hints().registerHints(hints, getClass().getClassLoader());
+		new DatabaseSetup.Hints().registerHints(hints, getClass().getClassLoader());
 		assertThat(RuntimeHintsPredicates.resource().forResource("io/submarine/cluster/jdbc/schema-h2.sql"))
 			.accepts(hints);
 	}
@@ -213,6 +276,14 @@ class DatabaseModeConfigurationTests {
 			driver.setURL("jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1");
 			database.withBean(DataSource.class, () -> driver)
 				.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
+		}
+
+	}
+
+	static class Writer {
+
+		Writer(ClusterMetadataOperations metadata) {
+			metadata.put("started", true);
 		}
 
 	}

@@ -84,4 +84,20 @@ class ServerAddressesTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "dns:shop", "DNS:shop:6060", "dns:", "dns:///shop", "10.0.0.1, dns:shop" })
+	void dnsPrefixIsRejectedWithBothAlternatives(String value) {
+		this.environment.setProperty(PROPERTY, value);
+		assertThatExceptionOfType(ClusterStartException.class)
+			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
+			.withMessageContainingAll(value, "server list", "database")
+			.satisfies((ex) -> assertThat(ex.action()).contains("database:<name>", "StatefulSet"));
+	}
+
+	@Test
+	void hostNamedDnsIsAcceptedInAServerList() {
+		this.environment.setProperty(PROPERTY, "dns:6060");
+		assertThat(ServerAddresses.read(this.environment, PROPERTY)).containsExactly(new ServerAddress("dns", 6060));
+	}
+
 }

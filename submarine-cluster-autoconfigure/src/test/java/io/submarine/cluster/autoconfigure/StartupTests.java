@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+
+import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
@@ -34,6 +37,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -171,9 +175,18 @@ class StartupTests {
 	}
 
 	@Test
-	void instanceIsNotReadyUntilDnsDiscoveryHasFoundACluster() {
-		server("127.0.0.1")
-			.withPropertyValues("submarine.server.addr=dns:cluster.invalid:" + this.port,
+	void instanceInDatabaseModeIsNotReadyUntilItHasJoined() {
+		DataSource database = new DriverManagerDataSource(
+				"jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID()));
+		server(this.self).withBean(DataSource.class, () -> database)
+			.withPropertyValues("submarine.server.addr=database:shop")
+			.run((running) -> assertInstanceWithAnotherSecretIsNotReady(database));
+	}
+
+	private void assertInstanceWithAnotherSecretIsNotReady(DataSource database) {
+		server("127.0.0.1:" + FreePorts.next()).withBean(DataSource.class, () -> database)
+			.withPropertyValues("submarine.server.addr=database:shop",
+					"submarine.cluster.security.secret=" + UUID.randomUUID(),
 					"submarine.cluster.heartbeat-interval=100ms", "submarine.cluster.heartbeat-timeout=300ms")
 			.run((context) -> {
 				AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);

@@ -86,11 +86,6 @@ final class SimulatedNetwork implements Connector {
 	}
 
 	@Override
-	public void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found) {
-		throw new UnsupportedOperationException("The servers are listed");
-	}
-
-	@Override
 	public Connection connect(ServerAddress address) {
 		SimulatedConnection connection = new SimulatedConnection(this,
 				this.cluster.servers.stream()

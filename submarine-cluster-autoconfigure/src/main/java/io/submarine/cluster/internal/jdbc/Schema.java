@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-import javax.sql.DataSource;
-
 import io.submarine.cluster.ClusterStartException;
 
 /**
@@ -54,8 +52,8 @@ record Schema(String file, boolean inMemory) {
 			default -> throw new ClusterStartException(
 					"Database mode does not support %s. It supports PostgreSQL, MySQL, MariaDB and H2."
 						.formatted(product),
-					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use DNS "
-							+ "discovery or a server list.");
+					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use "
+							+ "a server list.");
 		};
 		return new Schema(FILES.replace("*", platform),
 				String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));

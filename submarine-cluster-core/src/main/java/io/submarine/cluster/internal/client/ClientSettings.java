@@ -5,9 +5,6 @@ import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
-import io.submarine.cluster.internal.database.DatabaseSettings;
-import io.submarine.cluster.internal.database.RegistryPoller;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a cluster client.
@@ -16,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param memberName the name under which this instance appears in its own view of the
  * cluster
  * @param servers the seed servers to contact first; the client learns the current servers
- * from their responses
- * @param name the DNS name used for DNS discovery, or {@code null} if a server list is
- * configured. The client does not use servers that are configured with a different name.
- * It resolves the name itself only if this instance has no local server
+ * from their responses. Empty for an instance without a server in database mode
  * @param operationTimeout how long a scan waits for its first page
  * @param sessionTtl how long the cluster keeps the client's session if the client stops
  * renewing it
@@ -32,13 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param retryQueue the settings of the retry queue
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
- * @param database the poller of the database in database mode, and otherwise
- * {@code null}. The client starts the poller if necessary, but does not stop it
  */
 public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers,
-		@Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending,
+		Duration operationTimeout, Duration sessionTtl, int maxPending,
 		Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue,
-		boolean readsWithoutQuorum, @Nullable RegistryPoller database) {
+		boolean readsWithoutQuorum) {
 
 	/**
 	 * The default interval between status requests.
@@ -58,38 +50,16 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 
 	/**
 	 * Validates the settings.
-	 * @throws IllegalArgumentException if there are no servers or a value is out of range
+	 * @throws IllegalArgumentException if a value is out of range
 	 */
 	public ClientSettings {
 		servers = List.copyOf(servers);
-		if (servers.isEmpty()) {
-			throw new IllegalArgumentException(
-					"No server addresses are configured for cluster '%s'".formatted(cluster));
-		}
 		requirePositive("submarine.cluster.operation-timeout", operationTimeout);
 		requirePositive("sessionTimeout", sessionTtl);
 		requirePositive("statusInterval", statusInterval);
 		requirePositive("maxBackOff", maxBackOff);
 		requireBetween(MAX_PENDING_PROPERTY, maxPending, 1, 65_536);
 		requireBetween("watchThreads", callbackThreads, 1, 1_024);
-	}
-
-	/**
-	 * Creates the settings for a server list or for DNS discovery.
-	 */
-	public ClientSettings(String cluster, String memberName, List<ServerAddress> servers, @Nullable ServerAddress name,
-			Duration operationTimeout, Duration sessionTtl, int maxPending, Duration statusInterval,
-			Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
-		this(cluster, memberName, servers, name, operationTimeout, sessionTtl, maxPending, statusInterval, maxBackOff,
-				callbackThreads, retryQueue, readsWithoutQuorum, null);
-	}
-
-	/**
-	 * Returns the seed servers that can be shown to users. In database mode, a client's
-	 * only seed is a placeholder.
-	 */
-	List<ServerAddress> shownServers() {
-		return this.servers.contains(DatabaseSettings.NAME) ? List.of() : this.servers;
 	}
 
 	private static void requirePositive(String what, Duration value) {
@@ -113,7 +83,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	 * @return the settings
 	 */
 	public static ClientSettings of(String cluster, String memberName, List<ServerAddress> servers) {
-		return new ClientSettings(cluster, memberName, servers, null, Duration.ofSeconds(5), Duration.ofSeconds(30),
+		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), Duration.ofSeconds(30),
 				1_024, STATUS_INTERVAL, MAX_BACK_OFF, 3, RetryQueueSettings.DEFAULT, true);
 	}
 

@@ -15,7 +15,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,8 @@ final class ClusterViews {
 
 	private final ClientSettings settings;
 
+	private final ClientMode mode;
+
 	private final @Nullable LocalServer local;
 
 	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
@@ -46,9 +47,10 @@ final class ClusterViews {
 
 	private ClusterView last;
 
-	ClusterViews(ClientSettings settings, @Nullable LocalServer local, Clock clock, Executor callbacks) {
+	ClusterViews(ClientSettings settings, ClientMode mode, @Nullable LocalServer local, Clock clock, Executor callbacks) {
 		this.clock = clock;
 		this.settings = settings;
+		this.mode = mode;
 		this.local = local;
 		this.executor = new SerialExecutor(callbacks);
 		this.last = stopped();
@@ -180,11 +182,9 @@ final class ClusterViews {
 	}
 
 	private String noServer(Router router, String otherwise) {
-		RegistryPoller database = this.settings.database();
-		String problem = (database != null && this.local == null) ? database.problem() : null;
+		String problem = (this.local == null) ? this.mode.searchProblem() : null;
 		if (problem != null) {
-			return "%s, and this instance cannot read the addresses of the servers from the database: %s"
-				.formatted(otherwise, problem);
+			return otherwise + ", and " + problem;
 		}
 		String skipReason = router.skipReason();
 		return (skipReason != null) ? "no usable server was found: " + skipReason : otherwise;
@@ -223,7 +223,7 @@ final class ClusterViews {
 			@Nullable String detail) {
 		StatusReply reply = (answer != null) ? answer.reply() : StatusReply.getDefaultInstance();
 		List<ServerAddress> peers = (reply.getPeersCount() > 0)
-				? reply.getPeersList().stream().map(ServerAddress::parse).toList() : this.settings.shownServers();
+				? reply.getPeersList().stream().map(ServerAddress::parse).toList() : this.settings.servers();
 		ServerRoute leader = (router != null) ? router.leader() : null;
 		long term = (router != null) ? Math.max(router.term(), reply.getTerm()) : 0;
 		Duration staleness = (answer != null) ? age(answer).plusMillis(reply.getStalenessMillis()) : Duration.ZERO;

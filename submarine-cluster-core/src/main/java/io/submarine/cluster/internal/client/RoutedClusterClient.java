@@ -67,6 +67,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final ClientSettings settings;
 
+	private final ClientMode mode;
+
 	private final Connector connector;
 
 	private final @Nullable LocalServer local;
@@ -106,7 +108,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	private boolean started;
 
 	/**
-	 * Creates a client without starting it.
+	 * Creates a client for a server list without starting it.
 	 * @param settings the server addresses, timeouts and limits
 	 * @param connector the connector that opens connections to remote servers
 	 * @param local the server in this process, or {@code null} if there is none
@@ -116,14 +118,29 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Creates a client that uses the clock and the threads of the given scheduler,
+	 * Creates a client for a server list that uses the clock and the threads of the given scheduler,
 	 * without starting the client.
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
+		this(settings, new ServerListClientMode(settings), connector, local, scheduler);
+	}
+
+	/**
+	 * Creates a client for database mode without starting it. The client starts the
+	 * poller if necessary, but does not stop it.
+	 */
+	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
+			RegistryPoller poller) {
+		this(settings, new DatabaseClientMode(poller), new DatabaseConnector(connector, poller::addresses), local,
+				Scheduler.SYSTEM);
+	}
+
+	private RoutedClusterClient(ClientSettings settings, ClientMode mode, Connector connector,
+			@Nullable LocalServer local, Scheduler scheduler) {
 		this.settings = settings;
-		RegistryPoller database = settings.database();
-		this.connector = (database != null) ? new DatabaseConnector(connector, database) : connector;
+		this.mode = mode;
+		this.connector = connector;
 		this.local = local;
 		this.scheduler = scheduler;
 		this.callbacks = scheduler.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
@@ -133,9 +150,8 @@ public final class RoutedClusterClient implements ClusterClient {
 		}
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
-		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
-		this.dataSets = new DataSetChoice(settings.cluster(), (settings.name() != null) ? 0 : settings.servers().size(),
-				(database != null) ? database::tables : null);
+		this.views = new ClusterViews(settings, mode, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
+		this.dataSets = mode.newDataSetChoice();
 	}
 
 	@Override
@@ -175,7 +191,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	public List<ServerAddress> unreached() {
 		RunningClient running = this.run;
-		return this.settings.shownServers()
+		return this.settings.servers()
 			.stream()
 			.filter((server) -> running == null || !running.routes.isReached(server))
 			.toList();
@@ -198,21 +214,10 @@ public final class RoutedClusterClient implements ClusterClient {
 	private @Nullable RunningClient begun() {
 		RunningClient running = this.run;
 		if (running == null && !this.stopped) {
-			startPoller();
+			this.mode.beforeStart();
 			running = begin();
 		}
 		return running;
-	}
-
-	/**
-	 * Must be called without holding this client's monitor, because opening the database
-	 * can run migrations that use the cluster from other threads.
-	 */
-	private void startPoller() {
-		RegistryPoller database = this.settings.database();
-		if (database != null) {
-			database.start();
-		}
 	}
 
 	@Override
@@ -237,7 +242,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	private synchronized void run() {
 		this.stopped = false;
 		if (this.run == null) {
-			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.scheduler,
+			RunningClient created = new RunningClient(this.settings, this.mode, this.connector, this.local, this.scheduler,
 					this.views, this.dataSets, this.topics);
 			this.views.update(created.router);
 			created.start();
@@ -256,7 +261,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	 * description
 	 */
 	public Map<String, CompletableFuture<?>> startAndOpen() {
-		startPoller();
+		this.mode.beforeStart();
 		run();
 		Map<String, Supplier<CompletableFuture<?>>> tasks;
 		synchronized (this.startTasks) {

@@ -6,8 +6,6 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.BackOff;
-import io.submarine.cluster.internal.database.DatabaseSettings;
-import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
@@ -57,9 +55,9 @@ final class Router implements StatusRequests.Listener {
 
 	private final SearchRounds rounds;
 
-	private final InstanceSearch instances;
+	private final ClientMode.AddressSearch addresses;
 
-	private final @Nullable ServerAddress name;
+	private final ClientMode mode;
 
 	private final Listener listener;
 
@@ -76,10 +74,10 @@ final class Router implements StatusRequests.Listener {
 	 */
 	private long statusAt;
 
-	Router(ClientSettings settings, ClientThread thread, ServerRoutes routes, InstanceSearch instances,
+	Router(ClientSettings settings, ClientMode mode, ClientThread thread, ServerRoutes routes, ClientMode.AddressSearch addresses,
 			DataSetChoice dataSets, BackOff backOff, Listener listener) {
-		this.instances = instances;
-		this.name = settings.name();
+		this.addresses = addresses;
+		this.mode = mode;
 		this.thread = thread;
 		this.routes = routes;
 		this.dataSets = dataSets;
@@ -115,9 +113,9 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	/**
-	 * Returns the next server in round-robin order, for retrying a read.
+	 * Returns the next server in round-robin order, for retrying a read, or {@code null} if no server is known.
 	 */
-	ServerRoute other() {
+	@Nullable ServerRoute other() {
 		// Until a data set is selected, use only the local server. A request without a
 		// data set ID would be accepted even by a server of a different cluster.
 		ServerRoute local = this.routes.local();
@@ -307,7 +305,7 @@ final class Router implements StatusRequests.Listener {
 			return;
 		}
 		this.rounds.planNext(isSearchNeeded());
-		this.instances.lookUp((instance) -> this.statusRequests.ask(this.routes.to(instance)));
+		this.addresses.findNew().forEach((address) -> this.statusRequests.ask(this.routes.to(address)));
 		askUsedAndNext();
 	}
 
@@ -332,7 +330,7 @@ final class Router implements StatusRequests.Listener {
 	@Override
 	public void answered(StatusRequests.StatusRequest request, @Nullable ReportedStatus status) {
 		ServerRoute route = request.server;
-		String foreign = (status != null) ? otherName(status.reply()) : null;
+		String foreign = (status != null) ? this.mode.objection(status.reply()) : null;
 		if (foreign != null) {
 			request.end(false);
 			unanswered(route, LinkException.refused(foreign, null), false);
@@ -348,25 +346,6 @@ final class Router implements StatusRequests.Listener {
 		chooseDataSet(route, status);
 		request.end(status.knowsLeader() && !status.isClient() && this.dataSets.allows(status.dataSet()));
 		consider(route, status, request.hints);
-	}
-
-	/**
-	 * With DNS discovery, checks that the server is configured with the same DNS name as
-	 * this instance. The check is needed because an IP address may have been reassigned
-	 * to an instance of a different application. Returns a description of the mismatch,
-	 * or {@code null} if there is none.
-	 */
-	private @Nullable String otherName(StatusReply reply) {
-		return (this.name == null || DiscoveryName.isSameCluster(DiscoveryName.of(this.name), reply.getName())) ? null
-				: "server %s has submarine.server.addr set to %s, but this instance has it set to %s"
-					.formatted(reply.getSelf(), describeName(reply.getName()), describeName(this.name.toString()));
-	}
-
-	private static String describeName(String name) {
-		if (name.equals(DatabaseSettings.NAME.toString())) {
-			return "a database";
-		}
-		return name.isEmpty() ? "a server list" : "dns:" + name;
 	}
 
 	private void chooseDataSet(ServerRoute route, ReportedStatus status) {

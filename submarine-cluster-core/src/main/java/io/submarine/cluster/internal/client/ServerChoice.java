@@ -81,8 +81,8 @@ final class ServerChoice {
 	 * different one
 	 */
 	boolean chooseDataSet(ServerRoute route, ReportedStatus status) {
-		if (route.isLocal() && !this.dataSets.followsDatabase()) {
-			this.localDataSet = status.isClient() ? null : status.dataSet();
+		if (route.isLocal()) {
+			this.localDataSet = this.dataSets.requiredBy(status);
 		}
 		if (status.isClient() || (this.localDataSet != null && this.localDataSet != status.dataSet())) {
 			return false;

@@ -44,8 +44,7 @@ final class ServerRoutes {
 	private final @Nullable ServerRoute local;
 
 	/**
-	 * The configured server addresses. With DNS discovery, this is a sample of the
-	 * instances from the latest DNS lookup.
+	 * The configured server addresses. In database mode, this is a sample of the running instances.
 	 */
 	private List<ServerAddress> configured;
 
@@ -115,10 +114,14 @@ final class ServerRoutes {
 	}
 
 	/**
-	 * Returns the route to the next server in round-robin order.
+	 * Returns the route to the next server in round-robin order, or {@code null} if no
+	 * server is known yet.
 	 */
-	ServerRoute next() {
+	@Nullable ServerRoute next() {
 		List<ServerAddress> servers = servers();
+		if (servers.isEmpty()) {
+			return null;
+		}
 		this.position = (this.position + 1) % servers.size();
 		return to(servers.get(this.position));
 	}
@@ -133,7 +136,7 @@ final class ServerRoutes {
 	}
 
 	/**
-	 * Replaces the configured addresses with the instances from a new DNS lookup.
+	 * Replaces the configured addresses with a new sample of the running instances.
 	 */
 	void configure(List<ServerAddress> instances) {
 		this.configured = instances;

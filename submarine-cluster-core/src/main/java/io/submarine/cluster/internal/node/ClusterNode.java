@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.node;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +11,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
@@ -31,18 +28,14 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
-import io.submarine.cluster.internal.database.RegistryPoller;
-import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
 import io.submarine.cluster.internal.job.JobControl;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
 import io.submarine.cluster.internal.registration.ClusterRegistration.Registrant;
@@ -73,26 +66,13 @@ public final class ClusterNode implements EventSource {
 
 	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
 
-	/**
-	 * How long the startup of a client waits until it has seen the heartbeats of the
-	 * instances in the database. That can take longer than the timeout of a call.
-	 */
-	private static final Duration ADMISSION_LIMIT = Duration.ofSeconds(10);
-
-	private final @Nullable RegistryPoller database;
+	private final InstanceMode mode;
 
 	private final Application application;
 
 	private final ProcessRole role;
 
 	private final QuorumWait quorumWait;
-
-	/**
-	 * How long startup waits for a Raft leader with DNS discovery. Startup continues
-	 * without an error when this time has elapsed. Zero for a client and with a server
-	 * list.
-	 */
-	private final Duration bootstrapWait;
 
 	private final StartupTimeout startupTimeout;
 
@@ -139,16 +119,13 @@ public final class ClusterNode implements EventSource {
 	 * caller must close the components in reverse order, because the client needs the
 	 * server to close its session
 	 */
-	public ClusterNode(Settings settings, Application application, Consumer<AutoCloseable> closeLater) {
+	public ClusterNode(Settings settings, InstanceMode mode, Application application, Consumer<AutoCloseable> closeLater) {
 		this.application = application;
 		this.role = settings.role();
-		this.database = settings.client().database();
-		if (this.database != null) {
-			closeLater.accept(this.database::stop);
-		}
+		this.mode = mode;
+		closeLater.accept(mode::afterStop);
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
-		this.bootstrapWait = (settings.server() != null) ? settings.server().bootstrapWait() : Duration.ZERO;
-		this.server = (settings.server() != null) ? new JRaftClusterServer(settings.server(), settings.transport())
+		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport())
 				: null;
 		if (this.server != null) {
 			closeLater.accept(this.server);
@@ -156,7 +133,7 @@ public final class ClusterNode implements EventSource {
 		String cluster = this.role.cluster();
 		GrpcConnector connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
 		closeLater.accept(connector);
-		this.client = new RoutedClusterClient(settings.client(), connector,
+		this.client = mode.newClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
@@ -189,9 +166,7 @@ public final class ClusterNode implements EventSource {
 		closeLater.accept(this.locks::stop);
 		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
 				settings.longRunThreshold());
-		if (this.database != null) {
-			this.jobs.checkDataLoss();
-		}
+		mode.configure(this.jobs);
 		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
 		this.jobControl = new JobControl(this.jobs);
 		this.events = application.events(this.client, self::id);
@@ -199,10 +174,7 @@ public final class ClusterNode implements EventSource {
 	}
 
 	private WaitLog newWaitLog() {
-		// With DNS discovery, the servers are not known in advance. The details of the
-		// view
-		// name the instances that do not respond.
-		return new WaitLog(this.client::view, this.role.discovers() ? List::of : this.client::unreached);
+		return new WaitLog(this.client::view, this.client::unreached);
 	}
 
 	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
@@ -333,17 +305,17 @@ public final class ClusterNode implements EventSource {
 	 * Starts the server and the client on a separate thread and returns immediately, so
 	 * that this instance joins the cluster while the application creates its beans. If
 	 * the attempt fails, {@link #start} or the first call repeats it and throws the
-	 * exception. Closing the components waits for the attempt to finish.
+	 * exception. Closing the components waits for the attempt to finish. Does nothing in database mode.
 	 */
 	public void startInBackground() {
-		DaemonThreads.create("submarine-cluster-start", () -> {
+		this.mode.startInBackground(() -> {
 			try {
 				this.client.startIfNew();
 			}
 			catch (RuntimeException ex) {
 				log.debug("Cluster '{}' could not be started in the background. Cause: {}", name(), ex.getMessage());
 			}
-		}).start();
+		});
 	}
 
 	/**
@@ -356,8 +328,8 @@ public final class ClusterNode implements EventSource {
 			this.server.start();
 		}
 		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
-			.log((this.server != null) ? this.role.describe(this.server.address()) + ". The data directory is "
-					+ this.server.dataDirectory() + "." : this.role.describe(null));
+			.log((this.server != null) ? this.mode.describe(this.role, this.server.address()) + ". The data directory is "
+					+ this.server.dataDirectory() + "." : this.mode.describe(this.role, null));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);
@@ -365,10 +337,7 @@ public final class ClusterNode implements EventSource {
 		this.locks.start();
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
-		boolean mustJoin = !this.bootstrapWait.isZero() && this.application.isReadyWhenStarted();
-		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait,
-				() -> this.database != null && this.database.isTakeoverPending(), newWaitLog());
-		awaitAdmissions();
+		this.mode.awaitJoin(this.role, this::hasJoined, this::view);
 		awaitWatches(watches);
 		this.members.start();
 		if (!this.publishing) {
@@ -377,35 +346,11 @@ public final class ClusterNode implements EventSource {
 		}
 	}
 
-	private void awaitAdmissions() {
-		RegistryPoller poller = this.database;
-		if (poller != null && this.server == null) {
-			BooleanSupplier done = () -> {
-				Tables tables = poller.tables();
-				return hasJoined() || poller.problem() != null || (tables != null && tables.running().isEmpty());
-			};
-			QuorumWait.awaitJoin(done, ADMISSION_LIMIT, () -> false, newWaitLog());
-		}
-	}
-
 	/**
-	 * Returns the source of the state of database mode, or {@code null} in other modes.
+	 * Returns the source of the state of database mode, or {@code null} with a server list.
 	 */
 	@Nullable Supplier<DatabaseView> databaseView() {
-		RegistryPoller poller = this.database;
-		return (poller == null) ? null : () -> {
-			Tables tables = poller.tables();
-			return new DatabaseView(poller.problem(),
-					Duration.ofMillis((tables != null) ? tables.row().idleMillis() : 0), dataLoss());
-		};
-	}
-
-	private DatabaseView.@Nullable DataLoss dataLoss() {
-		return Optional.ofNullable(this.server)
-			.flatMap(JRaftClusterServer::replica)
-			.flatMap((replica) -> replica.entries(Keys.POSSIBLE_DATA_LOSS, "", 1, true).entries().stream().findFirst())
-			.map((entry) -> DatabaseView.DataLoss.parse(entry.value()))
-			.orElse(null);
+		return this.mode.databaseView(this.server);
 	}
 
 	/**
@@ -456,14 +401,12 @@ public final class ClusterNode implements EventSource {
 			if (this.server != null) {
 				this.server.stop();
 			}
-			if (this.database != null) {
-				this.database.stop();
-			}
+			this.mode.afterStop();
 		}
 	}
 
 	/**
-	 * Signals that the application has finished starting. With DNS discovery, this makes
+	 * Signals that the application has finished starting. In database mode, this makes
 	 * the instance eligible for promotion to server.
 	 */
 	public void applicationReady() {
@@ -517,7 +460,7 @@ public final class ClusterNode implements EventSource {
 
 	/**
 	 * Reverses {@link #join} by resigning from all leader elections and ending the member
-	 * registration. With DNS discovery, a server also starts to hand over its voter role
+	 * registration. In database mode, a server also starts to hand over its voter role
 	 * to another instance.
 	 * @return a future that completes when this instance has resigned
 	 */
@@ -678,14 +621,6 @@ public final class ClusterNode implements EventSource {
 		 * their starting positions, so that they receive every event published afterward.
 		 */
 		CompletableFuture<Void> listenersPositioned();
-
-		/**
-		 * Returns whether the platform treats the application as ready as soon as it has
-		 * started, because the application cannot report {@link ClusterNode#isReady}.
-		 * With DNS discovery, startup then does not continue until this instance has
-		 * joined.
-		 */
-		boolean isReadyWhenStarted();
 
 		void viewChanged(ClusterView before, ClusterView now);
 

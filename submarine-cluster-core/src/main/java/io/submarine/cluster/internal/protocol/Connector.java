@@ -1,8 +1,5 @@
 package io.submarine.cluster.internal.protocol;
 
-import java.util.List;
-import java.util.function.Consumer;
-
 import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +22,6 @@ public interface Connector extends AutoCloseable {
 	default @Nullable String objection(ServerAddress address) {
 		return null;
 	}
-
-	/**
-	 * Resolves a DNS name to the addresses of the instances listed under it, without
-	 * blocking.
-	 * @param name the DNS name, together with the port that all instances use
-	 * @param found the callback that receives the addresses, or an empty list if none
-	 * were found; may be called on any thread
-	 */
-	void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found);
 
 	/**
 	 * Closes all connections and stops their threads.

@@ -1,14 +1,9 @@
 package io.submarine.cluster.internal.transport;
 
-import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.security.Identity;
@@ -27,12 +22,6 @@ public final class GrpcConnector implements Connector {
 	private final EventLoops loops = new EventLoops();
 
 	private final Set<GrpcConnection> connections = ConcurrentHashMap.newKeySet();
-
-	/**
-	 * Runs DNS discovery lookups. These lookups have a dedicated thread because the
-	 * threads that establish connections must keep working while a DNS lookup hangs.
-	 */
-	private final Executor lookUps = new BoundedPool("submarine-cluster-instances", 1, Duration.ofSeconds(2));
 
 	private volatile boolean closed;
 
@@ -61,21 +50,6 @@ public final class GrpcConnector implements Connector {
 				this.connections::remove);
 		this.connections.add(connection);
 		return connection;
-	}
-
-	@Override
-	public void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found) {
-		this.lookUps.execute(() -> {
-			// Report a result in any case, because the caller starts no other lookup
-			// until then.
-			List<ServerAddress> instances = List.of();
-			try {
-				instances = HostNames.instances(name);
-			}
-			finally {
-				found.accept(instances);
-			}
-		});
 	}
 
 	@Override

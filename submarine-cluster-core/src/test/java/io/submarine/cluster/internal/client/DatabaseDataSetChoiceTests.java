@@ -15,7 +15,7 @@ class DatabaseDataSetChoiceTests {
 
 	private Tables tables;
 
-	private final DataSetChoice choice = new DataSetChoice("shop", 0, () -> this.tables);
+	private final DataSetChoice choice = new DatabaseDataSetChoice("shop", () -> this.tables);
 
 	private long now;
 

@@ -27,7 +27,6 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of servers that share one state, kept by the real state machine, and that
@@ -170,11 +169,6 @@ final class ScriptedServers implements Connector {
 		LeaseExpire.Builder expire = LeaseExpire.newBuilder();
 		this.state.leaseIds().forEach(expire::addLeaseIds);
 		apply(Command.newBuilder().setLeaseExpire(expire).build());
-	}
-
-	@Override
-	public void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found) {
-		throw new UnsupportedOperationException("The servers are listed");
 	}
 
 	@Override

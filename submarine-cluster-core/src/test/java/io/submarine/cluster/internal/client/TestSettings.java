@@ -76,7 +76,7 @@ public final class TestSettings {
 
 	public ClientSettings build() {
 		return new ClientSettings(this.defaults.cluster(), this.defaults.memberName(), this.defaults.servers(),
-				this.defaults.name(), this.operationTimeout, this.sessionTtl, this.maxPending, this.statusInterval,
+				this.operationTimeout, this.sessionTtl, this.maxPending, this.statusInterval,
 				this.maxBackOff, this.callbackThreads, this.defaults.retryQueue(), this.readsWithoutQuorum);
 	}
 

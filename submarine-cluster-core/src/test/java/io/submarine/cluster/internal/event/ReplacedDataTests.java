@@ -105,7 +105,7 @@ class ReplacedDataTests {
 		GrpcConnector connector = closing(new GrpcConnector(TestCluster.NAME, name, new TransportSettings(
 				usual.limits(), usual.links(), usual.security(), List.of(this.links.of(new ServerAddress(name, 1))))));
 		RoutedClusterClient client = closing(new RoutedClusterClient(
-				new ClientSettings(TestCluster.NAME, name, this.addresses, null, LIMIT, LIMIT, 1024,
+				new ClientSettings(TestCluster.NAME, name, this.addresses, LIMIT, LIMIT, 1024,
 						ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, 3,
 						new RetryQueueSettings(100, 1 << 20, LIMIT), true),
 				connector, local));

@@ -419,7 +419,7 @@ class InstancesTests {
 		begin("a");
 		ServerAddress name = new ServerAddress("localhost", this.cluster.address('a').port());
 		ClientSettings usual = ClientSettings.of(TestCluster.NAME, "client", List.of(name));
-		ClientSettings settings = new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), name,
+		ClientSettings settings = new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(),
 				usual.operationTimeout(), usual.sessionTtl(), usual.maxPending(), usual.statusInterval(),
 				usual.maxBackOff(), usual.callbackThreads(), usual.retryQueue(), usual.readsWithoutQuorum());
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);

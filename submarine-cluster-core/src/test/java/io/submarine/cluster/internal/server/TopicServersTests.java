@@ -209,7 +209,7 @@ class TopicServersTests {
 		GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 		this.open.push(connector);
 		RoutedClusterClient client = new RoutedClusterClient(
-				new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), name, usual.operationTimeout(),
+				new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), usual.operationTimeout(),
 						usual.sessionTtl(), usual.maxPending(), usual.statusInterval(), usual.maxBackOff(),
 						usual.callbackThreads(), usual.retryQueue(), usual.readsWithoutQuorum()),
 				connector, local);

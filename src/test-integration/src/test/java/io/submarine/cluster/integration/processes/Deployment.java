@@ -232,7 +232,7 @@ public final class Deployment implements BeforeEachCallback, AfterEachCallback {
 		ServerAddress name = new ServerAddress(NAME, this.port);
 		ClientSettings usual = ClientSettings.of(ClusterProcesses.CLUSTER, "client", List.of(name));
 		RoutedClusterClient client = new RoutedClusterClient(
-				new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), name, usual.operationTimeout(),
+				new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), usual.operationTimeout(),
 						usual.sessionTtl(), usual.maxPending(), usual.statusInterval(), usual.maxBackOff(),
 						usual.callbackThreads(), usual.retryQueue(), usual.readsWithoutQuorum()),
 				withThisDns(grpc), null);

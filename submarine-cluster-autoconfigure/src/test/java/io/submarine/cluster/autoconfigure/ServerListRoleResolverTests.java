@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.OwnNameCheck;
 import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.node.ServerListInstanceMode;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @ExtendWith(OutputCaptureExtension.class)
-class ProcessRoleResolverTests {
+class ServerListRoleResolverTests {
 
 	private static final String THREE = "10.0.0.1,10.0.0.2,10.0.0.3";
 
@@ -69,7 +69,7 @@ class ProcessRoleResolverTests {
 		assertThat(processRole.server()).isTrue();
 		assertThat(processRole.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
 		assertThat(processRole.embedded()).isFalse();
-		assertThat(processRole.describe(processRole.self()))
+		assertThat(new ServerListInstanceMode().describe(processRole, processRole.self()))
 			.isEqualTo("This instance is server 10.0.0.2:6060 of cluster 'submarine-server' "
 					+ "(server list 10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060): "
 					+ "10.0.0.2:6060 is the only listed address that belongs to this machine");
@@ -80,7 +80,7 @@ class ProcessRoleResolverTests {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.self()).isNull();
-		assertThat(processRole.describe(null)).startsWith("This instance is a client of cluster 'submarine-server' (")
+		assertThat(new ServerListInstanceMode().describe(processRole, null)).startsWith("This instance is a client of cluster 'submarine-server' (")
 			.endsWith(") belongs to this machine (10.0.0.9, 127.0.0.1)");
 	}
 
@@ -288,7 +288,7 @@ class ProcessRoleResolverTests {
 	void processWithoutListIsClusterOfItsOwn(Role role) {
 		ProcessRole processRole = resolve("", role, null, "127.0.0.1");
 		assertThat(processRole.embedded()).isTrue();
-		assertThat(processRole.describe(ServerAddress.parse("127.0.0.1:40000")))
+		assertThat(new ServerListInstanceMode().describe(processRole, ServerAddress.parse("127.0.0.1:40000")))
 			.isEqualTo("This instance runs cluster 'submarine-server' as a single-instance cluster at 127.0.0.1:40000: "
 					+ "submarine.server.addr is not set");
 	}
@@ -332,7 +332,7 @@ class ProcessRoleResolverTests {
 	}
 
 	private ProcessRole resolve(String servers, Role role, @Nullable String self, String... local) {
-		return new ProcessRoleResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)), this.dataDir,
+		return new ServerListRoleResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)), this.dataDir,
 				this.bindAddress, Duration.ofMillis(100))
 			.resolve(addresses(servers), role, self);
 	}

@@ -2,13 +2,8 @@ package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,30 +19,17 @@ import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.core.env.Environment;
-
 /**
  * Determines whether this instance is a server or a client and, for a server, which
- * address in the server list it has. With DNS discovery, it delegates to
- * {@link InstanceRole}.
+ * address in the server list it has. {@link DatabaseRoleResolver} handles database mode.
  * <p>
  * A server that has been removed from the server list is recognized by its data directory
  * and still starts as a server. It must keep voting until the cluster has removed it from
  * the Raft configuration, because the cluster could otherwise lose its quorum.
  */
-final class ProcessRoleResolver {
+final class ServerListRoleResolver {
 
-	private static final Logger log = Loggers.get(ProcessRoleResolver.class);
-
-	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
-
-	/**
-	 * Caches the resolved roles. Several conditions and beans request the role. They must
-	 * all get the same result even if DNS records change in between, and startup should
-	 * wait only once for a host name to resolve.
-	 */
-	private static final Map<Environment, Map<List<?>, ProcessRole>> DECIDED = Collections
-		.synchronizedMap(new WeakHashMap<>());
+	private static final Logger log = Loggers.get(ServerListRoleResolver.class);
 
 	private static final Duration LOOK_UP_INTERVAL = Duration.ofMillis(200);
 
@@ -69,47 +51,13 @@ final class ProcessRoleResolver {
 	 */
 	private List<StoredServer> stored = List.of();
 
-	ProcessRoleResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir, @Nullable String bindAddress,
+	ServerListRoleResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir, @Nullable String bindAddress,
 			Duration nameTimeout) {
 		this.name = name;
 		this.local = local;
 		this.dataDir = dataDir;
 		this.bindAddress = bindAddress;
 		this.nameTimeout = nameTimeout;
-	}
-
-	static ProcessRole roleIn(ClusterName name, Environment environment, ClusterProperties properties) {
-		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
-		boolean dnsDiscovery = ServerAddresses.isName(environment, name.addressProperty());
-		String database = ServerAddresses.databaseName(environment, name.addressProperty());
-		List<?> inputs = Arrays.asList(name, servers, dnsDiscovery, database, properties.role(), properties.self(),
-				properties.dataDir(), properties.bindAddress());
-		Map<List<?>, ProcessRole> decided = DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>());
-		if (database != null) {
-			return decided.computeIfAbsent(inputs,
-					(key) -> new InstanceRole(name, LocalAddresses.ofThisMachine()).resolveInDatabaseMode(database,
-							properties.role(), properties.self(), properties.bindAddress(),
-							DatabaseMode.databaseHost(environment)));
-		}
-		return decided.computeIfAbsent(inputs, (key) -> dnsDiscovery
-				? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0), properties.role(),
-						properties.self(), properties.bindAddress())
-				: new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
-						properties.bindAddress(), NAME_TIMEOUT)
-					.resolve(servers, properties.role(), properties.self()));
-	}
-
-	/**
-	 * Resolves the role for the creation of the cluster. In database mode, this reserves
-	 * a free port, which later calls of {@link #roleIn} also return.
-	 */
-	static ProcessRole claimRoleIn(ClusterName name, Environment environment, ClusterProperties properties,
-			ClusterCloser closer) {
-		ProcessRole preferred = roleIn(name, environment, properties);
-		ProcessRole claimed = DatabaseMode.withFreePort(name, preferred, properties, closer);
-		Objects.requireNonNull(DECIDED.get(environment))
-			.replaceAll((inputs, role) -> role.equals(preferred) ? claimed : role);
-		return claimed;
 	}
 
 	ProcessRole resolve(List<ServerAddress> servers, Role role, @Nullable String self) {
@@ -147,11 +95,11 @@ final class ProcessRoleResolver {
 			.formatted(self.host(), this.name.addressProperty(), join(shared));
 		if (!chosen) {
 			throw new ClusterStartException(problem,
-					("If the name refers to interchangeable instances, as in a Kubernetes Deployment, enable "
-							+ "DNS discovery by setting %1$s=dns:%2$s. Otherwise, list each server with its own host "
-							+ "name or IP address in %1$s, and set %3$s=client on all other instances. To keep the "
-							+ "data of an existing server under its new name, set %4$s.")
-						.formatted(this.name.addressProperty(), self, this.name.property("role"),
+					("If the name refers to interchangeable instances, as in a Kubernetes Deployment, use "
+							+ "database mode by setting %1$s=database:<name>. Otherwise, list each server with its own host "
+							+ "name or IP address in %1$s, and set %2$s=client on all other instances. To keep the "
+							+ "data of an existing server under its new name, set %3$s.")
+						.formatted(this.name.addressProperty(), this.name.property("role"),
 								this.name.property("restore-from")));
 		}
 		log.warn(problem);
@@ -300,7 +248,7 @@ final class ProcessRoleResolver {
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
 						.formatted(this.name.addressProperty()));
 		}
-		return new ProcessRole(this.name.cluster(), List.of(), false, null, this.bindAddress, true,
+		return new ProcessRole(this.name.cluster(), List.of(), null, this.bindAddress, true,
 				"%s is not set".formatted(this.name.addressProperty()), false);
 	}
 
@@ -384,10 +332,10 @@ final class ProcessRoleResolver {
 				log.info("Server {} listens on all network interfaces because its host name resolves to a "
 						+ "loopback address on this machine, which the servers on other machines could not reach. "
 						+ "To listen on a specific interface, set {}.", self, this.name.property("bind-address"));
-				return new ProcessRole(this.name.cluster(), servers, false, self, "0.0.0.0", true, reason, false);
+				return new ProcessRole(this.name.cluster(), servers, self, "0.0.0.0", true, reason, false);
 			}
 		}
-		return new ProcessRole(this.name.cluster(), servers, false, self, this.bindAddress, true, reason, false);
+		return new ProcessRole(this.name.cluster(), servers, self, this.bindAddress, true, reason, false);
 	}
 
 	/**
@@ -406,11 +354,11 @@ final class ProcessRoleResolver {
 	}
 
 	private ProcessRole client(List<ServerAddress> servers, String reason) {
-		return new ProcessRole(this.name.cluster(), servers, false, null, null, false, reason, false);
+		return new ProcessRole(this.name.cluster(), servers, null, null, false, reason, false);
 	}
 
 	private ProcessRole suspiciousClient(List<ServerAddress> servers, String reason) {
-		return new ProcessRole(this.name.cluster(), servers, false, null, null, false, reason, true);
+		return new ProcessRole(this.name.cluster(), servers, null, null, false, reason, true);
 	}
 
 	private String localAddresses() {

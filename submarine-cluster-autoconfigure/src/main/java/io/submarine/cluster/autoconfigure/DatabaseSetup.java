@@ -3,8 +3,10 @@ package io.submarine.cluster.autoconfigure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -22,8 +24,12 @@ import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
+import io.submarine.cluster.internal.node.DatabaseInstanceMode;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.LockTrust;
+import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
+import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -33,13 +39,15 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
- * Creates the parts of a cluster that exist only in database mode.
+ * Sets up a cluster whose instances find each other through the application's database.
  */
-final class DatabaseMode {
+record DatabaseSetup(ClusterName name, String databaseName, Environment environment,
+		ClusterProperties properties) implements ModeSetup {
 
-	private static final Logger log = Loggers.get(DatabaseMode.class);
+	private static final Logger log = Loggers.get(DatabaseSetup.class);
 
 	private static final Duration MIN_LEASE = Duration.ofSeconds(3);
 
@@ -50,47 +58,111 @@ final class DatabaseMode {
 
 	private static final int PORTS = 100;
 
-	private DatabaseMode() {
+	@Override
+	public ProcessRole role() {
+		return ResolvedRoles.get(this.name, this.environment, this.properties, () -> resolver().resolve(
+				this.properties.role(), this.properties.self(), this.properties.bindAddress(), databaseHost(this.environment)));
+	}
+
+	@Override
+	public ProcessRole claimRole(ClusterCloser closer) {
+		ProcessRole preferred = role();
+		ProcessRole claimed = withFreePort(preferred, closer);
+		ResolvedRoles.replace(this.environment, preferred, claimed);
+		return claimed;
+	}
+
+	@Override
+	public DataDirectoryChoice dataDirectory(ProcessRole role, String application) {
+		return DataDirectoryChoice.forDatabase(this.name, qualifiedName(), this.properties.dataDir());
+	}
+
+	@Override
+	public String clientHost() {
+		return resolver().detectHost(databaseHost(this.environment));
+	}
+
+	@Override
+	public Parts createParts(ProcessRole role, ClusterSecurity security, ConfigurableApplicationContext context) {
+		RegistryPoller poller = poller(role, context);
+		// A server or standby initially knows only its own address.
+		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(context.getClassLoader())),
+				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
+				poller.settings().lease().plus(poller.settings().lockTime()), (server) -> configure(server, poller));
+	}
+
+	@Override
+	public void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment) {
+		if (!role.server()) {
+			return;
+		}
+		int count = this.properties.serverCount();
+		if (count % 2 == 0) {
+			log.warn("{} is {}, but that many servers tolerate no more failures than {} would, because a "
+					+ "quorum requires more than half of the servers. Use an odd number.",
+					this.name.property("server-count"), count, count - 1);
+		}
+		deployment.checkSignal("pause the cluster and lose the most recent writes");
+	}
+
+	private DatabaseRoleResolver resolver() {
+		return new DatabaseRoleResolver(this.name, LocalAddresses.ofThisMachine());
 	}
 
 	/**
-	 * Creates the poller without accessing the database. Returns {@code null} in the
-	 * other modes.
+	 * Returns how long startup waits for a server or standby to join. There is no limit
+	 * if the platform treats a started application as ready, because a rolling update
+	 * would then stop the next server too early.
 	 */
-	static @Nullable RegistryPoller poller(ClusterName name, ProcessRole role, ClusterProperties properties,
-			ConfigurableApplicationContext context) {
-		if (role.database() == null) {
-			return null;
+	private Duration joinLimit(@Nullable ClassLoader classLoader) {
+		return new Platform(this.environment).isReadyWhenStarted((type) -> ClassUtils.isPresent(type, classLoader))
+				? ChronoUnit.FOREVER.getDuration() : this.properties.heartbeatTimeout().multipliedBy(2);
+	}
+
+	private void configure(ServerSettings.Builder server, RegistryPoller poller) {
+		Path backup = this.properties.restoreFrom();
+		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
+			throw new IllegalArgumentException(
+					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
+						.formatted(this.name.property("restore-from"), backup));
 		}
-		Duration lease = properties.database().lease();
+		server.instance(InstanceSettings.ofDatabase(poller, this.properties.serverCount(),
+				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
+	}
+
+	/**
+	 * Creates the poller without accessing the database.
+	 */
+	private RegistryPoller poller(ProcessRole role, ConfigurableApplicationContext context) {
+		Duration lease = this.properties.database().lease();
 		if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
 			throw new ClusterStartException("%s is %s, but it must be between 3 seconds and 1 hour."
-				.formatted(name.property("database.lease"), lease), "Specify a duration with a unit, such as '30s'.");
+				.formatted(this.name.property("database.lease"), lease), "Specify a duration with a unit, such as '30s'.");
 		}
-		String key = name.cluster() + "/" + qualifiedName(role, properties);
+		String key = this.name.cluster() + "/" + qualifiedName();
 		if (key.length() > JdbcRegistry.MAX_NAME_LENGTH) {
 			throw new ClusterStartException(
 					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
 							JdbcRegistry.MAX_NAME_LENGTH),
-					"Shorten the name in %s or %s.".formatted(name.addressProperty(), name.property("environment")));
+					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(), this.name.property("environment")));
 		}
-		if (role.server() && properties.environment() == null) {
+		if (role.server() && this.properties.environment() == null) {
 			log.info(
 					"Every application that uses this database with database:{} joins cluster '{}', including one on a "
 							+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.",
-					role.database(), name.cluster(), name.property("environment"));
+					this.databaseName, this.name.cluster(), this.name.property("environment"));
 		}
-		Access access = (properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
+		Access access = (this.properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
 				? Access.CREATE : Access.WRITE;
-		ApplicationDatabase database = new ApplicationDatabase(name, context);
-		boolean detected = properties.self() == null && properties.bindAddress() == null;
+		ApplicationDatabase database = new ApplicationDatabase(this.name, context);
+		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
 		return new RegistryPoller(
-				new DatabaseSettings(name.cluster(), role.self(), LocalAddresses.hostName(), lease,
-						LockTrust.of(properties.heartbeatTimeout())),
+				new DatabaseSettings(this.name.cluster(), role.self(), LocalAddresses.hostName(), lease,
+						LockTrust.of(this.properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
 						database::runInitializers),
-				new MachineRoutes(detected ? role.self() : null, new InstanceRole(name, LocalAddresses.ofThisMachine())
-					.hostDetector(detected ? databaseHost(context.getEnvironment()) : null)));
+				new MachineRoutes(detected ? role.self() : null, resolver()
+					.hostDetector(detected ? databaseHost(this.environment) : null)));
 	}
 
 	/**
@@ -109,15 +181,15 @@ final class DatabaseMode {
 	/**
 	 * Returns the configured name, followed by the environment if one is set.
 	 */
-	static String qualifiedName(ProcessRole role, ClusterProperties properties) {
-		return role.database() + ((properties.environment() != null) ? "/" + properties.environment() : "");
+	private String qualifiedName() {
+		return this.databaseName + ((this.properties.environment() != null) ? "/" + this.properties.environment() : "");
 	}
 
 	/**
 	 * Supplies the secret from the cluster row. Until the row has been read, the result
 	 * is a random secret that nobody else knows.
 	 */
-	static Supplier<List<String>> generatedSecret(RegistryPoller poller) {
+	private static Supplier<List<String>> generatedSecret(RegistryPoller poller) {
 		String unknown = UUID.randomUUID().toString();
 		return () -> {
 			Tables tables = poller.tables();
@@ -128,11 +200,10 @@ final class DatabaseMode {
 	/**
 	 * Returns the role with the first free port, unless a port is configured.
 	 */
-	static ProcessRole withFreePort(ClusterName name, ProcessRole role, ClusterProperties properties,
-			ClusterCloser closer) {
+	private ProcessRole withFreePort(ProcessRole role, ClusterCloser closer) {
 		ServerAddress self = role.self();
-		if (role.database() == null || self == null
-				|| InstanceRole.configuredPort(name, properties.self(), properties.bindAddress()) != null) {
+		if (self == null
+				|| DatabaseRoleResolver.configuredPort(this.name, this.properties.self(), this.properties.bindAddress()) != null) {
 			return role;
 		}
 		String host = Objects.requireNonNullElse(role.bindAddress(), self.host());

@@ -1,0 +1,78 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.node.ServerListInstanceMode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+/**
+ * Sets up a cluster from a server list. An empty list creates a single-instance cluster.
+ */
+record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environment environment,
+		ClusterProperties properties) implements ModeSetup {
+
+	private static final Logger log = Loggers.get(ServerListSetup.class);
+
+	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
+
+	@Override
+	public ProcessRole role() {
+		return ResolvedRoles.get(this.name, this.environment, this.properties,
+				() -> new ServerListRoleResolver(this.name, LocalAddresses.ofThisMachine(), this.properties.dataDir(),
+						this.properties.bindAddress(), NAME_TIMEOUT)
+					.resolve(this.servers, this.properties.role(), this.properties.self()));
+	}
+
+	@Override
+	public ProcessRole claimRole(ClusterCloser closer) {
+		return role();
+	}
+
+	@Override
+	public DataDirectoryChoice dataDirectory(ProcessRole role, String application) {
+		return DataDirectoryChoice.forServerList(this.name, role, this.properties, application);
+	}
+
+	@Override
+	public String clientHost() {
+		return LocalAddresses.towards(this.servers);
+	}
+
+	@Override
+	public Parts createParts(ProcessRole role, ClusterSecurity security, ConfigurableApplicationContext context) {
+		List<ServerAddress> seeds = role.embedded() ? List.of(EngineSettings.EMBEDDED) : this.servers;
+		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds), Duration.ZERO, (server) -> {
+		});
+	}
+
+	@Override
+	public void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment) {
+		if (role.embedded()) {
+			return;
+		}
+		List<String> ignored = Stream.of("server-count", "zone", "database.lease", "database.initialize-schema")
+			.map(this.name::property)
+			.filter(this.environment::containsProperty)
+			.toList();
+		if (!ignored.isEmpty()) {
+			log.warn("Ignoring {} because {} is a server list, in which all listed servers vote. Such settings only "
+					+ "apply to database mode, which you enable with a value such as 'database:shop'.",
+					String.join(" and ", ignored), this.name.addressProperty());
+		}
+		if (data != null && new Platform(this.environment).isKubernetes()) {
+			deployment.checkSignal("interrupt writes until the other servers have elected a new Raft leader");
+			deployment.checkVolume(this.name, data);
+		}
+	}
+
+}

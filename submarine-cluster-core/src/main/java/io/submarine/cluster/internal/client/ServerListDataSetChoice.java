@@ -1,0 +1,160 @@
+package io.submarine.cluster.internal.client;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.protocol.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Selects the data set with a server list. Initially, the client selects the data set of the local server, or else the data set
+ * that most servers report. It keeps that selection until a recovery replaces the data
+ * set, or until only servers with a different data set have responded for three seconds.
+ */
+final class ServerListDataSetChoice implements DataSetChoice {
+
+	private static final Logger logger = Loggers.get(ServerListDataSetChoice.class);
+
+	private final String cluster;
+
+	/**
+	 * The number of servers in the configured server list.
+	 */
+	private final int listed;
+
+	private volatile long chosen;
+
+	private volatile long maxLockTrustMillis;
+
+	/**
+	 * The data sets that a recovery has replaced.
+	 */
+	private final Set<Long> replaced = new HashSet<>();
+
+	/**
+	 * The data set ID that each serving server reported in its latest status response, by
+	 * server address.
+	 */
+	private final Map<String, Long> reported = new HashMap<>();
+
+	/**
+	 * The time at which a server first reported a different data set, or {@code null} if
+	 * the selected data set has been confirmed since then.
+	 */
+	private @Nullable Long doubtedSince;
+
+	private boolean conflictLogged;
+
+	ServerListDataSetChoice(String cluster, int listed) {
+		this.cluster = cluster;
+		this.listed = listed;
+	}
+
+	@Override
+	public long chosen() {
+		return this.chosen;
+	}
+
+	@Override
+	public long maxLockTrustMillis() {
+		return this.maxLockTrustMillis;
+	}
+
+	@Override
+	public boolean allows(long dataSet) {
+		return dataSet == 0 || (dataSet == this.chosen && !this.replaced.contains(dataSet));
+	}
+
+	@Override
+	public @Nullable Long requiredBy(ReportedStatus localServer) {
+		return localServer.isClient() ? null : localServer.dataSet();
+	}
+
+	@Override
+	public void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
+		long dataSet = reply.getDataSet();
+		int half = this.listed / 2;
+		this.replaced.addAll(reply.getReplacesList());
+		if (serves) {
+			this.reported.put(reply.getSelf(), dataSet);
+		}
+		else {
+			this.reported.remove(reply.getSelf());
+		}
+		this.reported.values().removeAll(this.replaced);
+		if (dataSet == 0 || this.replaced.contains(dataSet)) {
+			return;
+		}
+		if (dataSet == this.chosen) {
+			// A server that still has the data from before a restore never finishes
+			// starting. Ignore such a server if a majority reports a different data set.
+			if (serves || this.reported.size() - count(this.chosen) <= half) {
+				this.doubtedSince = null;
+			}
+			logConflict();
+		}
+		else if (serves) {
+			long since = (this.doubtedSince != null) ? this.doubtedSince : now;
+			this.doubtedSince = since;
+			boolean allAsked = isLeaderlessSince.test(since);
+			if (this.chosen == 0) {
+				chooseFirst(dataSet, half, local, allAsked, now - since >= WAIT_NANOS);
+			}
+			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
+				logger.warn("The data of cluster '{}' has been replaced, for example by a restore, a recovery or a "
+						+ "new bootstrap. This instance now uses data set {}, reported by server {}, instead of "
+						+ "data set {}. All leases of this instance are lost, and its watches and listeners will "
+						+ "be notified of a gap in the change feed.", this.cluster, dataSet, reply.getSelf(),
+						this.chosen);
+				this.reported.clear();
+				choose(dataSet);
+			}
+		}
+		if (dataSet == this.chosen) {
+			this.maxLockTrustMillis = reply.getMaxLockTrustMillis();
+		}
+	}
+
+	/**
+	 * Makes the initial selection once enough servers have responded. The wait is
+	 * bounded, because servers that were counted earlier may have stopped in the
+	 * meantime.
+	 */
+	private void chooseFirst(long dataSet, int half, boolean local, boolean allAsked, boolean late) {
+		int count = count(dataSet);
+		boolean most = this.reported.values().stream().allMatch((other) -> count(other) <= count);
+		if (local || late || count > half || (allAsked && most)) {
+			choose(dataSet);
+		}
+	}
+
+	private int count(long dataSet) {
+		return Collections.frequency(this.reported.values(), dataSet);
+	}
+
+	private void choose(long dataSet) {
+		this.chosen = dataSet;
+		this.doubtedSince = null;
+		this.conflictLogged = false;
+		logConflict();
+	}
+
+	private void logConflict() {
+		if (!this.conflictLogged && count(this.chosen) < this.reported.size()) {
+			this.conflictLogged = true;
+			logger.error(
+					"The servers of cluster '{}' do not share the same data, because they report different "
+							+ "data set IDs: {}. This instance uses data set {} and ignores servers with other data. "
+							+ "Correct the server addresses in submarine.server.addr, or stop the servers that have "
+							+ "the wrong data and rename their data directories.",
+					this.cluster, this.reported, this.chosen);
+		}
+	}
+
+}
