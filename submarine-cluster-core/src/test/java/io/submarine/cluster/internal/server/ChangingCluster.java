@@ -16,7 +16,9 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -40,7 +42,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Servers in this process, each started with a list of its own. They are named by the
  * letters from a to f, in the order of their addresses: "abc" is a list of three.
- * Instances have no list, and look each other up under a name.
+ * Instances have no list, and run in database mode.
  */
 final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
@@ -53,11 +55,14 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	/** The newest format level of the servers that start from now on. */
 	int formatLevel = FormatLevel.NEWEST;
 
-	/** The letters of the instances that the DNS lists. */
-	volatile String named = "";
+	/** The tables that the instances in database mode share. */
+	final InMemoryRegistry tables = new InMemoryRegistry();
 
-	/** Whether the instances that start from now on say that disks do not return. */
-	boolean ephemeral;
+	/** The letters of the instances that cannot reach the database. */
+	volatile String disconnected = "";
+
+	/** The database lease of the instances that start from now on. */
+	Duration lease = Duration.ofMinutes(10);
 
 	/** Changes the settings of the servers that start from now on. */
 	UnaryOperator<ServerSettings.Builder> customizer = UnaryOperator.identity();
@@ -70,6 +75,8 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	private final DroppableLinks links = new DroppableLinks();
 
 	private final Map<Character, JRaftClusterServer> running = new TreeMap<>();
+
+	private final Map<Character, RegistryPoller> pollers = new TreeMap<>();
 
 	@Override
 	public void beforeEach(ExtensionContext context) throws IOException {
@@ -114,6 +121,10 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		return this.running.get(server);
 	}
 
+	RegistryPoller poller(char server) {
+		return this.pollers.get(server);
+	}
+
 	ClusterState state(char server) {
 		return runtime(server).replica.state();
 	}
@@ -134,30 +145,28 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
 	void start(String servers, String list, @Nullable Path backup) {
 		stop(servers);
-		each(servers).forEach((name) -> start(name, settings(name, list).restoreFrom(backup)));
+		each(servers).forEach((name) -> start(name, this.customizer.apply(settings(name, list).restoreFrom(backup))));
 	}
 
-	/** Starts instances whose applications are ready, and adds them to the name. */
-	void startInstances(String instances) {
-		this.named = this.named.concat(instances);
-		each(instances).forEach((name) -> startInstance(name, null).applicationReady());
+	/** Starts instances in database mode, and reports their applications as ready. */
+	void startInstances(String names) {
+		each(names).forEach((name) -> startInstance(name).applicationReady());
 	}
 
-	JRaftClusterServer startInstance(char name, @Nullable Path backup) {
+	/** Starts an instance in database mode whose application is not ready yet. */
+	JRaftClusterServer startInstance(char name) {
+		Registry registry = InMemoryRegistry.through((operation, statement) -> {
+			if (this.disconnected.indexOf(name) >= 0) {
+				throw new RegistryException("Connection refused", null);
+			}
+			return statement.apply(this.tables);
+		});
+		ServerSettings.Builder settings = this.customizer.apply(settings(name, String.valueOf(name)));
+		RegistryPoller poller = new RegistryPoller(new DatabaseSettings(TestCluster.NAME, settings.build().self(),
+				"host-" + name, this.lease, Duration.ofSeconds(2)), registry, this.routes);
+		this.pollers.put(name, poller);
 		return start(name,
-				settings(name, String.valueOf(name)).restoreFrom(backup)
-					.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "zone-" + name, this.ephemeral,
-							Duration.ZERO, Duration.ofMillis(1500), Duration.ofSeconds(20),
-							() -> addresses(this.named))));
-	}
-
-	/** Starts an instance in database mode whose application is ready. */
-	void startWithDatabase(char name, Registry registry, Duration lease) {
-		RegistryPoller poller = new RegistryPoller(
-				new DatabaseSettings(TestCluster.NAME, address(name), "host-" + name, lease, Duration.ofSeconds(2)),
-				registry, this.routes);
-		start(name, settings(name, String.valueOf(name))
-			.instance(InstanceSettings.ofDatabase(poller, 3, "", Duration.ofSeconds(3)))).applicationReady();
+				settings.instance(InstanceSettings.ofDatabase(poller, 3, "zone-" + name, Duration.ofSeconds(3))));
 	}
 
 	private ServerSettings.Builder settings(char name, String list) {
@@ -170,7 +179,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
 	private JRaftClusterServer start(char name, ServerSettings.Builder settings) {
 		TransportSettings usual = TransportSettings.DEFAULT;
-		JRaftClusterServer server = new JRaftClusterServer(this.customizer.apply(settings).build(),
+		JRaftClusterServer server = new JRaftClusterServer(settings.build(),
 				new TransportSettings(usual.limits(), usual.links(), usual.security(),
 						List.of(this.links.of(address(name)))));
 		server.start();
@@ -182,11 +191,6 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	void handOver(String instances) {
 		each(instances).map(this::server).forEach(JRaftClusterServer::applicationStopping);
 		each(instances).map(this.running::remove).forEach(JRaftClusterServer::stop);
-		unname(instances);
-	}
-
-	void unname(String instances) {
-		this.named = this.named.replaceAll("[" + instances + "]", "");
 	}
 
 	/** Restarts servers one by one, each when the one before serves or is a client. */

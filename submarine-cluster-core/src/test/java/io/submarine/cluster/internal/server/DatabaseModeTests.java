@@ -1,5 +1,9 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -8,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
-import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.transport.MovedServers;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,17 +39,12 @@ class DatabaseModeTests {
 	@RegisterExtension
 	final ChangingCluster cluster = new ChangingCluster();
 
-	private final InMemoryRegistry tables = new InMemoryRegistry();
-
-	/** The letters of the instances that cannot reach the database. */
-	private volatile String disconnected = "";
-
 	@Test
 	void entriesSurviveTheReplacementOfAllInstances() {
 		start("abc", LONG_LEASE);
 		long revision = this.cluster.put("before");
 		this.cluster.handOver("abc");
-		assertThat(this.tables.readInstances()).isEmpty();
+		assertThat(this.cluster.tables.readInstances()).isEmpty();
 		start("d", LONG_LEASE);
 		assertThat(this.cluster.has('d', "before")).isTrue();
 		assertThat(this.cluster.put("after")).isGreaterThan(revision);
@@ -71,12 +70,82 @@ class DatabaseModeTests {
 		start("a", SHORT_LEASE);
 		this.cluster.put("before");
 		long index = this.cluster.server('a').view().appliedIndex();
-		eventually().until(() -> this.tables.newestBackup().index() >= index);
+		eventually().until(() -> this.cluster.tables.newestBackup().index() >= index);
 		this.cluster.wipe("a");
 		start("b", SHORT_LEASE);
 		assertThat(this.cluster.has('b', "before")).isTrue();
 		assertThat(this.cluster.server('b').dataLossReports()).isOne();
 		assertThat(this.cluster.state('b').get(Keys.POSSIBLE_DATA_LOSS)).isNotNull();
+	}
+
+	@Test
+	void survivorTakesOverWithItsDataAfterTheMajorityIsLost() {
+		start("abc", SHORT_LEASE);
+		long revision = this.cluster.put("before");
+		assertThat(this.cluster.has('c', "before")).isTrue();
+		long dataSet = this.cluster.state('c').dataSet();
+		this.cluster.wipe("ab");
+		this.cluster.awaitVoters("c");
+		assertThat(this.cluster.server('c').dataLossReports()).isOne();
+		assertThat(this.cluster.put("after")).as("the revision, from which fencing tokens are derived")
+			.isGreaterThan(revision);
+		assertThat(this.cluster.state('c').dataSet()).isNotEqualTo(dataSet);
+		launch("de", SHORT_LEASE);
+		this.cluster.awaitVoters("cde");
+		assertThat(this.cluster.has('d', "before")).isTrue();
+		assertThat(this.cluster.has('e', "after")).isTrue();
+	}
+
+	@Test
+	void revisionsGrowAndABackupFileCanBeRestoredAfterTheDisksAndTheDatabaseAreLost() throws IOException {
+		start("a", LONG_LEASE);
+		this.cluster.put("first");
+		Path backup = this.cluster.file("backup");
+		Files.copy(this.cluster.server('a').openBackup(false), backup);
+		long last = this.cluster.put("second");
+		replaceCluster("a", "b", null);
+		long next = this.cluster.put("third");
+		assertThat(next).isGreaterThan(last);
+		assertThat(this.cluster.has('b', "first")).isFalse();
+		replaceCluster("b", "c", backup);
+		assertThat(this.cluster.put("fourth")).isGreaterThan(next);
+		assertThat(this.cluster.has('c', "first")).isTrue();
+	}
+
+	@Test
+	void archiveOfDiscardedDataCanBeRestored() throws IOException {
+		start("a", LONG_LEASE);
+		this.cluster.put("archived");
+		replaceCluster("a", "a", null);
+		this.cluster.put("later");
+		try (DirectoryStream<Path> archives = Files.newDirectoryStream(this.cluster.directory('a'), "before-*")) {
+			replaceCluster("a", "b", archives.iterator().next());
+		}
+		assertThat(this.cluster.has('b', "archived")).isTrue();
+		assertThat(this.cluster.has('b', "later")).isFalse();
+	}
+
+	/** Crashes an instance, empties the database, and bootstraps a new cluster. */
+	private void replaceCluster(String crashed, String successor, @Nullable Path backup) {
+		this.cluster.stop(crashed);
+		this.cluster.tables.restore(new InMemoryRegistry());
+		this.cluster.customizer = (settings) -> settings.restoreFrom(backup);
+		start(successor, LONG_LEASE);
+	}
+
+	@Test
+	void serverThatFailsToRestartAfterDiscardingItsDataKeepsRetrying() throws IOException {
+		start("a", LONG_LEASE);
+		this.cluster.disconnected = "a";
+		this.cluster.awaitWaiting('a', "Connection refused");
+		this.cluster.tables.restore(new InMemoryRegistry());
+		start("b", LONG_LEASE);
+		Path obstacle = Files.createDirectories(this.cluster.directory('a').resolve("environment/obstacle"));
+		this.cluster.disconnected = "";
+		eventually().during(Duration.ofSeconds(2))
+			.until(() -> this.cluster.server('a').dataDiscarded() == 1 && !this.cluster.server('a').isRunning());
+		Files.delete(obstacle);
+		this.cluster.awaitVoters("ab");
 	}
 
 	@Test
@@ -86,14 +155,14 @@ class DatabaseModeTests {
 			.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(6_000)).build())
 			.getLease()
 			.getId();
-		this.disconnected = "a";
+		this.cluster.disconnected = "a";
 		JRaftClusterServer server = this.cluster.server('a');
 		eventually().until(() -> server.view().staleness().toSeconds() >= 5);
 		assertThat(TestClient.await(TestClient.of(server).submit(TestClient.put("key", "v"))).getRefusal().getMessage())
 			.contains("no lease in the database", "Connection refused");
 		assertThat(this.cluster.state('a').hasLeaseEnded(lease)).isFalse();
 		long dataSet = this.cluster.state('a').dataSet();
-		this.disconnected = "";
+		this.cluster.disconnected = "";
 		this.cluster.put("after");
 		assertThat(this.cluster.state('a').dataSet()).isEqualTo(dataSet);
 	}
@@ -111,7 +180,7 @@ class DatabaseModeTests {
 		});
 		try {
 			blocked.join();
-			this.tables.restore(new InMemoryRegistry());
+			this.cluster.tables.restore(new InMemoryRegistry());
 			eventually().until(runtime::lacksLease);
 			assertThat(TestClient.await(TestClient.of(this.cluster.server('a')).submit(TestClient.put("key", "v")))
 				.getRefusal()
@@ -127,7 +196,7 @@ class DatabaseModeTests {
 		start("a", SHORT_LEASE);
 		for (long restores = 1; restores <= 2; restores++) {
 			this.cluster.put("key" + restores);
-			this.tables.restore(new InMemoryRegistry());
+			this.cluster.tables.restore(new InMemoryRegistry());
 			eventually().until(this.cluster.server('a')::dataLossReports, Long.valueOf(restores)::equals);
 			this.cluster.awaitVoters("a");
 			assertThat(this.cluster.has('a', "key" + restores)).isTrue();
@@ -141,7 +210,7 @@ class DatabaseModeTests {
 		for (int restart = 0; restart < 2; restart++) {
 			this.cluster.put("before");
 			this.cluster.stop("a");
-			this.tables.restore(new InMemoryRegistry());
+			this.cluster.tables.restore(new InMemoryRegistry());
 			start("a", LONG_LEASE);
 			assertThat(this.cluster.server('a').dataLossReports()).isPositive();
 		}
@@ -151,11 +220,11 @@ class DatabaseModeTests {
 	@Test
 	void dataThatAnEmptiedDatabaseHasReplacedIsReportedAndStaysArchived() {
 		start("a", LONG_LEASE);
-		this.disconnected = "a";
+		this.cluster.disconnected = "a";
 		this.cluster.awaitWaiting('a', "Connection refused");
-		this.tables.restore(new InMemoryRegistry());
+		this.cluster.tables.restore(new InMemoryRegistry());
 		start("b", LONG_LEASE);
-		this.disconnected = "";
+		this.cluster.disconnected = "";
 		this.cluster.awaitVoters("ab");
 		assertThat(this.cluster.server('a').dataLossReports()).isOne();
 		this.cluster.stop("b");
@@ -177,7 +246,7 @@ class DatabaseModeTests {
 			}, (refusal) -> blocked.completeExceptionally(new AssertionError(refusal)))).start();
 			blocked.join();
 			late = TestClient.of(this.cluster.server('a')).submit(TestClient.put("late", "v"));
-			this.tables.restore(new InMemoryRegistry());
+			this.cluster.tables.restore(new InMemoryRegistry());
 			eventually().until(runtime::lacksLease);
 		}
 		finally {
@@ -225,14 +294,8 @@ class DatabaseModeTests {
 	}
 
 	private void launch(String instances, Duration lease) {
-		instances.chars()
-			.forEach((name) -> this.cluster.startWithDatabase((char) name,
-					InMemoryRegistry.through((operation, statement) -> {
-						if (this.disconnected.indexOf(name) >= 0) {
-							throw new RegistryException("Connection refused", null);
-						}
-						return statement.apply(this.tables);
-					}), lease));
+		this.cluster.lease = lease;
+		this.cluster.startInstances(instances);
 	}
 
 }

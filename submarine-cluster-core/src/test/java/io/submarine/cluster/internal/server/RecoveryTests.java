@@ -6,8 +6,14 @@ import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.lock.ClusterLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -75,6 +81,22 @@ class RecoveryTests {
 		this.cluster.wipe("bc");
 		this.cluster.bootstrap("abc");
 		assertThat(this.cluster.has('b', "recovered")).isTrue();
+	}
+
+	@Test
+	void holderWithALongHeartbeatTimeoutTrustsItsLockNoLongerThanARecoveryWaits() {
+		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(4));
+		this.cluster.bootstrap("a");
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses("a")), connector, null)) {
+			ClusterLock lock = new TicketLocks(client, () -> "client", Duration.ofHours(1), Duration.ofSeconds(30),
+					(event) -> {
+					})
+				.acquire("report");
+			this.cluster.stop("a");
+			ChangingCluster.eventually().until(() -> !lock.isHeld());
+		}
 	}
 
 	@Test

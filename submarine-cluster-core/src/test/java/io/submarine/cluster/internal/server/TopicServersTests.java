@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.ClusterStatus;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.topic.NumberListener;
@@ -201,18 +201,14 @@ class TopicServersTests {
 	}
 
 	private Topics instance(char name) {
-		return connect(String.valueOf(name), this.cluster.server(name).local(), new ServerAddress("instances", 1));
+		return connect(String.valueOf(name), this.cluster.server(name).local(), this.cluster.poller(name));
 	}
 
-	private Topics connect(String servers, LocalServer local, ServerAddress name) {
-		ClientSettings usual = ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses(servers));
+	private Topics connect(String servers, LocalServer local, RegistryPoller poller) {
+		ClientSettings settings = ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses(servers));
 		GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 		this.open.push(connector);
-		RoutedClusterClient client = new RoutedClusterClient(
-				new ClientSettings(usual.cluster(), usual.memberName(), usual.servers(), usual.operationTimeout(),
-						usual.sessionTtl(), usual.maxPending(), usual.statusInterval(), usual.maxBackOff(),
-						usual.callbackThreads(), usual.retryQueue(), usual.readsWithoutQuorum()),
-				connector, local);
+		RoutedClusterClient client = new RoutedClusterClient(settings, connector, local, poller);
 		this.open.push(client);
 		Topics topics = new Topics(TopicLog.DEFAULT_BYTES, new JsonMetadataSerializer(), Scheduler.SYSTEM,
 				client.watchers());

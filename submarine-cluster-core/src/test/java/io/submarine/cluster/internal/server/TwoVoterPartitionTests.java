@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -28,8 +27,6 @@ class TwoVoterPartitionTests {
 
 	@RegisterExtension
 	final ChangingCluster cluster = new ChangingCluster();
-
-	private final InMemoryRegistry tables = new InMemoryRegistry();
 
 	@ParameterizedTest(name = "{0} to {1} voters, {2}")
 	@CsvSource({ "2, 3, COPYING", "2, 3, JOINT", "2, 3, FINAL", "3, 2, JOINT", "3, 2, FINAL", "2, 1, JOINT",
@@ -77,7 +74,7 @@ class TwoVoterPartitionTests {
 		if (mayTakeOver) {
 			assertThat(TestClient.await(read).hasQuery()).as("the leader has confirmed a read").isFalse();
 			assertThat(written).as("the leader has committed a write").isFalse();
-			eventually().until(() -> this.tables.readCluster().dataSet() > dataSet);
+			eventually().until(() -> this.cluster.tables.readCluster().dataSet() > dataSet);
 		}
 		this.cluster.links().heal();
 		eventually().ignoreExceptions().untilAsserted(() -> {
@@ -88,7 +85,7 @@ class TwoVoterPartitionTests {
 	}
 
 	private void start(char name) {
-		this.cluster.startWithDatabase(name, this.tables, Duration.ofMinutes(10));
+		this.cluster.startInstance(name).applicationReady();
 	}
 
 	enum Stage {
