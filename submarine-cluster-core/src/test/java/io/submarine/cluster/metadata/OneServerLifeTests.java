@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.server.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,11 +26,11 @@ class OneServerLifeTests {
 
 	@Test
 	void stoppedServerIsNotAnEmptyOne() {
-		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = MetadataTemplates.of(server.clientInside(), new JsonMetadataSerializer(),
+		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()), new JsonMetadataSerializer(),
 					Duration.ofMillis(300));
 			MetadataEntry<String> stored = firstPut(metadata);
-			server.server().stop();
+			cluster.first().stop();
 			assertThatExceptionOfType(ReadFailedException.class)
 				.isThrownBy(() -> metadata.get("a", String.class, ReadOptions.local()));
 			assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> metadata.get("a", String.class));
@@ -41,14 +42,14 @@ class OneServerLifeTests {
 
 	@Test
 	void watchEntriesAndLeasesOutliveARestart() {
-		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientInside());
+		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			MetadataEntry<String> stored = firstPut(metadata);
 			long lease = metadata.leases().grant(Duration.ofMinutes(5));
 			try (Watch watch = metadata.watch("", String.class, seen::add, WatchOptions.fromNow())) {
-				server.server().stop();
-				server.server().start();
+				cluster.first().stop();
+				cluster.first().start();
 				assertThat(metadata.getEntry("a", String.class)).contains(stored);
 				MetadataEntry<String> after = metadata.put("b", "y", WriteOptions.lease(lease));
 				await().until(() -> seen.size() == 1);
@@ -60,8 +61,8 @@ class OneServerLifeTests {
 
 	@Test
 	void leaseThatIsNotKeptAliveExpiresAndOneThatIsHeldDoesNot() {
-		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientOutside());
+		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClient("test")).withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			try (Watch watch = metadata.watch("", String.class, seen::add, WatchOptions.fromNow());
@@ -81,13 +82,13 @@ class OneServerLifeTests {
 
 	@Test
 	void entryExpiresAfterItsTimeAlsoOverARestart() {
-		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientInside());
+		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);
 			metadata.put("code", 4711, WriteOptions.expireAfter(Duration.ofSeconds(1)));
 			metadata.put("other", 4711, WriteOptions.expireAfter(Duration.ofHours(1)));
-			server.server().stop();
-			server.server().start();
+			cluster.first().stop();
+			cluster.first().start();
 			assertThat(metadata.get("other", Integer.class)).contains(4711);
 			await().atMost(Duration.ofSeconds(60)).until(() -> metadata.get("code", Integer.class).isEmpty());
 			assertThat(metadata.get("other", Integer.class)).contains(4711);

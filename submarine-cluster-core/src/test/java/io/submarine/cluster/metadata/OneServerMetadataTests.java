@@ -1,7 +1,10 @@
 package io.submarine.cluster.metadata;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.server.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -11,19 +14,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("server")
 class OneServerMetadataTests extends ClusterMetadataOperationsContract {
 
-	private static OneServer server;
+	private static TestCluster cluster;
 
 	private static ClusterMetadataTemplate metadata;
 
 	@BeforeAll
 	static void start(@TempDir Path directory) {
-		server = new OneServer(directory);
-		metadata = OneServer.withLongTimeout(server.clientInside());
+		cluster = new TestCluster(directory, 1).start();
+		metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
 	}
 
 	@AfterAll
 	static void stop() {
-		server.close();
+		cluster.close();
 	}
 
 	@Override

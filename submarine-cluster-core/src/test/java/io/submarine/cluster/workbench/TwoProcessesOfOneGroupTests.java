@@ -14,11 +14,13 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.discovery.LivingMember;
-import io.submarine.cluster.internal.discovery.ThreeServers;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.TestCluster;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -43,7 +45,12 @@ class TwoProcessesOfOneGroupTests {
 	@TempDir
 	private Path root;
 
-	private ThreeServers cluster;
+	private TestCluster cluster;
+
+	private final List<RoutedClusterClient> clients = new ArrayList<>();
+
+	/** The members as each server sees them. */
+	private final List<FeedClusterMembers> views = new ArrayList<>();
 
 	private final List<LivingMember> members = new CopyOnWriteArrayList<>();
 
@@ -51,24 +58,29 @@ class TwoProcessesOfOneGroupTests {
 
 	@BeforeEach
 	void start() {
-		this.cluster = new ThreeServers(this.root);
+		this.cluster = new TestCluster(this.root, 3).start();
+		for (JRaftClusterServer server : this.cluster.servers()) {
+			RoutedClusterClient client = this.cluster.newClientIn(server);
+			this.clients.add(client);
+			this.views.add(this.cluster.newMembers(client, server.address().toString()));
+		}
 		for (int i = 0; i < 3; i++) {
-			String id = this.cluster.address(i);
-			LivingMember member = LivingMember.of(this.cluster.client(i),
+			String id = this.cluster.servers().get(i).address().toString();
+			LivingMember member = LivingMember.of(this.clients.get(i),
 					MemberRecord.server(this.cluster.servers().get(i).address()).build(Map.of()));
 			this.members.add(member);
-			this.locks.add(locks(this.cluster.client(i), id));
+			this.locks.add(locks(this.clients.get(i), id));
 		}
 	}
 
 	private static TicketLocks locks(RoutedClusterClient client, String id) {
-		return new TicketLocks(client, () -> id, ThreeServers.TIMEOUT, ThreeServers.TIMEOUT, (event) -> {
+		return new TicketLocks(client, () -> id, TestCluster.TIMEOUT, TestCluster.TIMEOUT, (event) -> {
 		});
 	}
 
 	private InterpreterStart attempt(ClusterLocks of) {
 		ClusterLock lock = of.acquire("interpreter/python-1");
-		return new InterpreterStart("python-1", this.cluster.address(0), lock.key(), lock.token());
+		return new InterpreterStart("python-1", this.cluster.servers().get(0).address().toString(), lock.key(), lock.token());
 	}
 
 	@AfterEach
@@ -123,9 +135,9 @@ class TwoProcessesOfOneGroupTests {
 		List<InterpreterStart> launched = new CopyOnWriteArrayList<>();
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		for (int i = 0; i < 3; i++) {
-			InterpreterStarter starter = new LockingInterpreterStarter(this.cluster.directory(i), this.locks.get(i),
-					MetadataTemplates.of(this.cluster.client(i)), PlacementStrategy.leastProcesses());
-			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.TIMEOUT, (start) -> {
+			InterpreterStarter starter = new LockingInterpreterStarter(this.views.get(i), this.locks.get(i),
+					MetadataTemplates.of(this.clients.get(i)), PlacementStrategy.leastProcesses());
+			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", TestCluster.TIMEOUT, (start) -> {
 				launched.add(start);
 				this.members.add(LivingMember.startedFor(process, start));
 			})));
@@ -133,7 +145,7 @@ class TwoProcessesOfOneGroupTests {
 		CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
 		assertThat(launched).hasSize(1);
 		Awaitility.await().until(() -> this.locks.get(0).tickets("", false).isEmpty());
-		assertThat(this.cluster.directory(2).await("python-1", ThreeServers.TIMEOUT).orElseThrow().port())
+		assertThat(this.views.get(2).await("python-1", TestCluster.TIMEOUT).orElseThrow().port())
 			.isEqualTo(9000);
 	}
 
@@ -148,13 +160,13 @@ class TwoProcessesOfOneGroupTests {
 		RoutedClusterClient process = this.cluster.newClient("process");
 		LivingMember late = LivingMember.startedFor(process, dead);
 		this.members.add(late);
-		assertThat(late.registered()).failsWithin(ThreeServers.TIMEOUT);
+		assertThat(late.registered()).failsWithin(TestCluster.TIMEOUT);
 		LivingMember right = LivingMember.startedFor(process, next);
 		this.members.add(right);
-		assertThat(right.registered()).succeedsWithin(ThreeServers.TIMEOUT);
+		assertThat(right.registered()).succeedsWithin(TestCluster.TIMEOUT);
 		InterpreterMeta meta = Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> InterpreterMeta.find(this.cluster.directory(0), "python-1").orElse(null),
+			.until(() -> InterpreterMeta.find(this.views.get(0), "python-1").orElse(null),
 					(found) -> found != null);
 		assertThat(meta.intpFencing()).isEqualTo(next.token());
 	}

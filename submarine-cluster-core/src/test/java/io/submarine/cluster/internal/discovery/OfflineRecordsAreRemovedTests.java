@@ -1,11 +1,15 @@
 package io.submarine.cluster.internal.discovery;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.TestCluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,11 +29,21 @@ class OfflineRecordsAreRemovedTests {
 	@TempDir
 	private Path root;
 
-	private ThreeServers cluster;
+	private TestCluster cluster;
+
+	private final List<RoutedClusterClient> clients = new ArrayList<>();
+
+	/** The members as each server sees them. */
+	private final List<FeedClusterMembers> views = new ArrayList<>();
 
 	@BeforeEach
 	void start() {
-		this.cluster = new ThreeServers(this.root);
+		this.cluster = new TestCluster(this.root, 3).start();
+		for (JRaftClusterServer server : this.cluster.servers()) {
+			RoutedClusterClient client = this.cluster.newClientIn(server);
+			this.clients.add(client);
+			this.views.add(this.cluster.newMembers(client, server.address().toString()));
+		}
 	}
 
 	@AfterEach
@@ -41,15 +55,15 @@ class OfflineRecordsAreRemovedTests {
 	void processThatDiesWithoutAWordIsRemovedEverywhereAndDoesNotComeBack() {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
-		this.cluster.directory(1).listen(listener);
+		this.views.get(1).listen(listener);
 		LivingMember member = LivingMember.of(process,
 				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of()));
 		listener.awaitReceived("JOINED python-1");
 		process.stop();
-		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> listener.received().contains("LOST python-1"));
+		Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> listener.received().contains("LOST python-1"));
 		for (int i = 0; i < 3; i++) {
-			FeedClusterMembers directory = this.cluster.directory(i);
-			Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> directory.find("python-1").isEmpty());
+			FeedClusterMembers directory = this.views.get(i);
+			Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> directory.find("python-1").isEmpty());
 		}
 		assertThat(listener.received().stream().filter("JOINED python-1"::equals)).hasSize(1);
 		member.close();
@@ -60,8 +74,8 @@ class OfflineRecordsAreRemovedTests {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
 		// A member that comes and leaves before the first read is not reported.
-		assertThat(this.cluster.directory(1).list()).isEmpty();
-		this.cluster.directory(1).listen(listener);
+		assertThat(this.views.get(1).list()).isEmpty();
+		this.views.get(1).listen(listener);
 		LivingMember.of(process, MemberRecord.client("python-1").build(Map.of())).close();
 		listener.awaitReceived("JOINED python-1", "LEFT python-1");
 	}
@@ -72,10 +86,10 @@ class OfflineRecordsAreRemovedTests {
 		try (LivingMember member = LivingMember.of(process,
 				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of("gpu", "true")))) {
 			long first = member.leaseId();
-			new Registrations(this.cluster.client(0)).leave(first);
+			new Registrations(this.clients.get(0)).leave(first);
 			var back = Awaitility.await()
 				.atMost(60, TimeUnit.SECONDS)
-				.until(() -> this.cluster.directory(2).find("python-1").orElse(null),
+				.until(() -> this.views.get(2).find("python-1").orElse(null),
 						(found) -> found != null && found.incarnation() > first);
 			assertThat(back.port()).isEqualTo(9000);
 			assertThat(back.attribute("gpu")).isEqualTo("true");
@@ -84,12 +98,12 @@ class OfflineRecordsAreRemovedTests {
 
 	@Test
 	void twoServersOnOneHostHaveTwoRecords() {
-		try (LivingMember first = LivingMember.of(this.cluster.client(0), server(0));
-				LivingMember second = LivingMember.of(this.cluster.client(1), server(1))) {
+		try (LivingMember first = LivingMember.of(this.clients.get(0), server(0));
+				LivingMember second = LivingMember.of(this.clients.get(1), server(1))) {
 			assertThat(first.leaseId()).isNotEqualTo(second.leaseId());
-			FeedClusterMembers directory = this.cluster.directory(2);
+			FeedClusterMembers directory = this.views.get(2);
 			for (int i = 0; i < 2; i++) {
-				var found = directory.await(this.cluster.address(i), ThreeServers.TIMEOUT).orElseThrow();
+				var found = directory.await(this.cluster.servers().get(i).address().toString(), TestCluster.TIMEOUT).orElseThrow();
 				assertThat(found.host()).isEqualTo("127.0.0.1");
 				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
 				assertThat(directory.details(found.kind(), found.id()).orElseThrow())

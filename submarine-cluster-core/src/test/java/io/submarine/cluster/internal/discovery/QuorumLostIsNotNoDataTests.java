@@ -7,6 +7,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.server.TestCluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +28,11 @@ class QuorumLostIsNotNoDataTests {
 	@TempDir
 	private Path root;
 
-	private ThreeServers cluster;
+	private TestCluster cluster;
+
+	private RoutedClusterClient inside;
+
+	private FeedClusterMembers insider;
 
 	private RoutedClusterClient outside;
 
@@ -35,12 +40,14 @@ class QuorumLostIsNotNoDataTests {
 
 	@BeforeEach
 	void start() {
-		this.cluster = new ThreeServers(this.root);
+		this.cluster = new TestCluster(this.root, 3).start();
+		this.inside = this.cluster.newClientIn(this.cluster.first());
+		this.insider = this.cluster.newMembers(this.inside, this.cluster.first().address().toString());
 		this.outside = this.cluster.newClient("outside");
-		this.outsider = this.cluster.directory(this.outside, "outside");
+		this.outsider = this.cluster.newMembers(this.outside, "outside");
 		new Registrations(this.outside).joinInterpreter("python-1");
-		assertThat(this.outsider.await("python-1", ThreeServers.TIMEOUT)).isPresent();
-		assertThat(this.cluster.directory(0).await("python-1", ThreeServers.TIMEOUT)).isPresent();
+		assertThat(this.outsider.await("python-1", TestCluster.TIMEOUT)).isPresent();
+		assertThat(this.insider.await("python-1", TestCluster.TIMEOUT)).isPresent();
 	}
 
 	@AfterEach
@@ -52,7 +59,7 @@ class QuorumLostIsNotNoDataTests {
 	void directoriesKeepWhatIsKnownAndSayThatItIsOld() {
 		this.cluster.servers().get(1).stop();
 		this.cluster.servers().get(2).stop();
-		awaitOld(this.cluster.client(0), this.cluster.directory(0));
+		awaitOld(this.inside, this.insider);
 		awaitOld(this.outside, this.outsider);
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.outsider.await("python-2", Duration.ofMillis(100)))
@@ -60,15 +67,15 @@ class QuorumLostIsNotNoDataTests {
 			.withMessageContaining("The member may have joined");
 		this.cluster.servers().get(1).start();
 		Awaitility.await()
-			.atMost(ThreeServers.TIMEOUT)
+			.atMost(TestCluster.TIMEOUT)
 			.until(() -> this.outside.view().status() == ClusterStatus.AVAILABLE);
 		new Registrations(this.outside).joinInterpreter("python-2");
-		assertThat(this.cluster.directory(0).await("python-2", ThreeServers.TIMEOUT)).isPresent();
-		assertThat(this.outsider.await("python-2", ThreeServers.TIMEOUT)).isPresent();
+		assertThat(this.insider.await("python-2", TestCluster.TIMEOUT)).isPresent();
+		assertThat(this.outsider.await("python-2", TestCluster.TIMEOUT)).isPresent();
 	}
 
 	private static void awaitOld(RoutedClusterClient client, FeedClusterMembers directory) {
-		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
+		Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
 		assertThat(directory.list()).extracting(ClusterMember::id).containsExactly("python-1");
 		assertThat(directory.find("python-1")).isPresent();
 	}

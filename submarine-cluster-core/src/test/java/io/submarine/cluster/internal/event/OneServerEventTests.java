@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.event;
 import java.nio.file.Path;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.metadata.OneServer;
+import io.submarine.cluster.internal.server.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -13,19 +13,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("server")
 class OneServerEventTests extends ClusterEventPublisherContract {
 
-	private static OneServer server;
+	private static TestCluster cluster;
 
 	private static ClusterClient client;
 
 	@BeforeAll
 	static void start(@TempDir Path directory) {
-		server = new OneServer(directory);
-		client = server.clientOutside();
+		cluster = new TestCluster(directory, 1).start();
+		client = cluster.newClient("test");
 	}
 
 	@AfterAll
 	static void stop() {
-		server.close();
+		cluster.close();
 	}
 
 	@Override

@@ -20,6 +20,8 @@ import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.state.DefaultLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,9 @@ class RegistrationInClusterTests {
 
 	private static final String FIELDS = "{\"INTP_TSERVER_HOST\":\"a\",\"INTP_TSERVER_PORT\":1}";
 
+	/** Exceeds the initial limit, so it applies only when all servers have reported. */
+	private static final long STORE_BYTES = 300L << 20;
+
 	@TempDir
 	private Path root;
 
@@ -47,7 +52,7 @@ class RegistrationInClusterTests {
 
 	private final AtomicInteger beats = new AtomicInteger();
 
-	private LocalCluster cluster;
+	private TestCluster cluster;
 
 	@AfterEach
 	void stop() {
@@ -56,7 +61,19 @@ class RegistrationInClusterTests {
 	}
 
 	private void cluster(Duration reportInterval) {
-		this.cluster = new LocalCluster(this.root, reportInterval);
+		this.cluster = new TestCluster(this.root, 3,
+				(settings) -> settings.electionTimeout(Duration.ofSeconds(3))
+					.reportInterval(reportInterval)
+					.limits(DefaultLimits.limits().toBuilder().setMaxStoreBytes(0).build())
+					.storeShare(STORE_BYTES));
+	}
+
+	/** Waits for the last write of the bootstrap, after which the log stops growing. */
+	private void awaitLimits() {
+		await().atMost(TestCluster.TIMEOUT)
+			.until(() -> this.cluster.servers()
+				.stream()
+				.allMatch((server) -> server.replica().orElseThrow().limits().maxStoreBytes() == STORE_BYTES));
 	}
 
 	private MemberRegistration presence(ClusterClient client, String key, HeartbeatSettings settings) {
@@ -104,8 +121,9 @@ class RegistrationInClusterTests {
 	@Test
 	void heartbeatsWriteNoLogEntry() {
 		cluster(Duration.ofHours(1));
-		this.cluster.start().awaitLimits();
-		ClusterClient client = this.cluster.client();
+		this.cluster.start();
+		awaitLimits();
+		ClusterClient client = this.cluster.newClient("test");
 		for (int i = 0; i < 10; i++) {
 			awaitRegistered(presence(client, KEY + i, each(60_000, Duration.ofMinutes(3))));
 		}
@@ -129,8 +147,9 @@ class RegistrationInClusterTests {
 	@Test
 	void manyMembersAreReportedInOneEntryPerInterval() {
 		cluster(Duration.ofSeconds(1));
-		this.cluster.start().awaitLimits();
-		ClusterClient client = this.cluster.client();
+		this.cluster.start();
+		awaitLimits();
+		ClusterClient client = this.cluster.newClient("test");
 		for (int i = 0; i < 10; i++) {
 			awaitRegistered(presence(client, KEY + i, each(1_000, Duration.ofMinutes(1))));
 		}
@@ -138,8 +157,8 @@ class RegistrationInClusterTests {
 		long applied = leader.view().appliedIndex();
 		long begin = System.nanoTime();
 		int before = this.beats.get();
-		await().atMost(LocalCluster.TIMEOUT).until(() -> this.beats.get() > before + 40);
-		await().atMost(LocalCluster.TIMEOUT).until(() -> member(client, KEY + 7).hasStatus());
+		await().atMost(TestCluster.TIMEOUT).until(() -> this.beats.get() > before + 40);
+		await().atMost(TestCluster.TIMEOUT).until(() -> member(client, KEY + 7).hasStatus());
 		long seconds = Duration.ofNanos(System.nanoTime() - begin).toSeconds();
 		assertThat(leader.view().appliedIndex()).isBetween(applied + 1, applied + seconds + 2);
 		assertThat(member(client, KEY + 7).getStatus().getUsage().toStringUtf8()).isEqualTo("{}");
@@ -149,7 +168,7 @@ class RegistrationInClusterTests {
 	void memberStaysOverChangesOfTheLeader() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
-		ClusterClient client = this.cluster.client();
+		ClusterClient client = this.cluster.newClient("test");
 		MemberRegistration presence = presence(client, KEY, each(200, Duration.ofSeconds(4)));
 		awaitRegistered(presence);
 		long lease = presence.leaseId();
@@ -158,7 +177,7 @@ class RegistrationInClusterTests {
 			old.stop();
 			this.cluster.leader();
 			int before = this.beats.get();
-			await().atMost(LocalCluster.TIMEOUT).until(() -> this.beats.get() > before + 25);
+			await().atMost(TestCluster.TIMEOUT).until(() -> this.beats.get() > before + 25);
 			old.start();
 		}
 		assertThat(presence.leaseId()).isEqualTo(lease);
@@ -170,7 +189,7 @@ class RegistrationInClusterTests {
 	void memberExpelledWhileAliveComesBackWithAllFields() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
-		ClusterClient client = this.cluster.client();
+		ClusterClient client = this.cluster.newClient("test");
 		MemberRegistration presence = presence(client, KEY, each(200, Duration.ofMinutes(1)));
 		awaitRegistered(presence);
 		long first = presence.leaseId();
@@ -178,7 +197,7 @@ class RegistrationInClusterTests {
 			.write("expel", Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(first)).build(),
 					LIMIT)
 			.join();
-		await().atMost(LocalCluster.TIMEOUT).until(() -> presence.leaseId() > first);
+		await().atMost(TestCluster.TIMEOUT).until(() -> presence.leaseId() > first);
 		assertThat(member(client, KEY).getEntry().getValue().toStringUtf8()).isEqualTo(FIELDS);
 		await().untilAsserted(() -> assertThat(this.told).startsWith("registered", "lost"));
 	}
@@ -186,7 +205,7 @@ class RegistrationInClusterTests {
 	@Test
 	void startBeforeAnyServerIsThereWaitsInTheBackground() {
 		cluster(Duration.ofSeconds(1));
-		ClusterClient client = this.cluster.client();
+		ClusterClient client = this.cluster.newClient("test");
 		MemberRegistration presence = presence(client, KEY, each(200, Duration.ofMinutes(1)));
 		var registered = presence.start().toCompletableFuture();
 		assertThat(presence.isRegistered()).isFalse();
@@ -199,7 +218,7 @@ class RegistrationInClusterTests {
 	void leavingIsSeenAtOnce() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
-		ClusterClient client = this.cluster.client();
+		ClusterClient client = this.cluster.newClient("test");
 		MemberRegistration presence = presence(client, KEY, each(200, Duration.ofMinutes(1)));
 		awaitRegistered(presence);
 		presence.close(LIMIT);

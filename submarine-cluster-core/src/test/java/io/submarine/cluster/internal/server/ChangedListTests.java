@@ -16,9 +16,9 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.stats.VotersView;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("server")
 class ChangedListTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@Test
 	void oneServerGrowsToThreeAndShrinksToAnotherOne() {
@@ -70,7 +70,7 @@ class ChangedListTests {
 		this.cluster.roll("b", "abd");
 		this.cluster.awaitWaiting('a', "<c> is not on the server list of <a>, <b>, <d>, but it is still a voter");
 		this.cluster.awaitVoters("abcd");
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.untilAsserted(() -> assertThat(this.cluster.server('d').voters().servers()).hasSize(4)
 				.contains(new VotersView.Server(this.cluster.address('a'),
 						IdentityFile.read(this.cluster.directory('a')).id(), true, true, 0L, false, null)));
@@ -137,7 +137,7 @@ class ChangedListTests {
 		Files.move(late, this.cluster.directory('c'));
 		this.cluster.roll("c", "abc");
 		assertThat(this.cluster.has('c', "k")).isTrue();
-		assertThat(this.cluster.server(this.cluster.leader()).node().listPeers()).hasSize(3)
+		assertThat(this.cluster.leader().node().listPeers()).hasSize(3)
 			.contains(IdentityFile.read(this.cluster.directory('c')).peer());
 	}
 
@@ -161,7 +161,7 @@ class ChangedListTests {
 		try (ServerSocket silent = new ServerSocket()) {
 			silent.bind(new InetSocketAddress(this.cluster.address('b').host(), this.cluster.address('b').port()));
 			this.cluster.start("a", "abc");
-			ChangingCluster.eventually()
+			TestCluster.eventually()
 				.during(Duration.ofNanos(ServerReports.VALID_NANOS).plusSeconds(1))
 				.until(() -> this.cluster.withLetters(this.cluster.server('a').voters().waitingFor()),
 						(reason) -> reason.endsWith("respond or refuse connections: <b>"));
@@ -189,14 +189,14 @@ class ChangedListTests {
 	void serverThatIsAskedDuringItsStartStartsItsNodeOnce() {
 		this.cluster.bootstrap("ab");
 		AtomicInteger starts = new AtomicInteger();
-		this.cluster.beforeNodeStart = () -> {
+		this.cluster.customizer = (settings) -> settings.customizeNodeOptions((options) -> {
 			starts.incrementAndGet();
 			// The other server asks several times meanwhile.
-			ChangingCluster.eventually()
+			TestCluster.eventually()
 				.during(Duration.ofSeconds(2))
 				.atMost(Duration.ofSeconds(10))
 				.until(() -> starts.get() == 1);
-		};
+		});
 		this.cluster.start("b", "ab");
 		this.cluster.awaitVoters("ab");
 	}

@@ -20,9 +20,9 @@ import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.ReadOptions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.util.FileSystemUtils;
@@ -41,8 +41,8 @@ class ClientsOfChangedClusterTests {
 
 	private final List<String> watched = new CopyOnWriteArrayList<>();
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@AfterEach
 	void stop() {
@@ -62,9 +62,9 @@ class ClientsOfChangedClusterTests {
 
 	private void assertServed(ClusterMetadataTemplate outside, ClusterMetadataTemplate inside) {
 		outside.put("k", "v");
-		ChangingCluster.eventually().until(() -> this.watched.size() == 2);
+		TestCluster.eventually().until(() -> this.watched.size() == 2);
 		assertThat(inside.get("k", String.class, ReadOptions.local())).contains("v");
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.until(() -> this.clients.stream().allMatch((client) -> client.view().status() == ClusterStatus.AVAILABLE));
 	}
 
@@ -91,7 +91,7 @@ class ClientsOfChangedClusterTests {
 		ClusterMetadataTemplate inside = client("abc", survivor.local());
 		ClusterLease lease = inside.leases().hold(Duration.ofHours(1));
 		this.cluster.stop("bc");
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.ignoreException(IllegalStateException.class)
 			.until(() -> survivor.recover(this.cluster.addresses("bc")) != null);
 		this.cluster.awaitVoters("a");
@@ -115,9 +115,9 @@ class ClientsOfChangedClusterTests {
 		FileSystemUtils.copyRecursively(this.cluster.directory('a'), copy);
 		this.cluster.roll("aaa", "a");
 		ClusterMetadataTemplate client = client("a", null);
-		ChangingCluster.eventually().until(() -> this.clients.get(0).view().leader() != null);
+		TestCluster.eventually().until(() -> this.clients.get(0).view().leader() != null);
 		this.cluster.wipe("a");
-		ChangingCluster.eventually().until(() -> this.clients.get(0).view().leader() == null);
+		TestCluster.eventually().until(() -> this.clients.get(0).view().leader() == null);
 		FileSystemUtils.copyRecursively(copy, this.cluster.directory('a'));
 		this.cluster.roll("a", "a");
 		assertThat(this.cluster.server('a').view().term()).isLessThan(this.clients.get(0).view().term());

@@ -12,12 +12,13 @@ import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.stats.VotersView;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -32,8 +33,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("server")
 class DatabaseMembershipTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@Test
 	void standbysReplaceVotersThatShutDownOrCrash() {
@@ -41,7 +42,7 @@ class DatabaseMembershipTests {
 		long dataSet = this.cluster.state('a').dataSet();
 		this.cluster.startInstances("d");
 		this.cluster.awaitClients("d");
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.untilAsserted(
 					() -> assertThat(this.cluster.server('d').voters().servers()).filteredOn(VotersView.Server::standby)
 						.extracting(VotersView.Server::zone)
@@ -62,7 +63,7 @@ class DatabaseMembershipTests {
 		bootstrap("abc");
 		this.cluster.startInstances("d");
 		this.cluster.awaitClients("d");
-		char leader = this.cluster.leader();
+		char leader = this.cluster.leaderName();
 		this.cluster.links().isolate(this.cluster.address(leader));
 		this.cluster.awaitVoters("abcd".replace(String.valueOf(leader), ""));
 		this.cluster.awaitWaiting(leader, "this instance cannot reach");
@@ -97,7 +98,7 @@ class DatabaseMembershipTests {
 	void dataSurvivesIfTheOnlyVoterShutsDownJustAfterAnInstanceHasJoined() {
 		bootstrap("a");
 		this.cluster.startInstances("b");
-		ChangingCluster.eventually().until(() -> IdentityFile.read(this.cluster.directory('b')).dataSet() != 0);
+		TestCluster.eventually().until(() -> IdentityFile.read(this.cluster.directory('b')).dataSet() != 0);
 		this.cluster.handOver("a");
 		this.cluster.awaitVoters("b");
 		assertThat(this.cluster.has('b', "first")).isTrue();
@@ -130,7 +131,7 @@ class DatabaseMembershipTests {
 		try {
 			this.cluster.awaitWaiting('a', "is copying the data to <b>");
 			stopped = CompletableFuture.runAsync(this.cluster.server('a')::stop);
-			ChangingCluster.eventually().during(Duration.ofSeconds(3)).until(() -> !stopped.isDone());
+			TestCluster.eventually().during(Duration.ofSeconds(3)).until(() -> !stopped.isDone());
 		}
 		finally {
 			faults.heal();
@@ -171,10 +172,10 @@ class DatabaseMembershipTests {
 		bootstrap("abc");
 		this.cluster.startInstances("d");
 		JRaftClusterServer standby = this.cluster.server('d');
-		ChangingCluster.eventually().until(() -> standby.view().leader() != null);
+		TestCluster.eventually().until(() -> standby.view().leader() != null);
 		((NodeImpl) standby.currentNode())
 			.onError(new RaftException(ErrorType.ERROR_TYPE_LOG, RaftError.EIO, "a fault of the test"));
-		ChangingCluster.eventually().until(() -> standby.restarts() == 1);
+		TestCluster.eventually().until(() -> standby.restarts() == 1);
 		this.cluster.stop("c");
 		this.cluster.awaitVoters("abd");
 	}
@@ -192,10 +193,11 @@ class DatabaseMembershipTests {
 
 	@Test
 	void earlierReleaseThatLacksTheFormatLevelIsNeverReady() {
-		int earlier = this.cluster.formatLevel++;
+		int earlier = FormatLevel.NEWEST;
+		this.cluster.customizer = (settings) -> settings.formatLevel(earlier + 1);
 		bootstrap("abc");
-		ChangingCluster.eventually().until(() -> formatLevel() == earlier + 1);
-		this.cluster.formatLevel = earlier;
+		TestCluster.eventually().until(() -> formatLevel() == earlier + 1);
+		this.cluster.customizer = (settings) -> settings.formatLevel(earlier);
 		this.cluster.startInstances("d");
 		this.cluster.awaitWaiting('d', "format level");
 		assertThat(this.cluster.server('d').view().status()).isEqualTo(ClusterStatus.STARTING);
@@ -216,19 +218,14 @@ class DatabaseMembershipTests {
 	@Test
 	void instancesThatRegisterTheSameAddressReportEachOther() {
 		bootstrap("a");
-		this.cluster.customizer = (usual) -> ServerSettings
-			.builder(TestCluster.NAME, this.cluster.address('a'), this.cluster.addresses("a"),
-					this.cluster.directory('b'))
-			.bind(this.cluster.address('b'))
-			.minFreeDisk(0);
-		this.cluster.startInstances("b");
+		this.cluster.startInstance('b', this.cluster.address('a')).applicationReady();
 		this.cluster.awaitWaiting('a', "host-b has registered the address of this instance, <a>");
 		this.cluster.awaitWaiting('b', "host-a has registered the address of this instance, <a>");
 		assertThat(this.cluster.server('b').view().status()).isEqualTo(ClusterStatus.STARTING);
 	}
 
 	private int formatLevel() {
-		return this.cluster.state(this.cluster.leader()).formatLevel();
+		return this.cluster.state(this.cluster.leaderName()).formatLevel();
 	}
 
 	private void bootstrap(String instances) {

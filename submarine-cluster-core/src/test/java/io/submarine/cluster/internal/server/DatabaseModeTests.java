@@ -19,11 +19,11 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.transport.MovedServers;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-import static io.submarine.cluster.internal.server.ChangingCluster.eventually;
+import static io.submarine.cluster.internal.server.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -36,8 +36,8 @@ class DatabaseModeTests {
 
 	private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
 
-	@RegisterExtension
-	final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@Test
 	void entriesSurviveTheReplacementOfAllInstances() {

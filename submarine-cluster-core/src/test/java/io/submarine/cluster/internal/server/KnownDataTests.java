@@ -8,9 +8,9 @@ import java.util.List;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("server")
 class KnownDataTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@Test
 	void serverThatHasSeenDataLetsNoEmptyClusterBeBootstrappedAlsoAfterARestart() {
@@ -29,7 +29,7 @@ class KnownDataTests {
 		// Without a majority, nobody can give it the data.
 		this.cluster.wipe("b");
 		this.cluster.start("b", "ab");
-		ChangingCluster.eventually().until(() -> KnownData.isRemembered(this.cluster.directory('b')));
+		TestCluster.eventually().until(() -> KnownData.isRemembered(this.cluster.directory('b')));
 		this.cluster.wipe("a");
 		this.cluster.start("ab", "ab");
 

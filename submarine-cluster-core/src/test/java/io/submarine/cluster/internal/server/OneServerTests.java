@@ -29,7 +29,6 @@ import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
-import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FoldersThatAreNoFiles;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -62,12 +61,11 @@ class OneServerTests {
 	}
 
 	private JRaftClusterServer server(String name, Runnable whileItStarts) {
-		JRaftClusterServer server = new JRaftClusterServer(
+		JRaftClusterServer server = TestCluster.newServer(
 				ServerSettings.builder(name, ANY_PORT, List.of(ANY_PORT), this.root.resolve(name))
 					.minFreeDisk(0)
 					.customizeNodeOptions((options) -> whileItStarts.run())
-					.build(),
-				TransportSettings.DEFAULT);
+					.build());
 		this.servers.add(server);
 		return server;
 	}

@@ -6,17 +6,13 @@ import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.internal.client.ClientSettings;
-import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.transport.GrpcConnector;
-import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.lock.ClusterLock;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -25,11 +21,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 @Tag("server")
 class RecoveryTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	private void awaitRefusal(char server, String lost, String reason) {
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.until(() -> this.cluster
 				.withLetters(catchThrowable(() -> this.cluster.server(server).recover(this.cluster.addresses(lost)))
 					.getMessage()), (message) -> message.contains(reason));
@@ -87,16 +83,12 @@ class RecoveryTests {
 	void holderWithALongHeartbeatTimeoutTrustsItsLockNoLongerThanARecoveryWaits() {
 		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(4));
 		this.cluster.bootstrap("a");
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
-				RoutedClusterClient client = new RoutedClusterClient(
-						ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses("a")), connector, null)) {
-			ClusterLock lock = new TicketLocks(client, () -> "client", Duration.ofHours(1), Duration.ofSeconds(30),
-					(event) -> {
-					})
-				.acquire("report");
-			this.cluster.stop("a");
-			ChangingCluster.eventually().until(() -> !lock.isHeld());
-		}
+		ClusterLock lock = new TicketLocks(this.cluster.newClient("client"), () -> "client", Duration.ofHours(1),
+				TestCluster.TIMEOUT, (event) -> {
+				})
+			.acquire("report");
+		this.cluster.stop("a");
+		TestCluster.eventually().until(() -> !lock.isHeld());
 	}
 
 	@Test
@@ -107,12 +99,12 @@ class RecoveryTests {
 		this.cluster.start("b", "ab");
 		this.cluster.awaitVoters("ab");
 		Path file = this.cluster.directory('b').resolve("lock-trust");
-		ChangingCluster.eventually().until(() -> Files.exists(file));
+		TestCluster.eventually().until(() -> Files.exists(file));
 		this.cluster.stop("a");
 		this.cluster.start("b", "ab");
 		assertThat(this.cluster.runtime('b').reports.recoveryDelay()).hasMinutes(1);
 		this.cluster.start("a", "ab");
-		ChangingCluster.eventually().until(() -> Files.notExists(file));
+		TestCluster.eventually().until(() -> Files.notExists(file));
 	}
 
 	@Test

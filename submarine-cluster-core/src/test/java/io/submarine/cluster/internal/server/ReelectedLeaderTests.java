@@ -10,9 +10,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("server")
 class ReelectedLeaderTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	private final InjectedFaults faults = new InjectedFaults();
 
@@ -34,7 +34,7 @@ class ReelectedLeaderTests {
 			.stallTimeout(Duration.ofMinutes(1))
 			.customizeNodeOptions(this.faults::install);
 		this.cluster.bootstrap("abc");
-		char leader = this.cluster.leader();
+		char leader = this.cluster.leaderName();
 		JRaftClusterServer server = this.cluster.server(leader);
 		Node node = server.currentNode();
 		Node other = this.cluster.server((leader == 'a') ? 'b' : 'a').currentNode();
@@ -43,18 +43,18 @@ class ReelectedLeaderTests {
 		try {
 			transferLeadership(node, other);
 			transferLeadership(other, node);
-			ChangingCluster.eventually().until(() -> succeeds(raft::readIndex));
+			TestCluster.eventually().until(() -> succeeds(raft::readIndex));
 			assertThat(succeeds(raft::confirmLeadership)).isFalse();
 		}
 		finally {
 			this.faults.heal();
 		}
-		ChangingCluster.eventually().until(() -> succeeds(raft::confirmLeadership));
+		TestCluster.eventually().until(() -> succeeds(raft::confirmLeadership));
 	}
 
 	private static void transferLeadership(Node from, Node to) {
-		ChangingCluster.eventually().until(() -> from.transferLeadershipTo(to.getNodeId().getPeerId()).isOk());
-		ChangingCluster.eventually().until(() -> to.isLeader());
+		TestCluster.eventually().until(() -> from.transferLeadershipTo(to.getNodeId().getPeerId()).isOk());
+		TestCluster.eventually().until(() -> to.isLeader());
 	}
 
 	private static boolean succeeds(Consumer<RpcResponseClosure<ReadIndexResponse>> request) {

@@ -16,9 +16,9 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.state.SnapshotWriter;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("server")
 class RestoreTests {
 
-	@RegisterExtension
-	private final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	/** Has the entries "kept" and "leased", the second one with a lease. */
 	private Path backup() throws IOException {
@@ -100,7 +100,7 @@ class RestoreTests {
 	void firstServerWithoutItsBackupFailsInsteadOfBeginningEmpty() {
 		Path missing = this.cluster.file("missing");
 		this.cluster.start("ab", "ab", missing);
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.until(this.cluster.server('a')::view, (view) -> view.toString().contains(missing + " cannot be read"));
 		assertThat(IdentityFile.read(this.cluster.directory('a')).dataSet()).isZero();
 	}

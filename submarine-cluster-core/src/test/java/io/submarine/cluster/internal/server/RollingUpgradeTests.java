@@ -16,9 +16,9 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,24 +36,24 @@ class RollingUpgradeTests {
 	@TempDir
 	private Path root;
 
-	@RegisterExtension
-	final ChangingCluster servers = new ChangingCluster();
+	@AutoClose
+	private final TestCluster servers = new TestCluster();
 
 	@Test
 	void levelRisesWhenTheLastVoterKnowsItAndThenKeepsOlderServersOut() {
 		this.servers.bootstrap("abc");
-		this.servers.formatLevel = NEXT;
+		this.servers.customizer = (settings) -> settings.formatLevel(NEXT);
 		this.servers.roll("ab", "abc");
 		this.servers.awaitWaiting('a', "the new release also runs on <c>.");
 		this.servers.put("while mixed");
 		assertThat(level('a')).isEqualTo(FormatLevel.NEWEST);
 
 		this.servers.roll("c", "abc");
-		ChangingCluster.eventually().until(() -> level('a') == NEXT && level('b') == NEXT && level('c') == NEXT);
+		TestCluster.eventually().until(() -> level('a') == NEXT && level('b') == NEXT && level('c') == NEXT);
 		assertThat(this.servers.has('c', "while mixed")).isTrue();
 
 		this.servers.wipe("c");
-		this.servers.formatLevel = FormatLevel.NEWEST;
+		this.servers.customizer = (settings) -> settings.formatLevel(FormatLevel.NEWEST);
 		this.servers.start("c", "abc");
 		this.servers.awaitWaiting('a',
 				"<c> needs a newer release to become a voter, because the cluster stores its data in format level "

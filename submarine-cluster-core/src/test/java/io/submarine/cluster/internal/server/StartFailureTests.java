@@ -17,7 +17,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +57,7 @@ class StartFailureTests {
 		ServerSettings.Builder settings = ServerSettings.builder(cluster, peers.get(0), peers, this.directory)
 			.minFreeDisk(0);
 		refine.accept(settings);
-		return new JRaftClusterServer(settings.build(), TransportSettings.DEFAULT);
+		return TestCluster.newServer(settings.build());
 	}
 
 	private void runOnce(int puts) {

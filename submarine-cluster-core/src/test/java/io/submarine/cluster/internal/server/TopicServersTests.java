@@ -24,9 +24,9 @@ import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,8 +36,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("server")
 class TopicServersTests {
 
-	@RegisterExtension
-	final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
@@ -65,7 +65,7 @@ class TopicServersTests {
 		NumberListener local = new NumberListener().subscribe(server, "t");
 		int count = publishDuring(client("abc"), () -> {
 			this.cluster.stop("ab");
-			ChangingCluster.eventually()
+			TestCluster.eventually()
 				.until(() -> this.cluster.server('c').view().status() == ClusterStatus.READ_ONLY);
 		});
 		assertReceivesAll(remote, count);
@@ -116,7 +116,7 @@ class TopicServersTests {
 		finally {
 			released.complete(null);
 		}
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.untilAsserted(() -> assertThat(slow.calls()).contains(NumberListener.GAP).endsWith(8));
 	}
 
@@ -136,7 +136,7 @@ class TopicServersTests {
 			this.cluster.server('a').applicationStopping();
 			this.cluster.awaitVoters("bcd");
 			this.cluster.awaitClients("a");
-			ChangingCluster.eventually().until(() -> this.clients.get(standby).localServer() != null);
+			TestCluster.eventually().until(() -> this.clients.get(standby).localServer() != null);
 		});
 		assertReceivesAll(promoted, count);
 		assertReceivesAll(demoted, count);
@@ -168,7 +168,7 @@ class TopicServersTests {
 		server.publish("t", 1);
 		assertReceivesAll(remote, 1);
 		IntStream.rangeClosed(2, 5000).parallel().forEach((number) -> server.publish("t", number));
-		ChangingCluster.eventually().until(() -> remote.calls().size() == 5000 && local.calls().size() == 5000);
+		TestCluster.eventually().until(() -> remote.calls().size() == 5000 && local.calls().size() == 5000);
 		assertThat(remote.calls()).isEqualTo(local.calls()).doesNotContain(NumberListener.GAP);
 	}
 
@@ -191,7 +191,7 @@ class TopicServersTests {
 	}
 
 	private static void assertReceivesAll(NumberListener listener, int count) {
-		ChangingCluster.eventually()
+		TestCluster.eventually()
 			.until(listener::calls, (calls) -> calls.contains(count) || calls.contains(NumberListener.GAP));
 		assertThat(listener.calls()).isEqualTo(IntStream.rangeClosed(1, count).boxed().toList());
 	}

@@ -9,12 +9,12 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.voters.Voters;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static io.submarine.cluster.internal.server.ChangingCluster.eventually;
+import static io.submarine.cluster.internal.server.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -25,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("server")
 class TwoVoterPartitionTests {
 
-	@RegisterExtension
-	final ChangingCluster cluster = new ChangingCluster();
+	@AutoClose
+	private final TestCluster cluster = new TestCluster();
 
 	@ParameterizedTest(name = "{0} to {1} voters, {2}")
 	@CsvSource({ "2, 3, COPYING", "2, 3, JOINT", "2, 3, FINAL", "3, 2, JOINT", "3, 2, FINAL", "2, 1, JOINT",
@@ -38,7 +38,7 @@ class TwoVoterPartitionTests {
 		voters.chars().skip(1).forEach((name) -> start((char) name));
 		this.cluster.awaitVoters(voters);
 		this.cluster.put("before");
-		char first = this.cluster.leader();
+		char first = this.cluster.leaderName();
 		String followers = voters.replace(String.valueOf(first), "");
 		ServerRuntime leader = this.cluster.runtime(first);
 		ServerRuntime second = this.cluster.runtime(followers.charAt(0));
@@ -78,7 +78,7 @@ class TwoVoterPartitionTests {
 		}
 		this.cluster.links().heal();
 		eventually().ignoreExceptions().untilAsserted(() -> {
-			char current = this.cluster.leader();
+			char current = this.cluster.leaderName();
 			assertThat(this.cluster.has(current, written ? "during" : "before")).isTrue();
 			assertThat(this.cluster.state(current).get(Keys.POSSIBLE_DATA_LOSS)).isNull();
 		});

@@ -58,7 +58,7 @@ class AppendEntriesProcessorTests {
 	@BeforeAll
 	static void start(@TempDir Path root) {
 		cluster = new TestCluster(root, 3, (settings) -> settings.electionTimeout(Duration.ofMinutes(1)));
-		cluster.runOnce();
+		cluster.start().close();
 		JRaftClusterServer server = cluster.first();
 		server.start();
 		node = JRaftNodes.of(server.node());

@@ -39,7 +39,7 @@ class JRaftNodeTests {
 	@BeforeAll
 	static void startOnce(@TempDir Path root) {
 		cluster = new TestCluster(root, 3, (settings) -> settings.electionTimeout(Duration.ofMinutes(1)));
-		cluster.runOnce();
+		cluster.start().close();
 		server = cluster.first();
 	}
 
