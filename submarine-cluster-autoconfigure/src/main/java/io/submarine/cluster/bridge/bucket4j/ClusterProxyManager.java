@@ -1,21 +1,13 @@
 package io.submarine.cluster.bridge.bucket4j;
 
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
-import io.github.bucket4j.distributed.remote.CommandResult;
-import io.github.bucket4j.distributed.remote.RemoteCommand;
-import io.github.bucket4j.distributed.remote.Request;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
-import io.submarine.cluster.internal.quota.TransientEntries;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A Bucket4j {@link io.github.bucket4j.distributed.proxy.ProxyManager} that stores
+ * A Bucket4j {@link ProxyManager} that stores
  * buckets in the cluster, so that all instances of an application share one rate limit
  * for each key. A key can be any string. Only its hash is stored.
  * <p>
@@ -31,26 +23,19 @@ import org.jspecify.annotations.Nullable;
  * get an exception instead. Removing a bucket never falls back. If a thread is
  * interrupted while it waits, the call throws an {@link OutcomeUnknownException}.
  * <p>
- * This class is thread-safe. The methods of {@link #asAsync()} do not block, and stages
+ * The bean is thread-safe. The methods of {@link #asAsync()} do not block, and stages
  * that depend on their futures are allowed to block.
+ * <p>
+ * Applications must not extend this class, because it can gain methods.
  */
-public final class ClusterProxyManager extends AbstractProxyManager<String> {
+public abstract class ClusterProxyManager extends AbstractProxyManager<String> {
 
 	/**
-	 * The buckets in the cluster, or {@code null} if a test has replaced the cluster with
-	 * a mock.
+	 * Creates a manager. Only the library's implementation calls this constructor.
+	 * @param config the settings of Bucket4j
 	 */
-	private final @Nullable SharedBuckets shared;
-
-	private final LocalBuckets local;
-
-	private final boolean fallback;
-
-	ClusterProxyManager(ClientSideConfig config, @Nullable SharedBuckets shared, LocalBuckets local, boolean fallback) {
+	protected ClusterProxyManager(ClientSideConfig config) {
 		super(config);
-		this.shared = shared;
-		this.local = local;
-		this.fallback = fallback;
 	}
 
 	/**
@@ -65,94 +50,6 @@ public final class ClusterProxyManager extends AbstractProxyManager<String> {
 	 * consumption among the discarded keys of similar limits.
 	 * @return a manager that fails instead of falling back
 	 */
-	public ClusterProxyManager withoutFallback() {
-		return new ClusterProxyManager(getClientSideConfig(), this.shared, this.local, false);
-	}
-
-	@Override
-	public boolean isAsyncModeSupported() {
-		return true;
-	}
-
-	@Override
-	public boolean isExpireAfterWriteSupported() {
-		return true;
-	}
-
-	@Override
-	protected <T> CommandResult<T> execute(String key, Request<T> request) {
-		return await(submit(key, request.getCommand()));
-	}
-
-	@Override
-	protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
-		return forApplication(submit(key, request.getCommand()));
-	}
-
-	@Override
-	public void removeProxy(String key) {
-		await(remove(key));
-	}
-
-	@Override
-	protected CompletableFuture<Void> removeAsync(String key) {
-		return forApplication(remove(key));
-	}
-
-	long overflows() {
-		return (this.shared != null) ? this.shared.overflows() : 0;
-	}
-
-	long fallbacks() {
-		return this.local.calls();
-	}
-
-	private <T> CompletableFuture<CommandResult<T>> submit(String key, RemoteCommand<T> command) {
-		String hash = hash(key);
-		if (this.shared == null || (this.fallback && this.local.hasJustFailed(hash))) {
-			return CompletableFuture.completedFuture(this.local.execute(hash, command));
-		}
-		SharedBuckets.Call<T> call = this.shared.submit(hash, command, !this.fallback);
-		if (!this.fallback) {
-			return call.result;
-		}
-		return call.result.exceptionally((failure) -> {
-			this.local.failed(hash, call.stateRead, failure);
-			return this.local.execute(hash, command);
-		});
-	}
-
-	private CompletableFuture<Void> remove(String key) {
-		String hash = hash(key);
-		this.local.remove(hash);
-		return (this.shared != null) ? this.shared.remove(hash) : CompletableFuture.completedFuture(null);
-	}
-
-	private static String hash(String key) {
-		return TransientEntries.hash(Objects.requireNonNull(key, "The key of a bucket must not be null"));
-	}
-
-	/**
-	 * Completes each future in a separate task, so that a dependent stage that blocks
-	 * does not delay the other calls for the bucket.
-	 */
-	private <T> CompletableFuture<T> forApplication(CompletableFuture<T> result) {
-		return (this.shared != null) ? result.whenCompleteAsync((value, failure) -> {
-		}, this.shared.callbacks()) : result;
-	}
-
-	private static <T> T await(CompletableFuture<T> result) {
-		try {
-			return result.get();
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new OutcomeUnknownException(SharedBuckets.WHAT + " was interrupted, but may still be applied.", null,
-					ex);
-		}
-		catch (ExecutionException ex) {
-			throw (ex.getCause() instanceof RuntimeException cause) ? cause : new IllegalStateException(ex);
-		}
-	}
+	public abstract ClusterProxyManager withoutFallback();
 
 }

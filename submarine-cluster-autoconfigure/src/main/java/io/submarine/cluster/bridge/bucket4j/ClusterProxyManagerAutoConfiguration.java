@@ -40,7 +40,7 @@ final class ClusterProxyManagerAutoConfiguration {
 	private static final String TIMEOUT = "submarine.cluster.rate-limits.timeout";
 
 	@Bean("submarine.proxyManager")
-	ClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterNode> nodes, Environment environment) {
+	DefaultClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterNode> nodes, Environment environment) {
 		Duration timeout = Binder.get(environment).bind(TIMEOUT, Duration.class).orElseGet(() -> Duration.ofSeconds(2));
 		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {
 			throw new ClusterStartException(
@@ -53,7 +53,7 @@ final class ClusterProxyManagerAutoConfiguration {
 			.map((node) -> new SharedBuckets(node.transientEntries(),
 					StringUtils.hasText(namespace) ? namespace : node.applicationName(), timeout, config))
 			.orElse(null);
-		return new ClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
+		return new DefaultClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
 	}
 
 	@Bean("submarine.asyncProxyManager")
@@ -66,18 +66,19 @@ final class ClusterProxyManagerAutoConfiguration {
 	static final class MetricsConfiguration {
 
 		@Bean("submarine.rateLimitMeters")
-		MeterBinder rateLimitMeters(ClusterProxyManager manager, Cluster cluster) {
-			return (registry) -> {
-				FunctionCounter.builder("submarine.cluster.buckets.fallbacks", manager, ClusterProxyManager::fallbacks)
+		MeterBinder rateLimitMeters(ObjectProvider<DefaultClusterProxyManager> managers, Cluster cluster) {
+			// A test can replace the manager with a mock, which has no counters.
+			return (registry) -> managers.ifAvailable((manager) -> {
+				FunctionCounter.builder("submarine.cluster.buckets.fallbacks", manager, DefaultClusterProxyManager::fallbacks)
 					.tag("cluster", String.valueOf(cluster.name()))
 					.description("Number of calls that used a local bucket because the cluster was unavailable")
 					.register(registry);
-				FunctionCounter.builder("submarine.cluster.buckets.overflows", manager, ClusterProxyManager::overflows)
+				FunctionCounter.builder("submarine.cluster.buckets.overflows", manager, DefaultClusterProxyManager::overflows)
 					.tag("cluster", String.valueOf(cluster.name()))
 					.description(
 							"Number of buckets that were created while their limit had more keys than the cluster can track")
 					.register(registry);
-			};
+			});
 		}
 
 	}

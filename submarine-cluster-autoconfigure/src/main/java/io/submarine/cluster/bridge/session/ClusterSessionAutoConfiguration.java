@@ -158,7 +158,7 @@ final class ClusterSessionAutoConfiguration {
 
 		@Bean("submarine.sessionRepository")
 		ClusterSessionRepository sessionRepository(SessionStore store) {
-			return new ClusterSessionRepository(store);
+			return new ServletSessionRepository(store);
 		}
 
 		@Bean("submarine.storedSessionAttributes")
@@ -247,7 +247,7 @@ final class ClusterSessionAutoConfiguration {
 
 		@Bean("submarine.sessionRepository")
 		ReactiveClusterSessionRepository sessionRepository(SessionStore store) {
-			return new ReactiveClusterSessionRepository(store);
+			return new WebFluxSessionRepository(store);
 		}
 
 		@Bean("submarine.storedSessionAttributes")

@@ -34,7 +34,7 @@ final class ClusterSessionFilter implements Filter {
 		}
 		catch (IOException | ServletException | RuntimeException ex) {
 			if (state.failure == null) {
-				state.failure = SessionUnavailableException.findIn(ex);
+				state.failure = UnavailableResponse.findCause(ex);
 			}
 			if (state.failure == null || response.isCommitted()) {
 				throw ex;
@@ -53,14 +53,14 @@ final class ClusterSessionFilter implements Filter {
 		Map<String, String> kept = new HashMap<>();
 		response.getHeaderNames()
 			.stream()
-			.filter(SessionUnavailableException::keepsHeader)
+			.filter(UnavailableResponse::keepsHeader)
 			.forEach((name) -> kept.put(name, String.join(", ", response.getHeaders(name))));
 		// After a failed logout, the browser needs its cookie to try again.
 		response.reset();
 		kept.forEach(response::setHeader);
 		response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
-		SessionUnavailableException.HEADERS.forEach(response::setHeader);
-		response.getWriter().write(SessionUnavailableException.TEXT);
+		UnavailableResponse.HEADERS.forEach(response::setHeader);
+		response.getWriter().write(UnavailableResponse.TEXT);
 	}
 
 }

@@ -1,15 +1,10 @@
 package io.submarine.cluster.bridge.session;
 
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 
-import io.submarine.cluster.ClusterException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.FindByIndexNameSessionRepository;
-import org.springframework.session.FlushMode;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 
@@ -18,7 +13,7 @@ import org.springframework.session.SessionRepository;
  * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and
  * the application has no other {@link SessionRepository}.
  * <p>
- * This class is thread-safe. Its methods block, and each access to the cluster is limited
+ * The bean is thread-safe. Its methods block, and each access to the cluster is limited
  * by {@code submarine.cluster.operation-timeout}. They do not take part in database
  * transactions. A {@code null} session ID, index name or user name matches no session.
  * <p>
@@ -26,14 +21,10 @@ import org.springframework.session.SessionRepository;
  * cause tells you whether a change may have been applied. The current HTTP request then
  * receives status 503 even if you catch the exception, unless its response has been
  * committed.
+ * <p>
+ * Applications must not implement this interface, because it can gain methods.
  */
-public final class ClusterSessionRepository implements FindByIndexNameSessionRepository<Session> {
-
-	private final SessionStore store;
-
-	ClusterSessionRepository(SessionStore store) {
-		this.store = store;
-	}
+public interface ClusterSessionRepository extends FindByIndexNameSessionRepository<Session> {
 
 	/**
 	 * Creates a session with the configured timeout. The session is not stored until you
@@ -41,9 +32,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @return the new session
 	 */
 	@Override
-	public Session createSession() {
-		return applyFlushMode(this.store.create());
-	}
+	Session createSession();
 
 	/**
 	 * Saves the changes to a session. By default, a change inside an attribute is saved
@@ -60,9 +49,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * exceeds the application's share of the quota
 	 */
 	@Override
-	public void save(Session session) {
-		await(() -> this.store.save(session));
-	}
+	void save(Session session);
 
 	/**
 	 * Loads a session. The result contains all completed changes, except that it can be
@@ -75,20 +62,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public @Nullable Session findById(@Nullable String id) {
-		SessionRequest request = SessionRequest.CURRENT.get();
-		ClusterSession own = (request != null) ? request.ownSession(id) : null;
-		if (own != null) {
-			return own;
-		}
-		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open)
-			.map(this::applyFlushMode)
-			.orElse(null);
-		if (request != null) {
-			request.remember(session);
-		}
-		return session;
-	}
+	@Nullable Session findById(@Nullable String id);
 
 	/**
 	 * Deletes a session, if it exists, and publishes a {@code SessionDeletedEvent} on
@@ -97,10 +71,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public void deleteById(@Nullable String id) {
-		SessionRequest request = SessionRequest.CURRENT.get();
-		await(() -> ((request != null) ? request : new SessionRequest()).delete(this.store, id));
-	}
+	void deleteById(@Nullable String id);
 
 	/**
 	 * Loads all sessions of a user. This method requires a quorum.
@@ -110,34 +81,6 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue) {
-		Map<String, Session> sessions = this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
-		sessions.values().forEach((session) -> applyFlushMode((ClusterSession) session));
-		return sessions;
-	}
-
-	private ClusterSession applyFlushMode(ClusterSession session) {
-		if (this.store.options().flushMode() == FlushMode.IMMEDIATE) {
-			session.afterEachChange(() -> save(session));
-		}
-		return session;
-	}
-
-	private <T> T await(Supplier<CompletableFuture<T>> operation) {
-		SessionRequest request = SessionRequest.CURRENT.get();
-		if (request != null && request.failure != null) {
-			throw request.failure;
-		}
-		try {
-			return operation.get().join();
-		}
-		catch (CompletionException | ClusterException ex) {
-			RuntimeException failure = this.store.translate(ex);
-			if (request != null && failure instanceof SessionUnavailableException unavailable) {
-				request.failure = unavailable;
-			}
-			throw failure;
-		}
-	}
+	Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue);
 
 }

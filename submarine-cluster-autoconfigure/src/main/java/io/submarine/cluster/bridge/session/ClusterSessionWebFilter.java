@@ -31,7 +31,7 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 		// The session is saved when the response is committed. WebFlux commits a response
 		// without a body, such as a redirect, only after all error handlers have run.
 		return chain.filter(exchange).then(Mono.defer(response::setComplete)).onErrorResume((ex) -> {
-			SessionUnavailableException failure = SessionUnavailableException.findIn(ex);
+			SessionUnavailableException failure = UnavailableResponse.findCause(ex);
 			return (failure == null || response.isCommitted()) ? Mono.error(ex) : respond(response)
 				// The commit tries to save the session, unless a commit has already
 				// failed.
@@ -42,18 +42,18 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 	private static Mono<Void> respond(ServerHttpResponse response) {
 		response.setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
 		for (String name : List.copyOf(response.getHeaders().headerNames())) {
-			if (!SessionUnavailableException.keepsHeader(name)) {
+			if (!UnavailableResponse.keepsHeader(name)) {
 				response.getHeaders().remove(name);
 			}
 		}
-		response.getHeaders().setAll(SessionUnavailableException.HEADERS);
+		response.getHeaders().setAll(UnavailableResponse.HEADERS);
 		// The browser must keep its cookie after a failed logout or change of the ID.
 		// WebFlux sets the cookie during the commit, which may or may not have been
 		// tried.
 		response.getCookies().clear();
 		response.beforeCommit(() -> Mono.fromRunnable(() -> response.getCookies().clear()));
 		return response.writeWith(Mono
-			.just(response.bufferFactory().wrap(SessionUnavailableException.TEXT.getBytes(StandardCharsets.UTF_8))));
+			.just(response.bufferFactory().wrap(UnavailableResponse.TEXT.getBytes(StandardCharsets.UTF_8))));
 	}
 
 }

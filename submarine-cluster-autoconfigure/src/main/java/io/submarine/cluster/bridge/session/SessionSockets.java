@@ -201,7 +201,7 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 		}
 		catch (CompletionException | ClusterException ex) {
 			// The next handshake checks the login. This status does not imply a logout.
-			disconnect(connection, CloseStatus.SERVICE_OVERLOAD.withReason(SessionUnavailableException.TEXT));
+			disconnect(connection, CloseStatus.SERVICE_OVERLOAD.withReason(UnavailableResponse.TEXT));
 		}
 	}
 

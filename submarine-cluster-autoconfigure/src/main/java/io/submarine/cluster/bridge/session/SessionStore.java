@@ -530,7 +530,7 @@ final class SessionStore {
 			this.failures.increment();
 			this.failureLog.warn("HTTP sessions are unavailable, so the affected requests receive status 503. Cause: "
 					+ outage.getMessage());
-			return new SessionUnavailableException(outage);
+			return new SessionUnavailableException(UnavailableResponse.TEXT, outage);
 		}
 		return cause;
 	}

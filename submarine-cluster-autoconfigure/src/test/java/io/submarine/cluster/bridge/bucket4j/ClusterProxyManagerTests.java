@@ -48,7 +48,7 @@ class ClusterProxyManagerTests {
 
 	private final SimulatedScheduler scheduler = new SimulatedScheduler(1);
 
-	private final ClusterProxyManager manager = instance(1);
+	private final DefaultClusterProxyManager manager = instance(1);
 
 	private ClusterState state = ClusterState.empty("test", DefaultLimits.limits());
 
@@ -143,7 +143,7 @@ class ClusterProxyManagerTests {
 
 	@Test
 	void managerWithoutFallbackReportsWhetherTokensMayHaveBeenConsumed() {
-		ClusterProxyManager strict = this.manager.withoutFallback();
+		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		this.loseWrites = true;
 		assertThatThrownBy(() -> allowed(consume(strict, 1, 5))).hasCauseInstanceOf(OutcomeUnknownException.class);
 		this.loseReads = true;
@@ -153,7 +153,7 @@ class ClusterProxyManagerTests {
 
 	@Test
 	void leastRecentlyUsedLocalBucketsAreDropped() {
-		ClusterProxyManager local = new ClusterProxyManager(ClientSideConfig.getDefault(), null,
+		ClusterProxyManager local = new DefaultClusterProxyManager(ClientSideConfig.getDefault(), null,
 				new LocalBuckets(this.scheduler), true);
 		for (int i = 0; i <= LocalBuckets.MAX_BUCKETS; i++) {
 			local.getProxy("key" + i, () -> limit(1)).tryConsume(1);
@@ -164,7 +164,7 @@ class ClusterProxyManagerTests {
 
 	@Test
 	void fullQuotaNeitherResetsALimitNorLocksOutOtherKeys() {
-		for (ClusterProxyManager buckets : List.of(this.manager, this.manager.withoutFallback())) {
+		for (DefaultClusterProxyManager buckets : List.of(this.manager, this.manager.withoutFallback())) {
 			useQuota(20_000);
 			take(buckets, "drained", limit(5), 5);
 			take(buckets, "used", limit(5), 2);
@@ -213,7 +213,7 @@ class ClusterProxyManagerTests {
 	@Test
 	void overflowWithoutFallbackDeniesOnlyTheFloodedLimitUntilItsRefill(CapturedOutput log) {
 		useQuota(8_000);
-		ClusterProxyManager strict = this.manager.withoutFallback();
+		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		take(strict, "victim", limit(5), 5);
 		take(strict, "customer", limit(100), 40);
 		flood(strict, limit(5), 150);
@@ -229,7 +229,7 @@ class ClusterProxyManagerTests {
 	@Test
 	void lightlyUsedKeysDoNotRenewTheConsumptionOfADiscardedKey() {
 		useQuota(8_000);
-		ClusterProxyManager strict = this.manager.withoutFallback();
+		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		BucketConfiguration limit = BucketConfiguration.builder()
 			.addLimit((fast) -> fast.capacity(100).refillGreedy(100, Duration.ofSeconds(10)))
 			.build();
@@ -245,7 +245,7 @@ class ClusterProxyManagerTests {
 	@Test
 	void deniedRequestsDoNotPostponeTheRefillOfUnknownKeys() {
 		useQuota(8_000);
-		ClusterProxyManager strict = this.manager.withoutFallback();
+		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		flood(strict, limit(5), 150);
 		this.scheduler.advance(Duration.ofMinutes(40));
 		assertThat(IntStream.range(0, 150).mapToLong((i) -> take(strict, "denied" + i, limit(5), 1)).sum()).isZero();
@@ -256,7 +256,7 @@ class ClusterProxyManagerTests {
 	@Test
 	void eachLimitOfAnUnknownKeyGetsItsStrictestBound() {
 		useQuota(8_000);
-		ClusterProxyManager strict = this.manager.withoutFallback();
+		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		BucketConfiguration limits = BucketConfiguration.builder()
 			.addLimit((limit) -> limit.capacity(20).refillIntervally(20, Duration.ofMinutes(5)))
 			.addLimit((limit) -> limit.capacity(38).refillIntervally(38, Duration.ofDays(1)))
@@ -319,7 +319,7 @@ class ClusterProxyManagerTests {
 			.build();
 	}
 
-	private ClusterProxyManager instance(int latencyMillis) {
+	private DefaultClusterProxyManager instance(int latencyMillis) {
 		ClusterClient client = mock(ClusterClient.class, withSettings().stubOnly());
 		Executor network = (task) -> this.scheduler.schedule(task, Duration.ofMillis(latencyMillis), Runnable::run);
 		given(client.scheduler()).willReturn(this.scheduler);
@@ -334,7 +334,7 @@ class ClusterProxyManagerTests {
 							(reply) -> this.loseWriteReplies ? lost() : CompletableFuture.completedFuture(reply),
 							network));
 		ClientSideConfig config = ClientSideConfig.getDefault();
-		return new ClusterProxyManager(config,
+		return new DefaultClusterProxyManager(config,
 				new SharedBuckets(new TransientEntries(client, TIMEOUT, 1_024), "shop", TIMEOUT, config),
 				new LocalBuckets(this.scheduler), true);
 	}

@@ -74,8 +74,8 @@ class ClusterSessionRepositoryTests {
 					"submarine.cluster.sessions.anonymous-max-size=1MB")
 			.getBean(ClusterNode.class);
 		this.client = this.instances.start().getBean(ClusterNode.class);
-		this.first = new ClusterSessionRepository(store(this.server, "shop"));
-		this.second = new ClusterSessionRepository(store(this.client, "shop"));
+		this.first = new ServletSessionRepository(store(this.server, "shop"));
+		this.second = new ServletSessionRepository(store(this.client, "shop"));
 	}
 
 	@Test
@@ -83,7 +83,7 @@ class ClusterSessionRepositoryTests {
 		Session session = save(PRINCIPAL, "alice");
 		assertThat(load(session).getCreationTime()).isEqualTo(this.now);
 		assertThat(this.second.findByIndexNameAndIndexValue("other", "alice")).isEmpty();
-		ClusterSessionRepository other = new ClusterSessionRepository(store(this.client, "shop/admin"));
+		ClusterSessionRepository other = new ServletSessionRepository(store(this.client, "shop/admin"));
 		assertThat(other.findById(session.getId())).isNull();
 		assertThat(other.findByPrincipalName("alice")).isEmpty();
 		assertThat(entries()).hasSize(2)
@@ -98,7 +98,7 @@ class ClusterSessionRepositoryTests {
 		assertThat(this.first.findByIndexNameAndIndexValue(null, "null")).isEmpty();
 		assertThat(this.first.findById(null)).isNull();
 		this.first.deleteById(null);
-		ReactiveClusterSessionRepository reactive = new ReactiveClusterSessionRepository(store(this.client, "shop"));
+		ReactiveClusterSessionRepository reactive = new WebFluxSessionRepository(store(this.client, "shop"));
 		assertThat(reactive.findByPrincipalName(null).block()).isEmpty();
 		assertThat(reactive.findById(null).block()).isNull();
 		reactive.deleteById(null).block();
@@ -301,7 +301,7 @@ class ClusterSessionRepositoryTests {
 	void reactiveIndexNameIsSupported() {
 		Session session = save(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
 		assertThat(
-				new ReactiveClusterSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
+				new WebFluxSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
 			.containsOnlyKeys(session.getId());
 	}
 
@@ -309,7 +309,7 @@ class ClusterSessionRepositoryTests {
 	void unreadableAttributeIsAbsentButKept(CapturedOutput output) {
 		Session saved = save("profile", new Unreadable());
 		SessionStore store = store(this.client, "shop");
-		Session session = new ClusterSessionRepository(store).findById(saved.getId());
+		Session session = new ServletSessionRepository(store).findById(saved.getId());
 		assertThat(store.unreadable()).isZero();
 		assertThat(session.<Object>getAttribute("profile")).isNull();
 		assertThat(store.unreadable()).isOne();
@@ -412,7 +412,7 @@ class ClusterSessionRepositoryTests {
 		Session renamed = save(PRINCIPAL, "alice");
 		DefaultWebSessionManager manager = new DefaultWebSessionManager();
 		manager.setSessionStore(
-				new SpringSessionWebSessionStore<>(new ReactiveClusterSessionRepository(store(this.client, "shop"))));
+				new SpringSessionWebSessionStore<>(new WebFluxSessionRepository(store(this.client, "shop"))));
 		MockServerWebExchange logout = MockServerWebExchange
 			.builder(MockServerHttpRequest.post("/logout").cookie(new HttpCookie("SESSION", renamed.getId())))
 			.sessionManager(manager)

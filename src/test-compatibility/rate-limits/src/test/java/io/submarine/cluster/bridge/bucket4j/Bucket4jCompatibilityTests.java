@@ -62,7 +62,7 @@ class Bucket4jCompatibilityTests extends AbstractDistributedBucketTest {
 		public ClusterProxyManager build() {
 			ClusterNode node = (ClusterNode) context.getBean(Cluster.class);
 			ClientSideConfig config = getClientSideConfig();
-			return new ClusterProxyManager(config,
+			return new DefaultClusterProxyManager(config,
 					new SharedBuckets(node.transientEntries(), "test", Duration.ofSeconds(30), config),
 					new LocalBuckets(Clock.SYSTEM), false);
 		}
