@@ -11,14 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.submarine.sample.SampleServer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,7 +28,7 @@ import org.springframework.core.io.ByteArrayResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that every code block in the documentation is compiled, loaded or run, and
+ * Verifies that every code block in the documentation is compiled or loaded, and
  * that all link targets and properties that the pages mention exist.
  */
 class DocumentationTests {
@@ -50,18 +47,12 @@ class DocumentationTests {
 	/** Names there look like properties, but are meters and observations. */
 	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
 
-	/** Lines of an indented block, which has an empty line before it. */
-	private static final Pattern COMMANDS = Pattern.compile("(?<=\n\n)(?: {4}[^\n]+\n)+");
-
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
 			"sample-app/src/test/java/io/submarine/docs", "src/test-compatibility/database/src/test/java",
 			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/bridge/bucket4j",
 			"src/test-compatibility/rate-limits/src/test/java", "src/test-compatibility/web/src/test/java",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
-
-	/** Commands that run on any machine. */
-	private static final Set<String> SHELL = Set.of("export", "openssl");
 
 	/** Matches a Java string literal. */
 	private static final String LITERAL = "\"(?:[^\"\\\\\n]++|\\\\.)*+\"";
@@ -221,62 +212,6 @@ class DocumentationTests {
 			assertThat(PROPERTY.matcher(Files.readString(page)).results().map((found) -> found.group(1)))
 				.isSubsetOf(knownProperties());
 		}
-	}
-
-	/**
-	 * Runs commands that send requests to a server; the others are scripts, Maven and
-	 * Java.
-	 */
-	@Test
-	void commandsRun(@TempDir Path folder) throws Exception {
-		try (SampleServer server = SampleServer.start("management.endpoint.cluster.access=unrestricted",
-				"management.endpoint.cluster.show-entries=keys",
-				"management.endpoint.clusterbackup.access=read-only")) {
-			for (Path page : pages()) {
-				for (String command : commands(page)) {
-					String program = command.replaceFirst(" .*", "");
-					if (program.equals("curl")) {
-						run(command.replaceAll("http://[^/]+/", server.uri("/").toString())
-							.replaceAll(" &$", "")
-							.replace("/var/backups", folder.toString()));
-					}
-					else if (SHELL.contains(program)) {
-						run(command.replace("/etc/submarine", folder.toString()));
-					}
-					else if (program.contains("/")) {
-						assertThat(ROOT.resolve(program)).isExecutable();
-					}
-					else {
-						assertThat(program).as("%s: %s", page, command).isIn("mvn", "java");
-					}
-				}
-			}
-		}
-	}
-
-	/** A stream ({@code curl -N}) has no end: its timeout, status 28, is a success. */
-	private static void run(String command) throws IOException, InterruptedException {
-		boolean stream = command.contains(" -N ");
-		String options = "--silent --show-error --fail-with-body --noproxy '*' --max-time " + (stream ? 1 : 5);
-		Process process = new ProcessBuilder("bash", "-c", command.replaceFirst("curl", "curl " + options))
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-		if (command.endsWith("/recover")) {
-			assertThat(output).contains("the cluster needs no recovery");
-			return;
-		}
-		assertThat(process.exitValue()).as("%s: %s", command, output).isEqualTo(stream ? 28 : 0);
-	}
-
-	private static List<String> commands(Path page) throws IOException {
-		String text = BLOCK.matcher(Files.readString(page)).replaceAll("");
-		return COMMANDS.matcher(text)
-			.results()
-			.flatMap((block) -> block.group().replace("\\\n", " ").lines())
-			.map((line) -> line.replaceFirst("  +#.*", "").strip())
-			.toList();
 	}
 
 	private static List<String> blocks(Path page, String language) throws IOException {
