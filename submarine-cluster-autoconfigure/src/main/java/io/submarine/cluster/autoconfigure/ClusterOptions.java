@@ -25,23 +25,11 @@ public final class ClusterOptions {
 
 	boolean registered = true;
 
-	Duration reportInterval = Duration.ofSeconds(10);
-
-	Duration usageWindow = Duration.ofMinutes(5);
-
-	Duration sessionTimeout = Duration.ofSeconds(30);
-
 	int watchThreads = 3;
 
 	BackOff listenerBackOff = defaultBackOff();
 
 	Duration listenerShutdownTimeout = Duration.ofSeconds(5);
-
-	Duration submissionShutdownTimeout = Duration.ofSeconds(5);
-
-	int maxLogEntriesInFlight = 4;
-
-	Duration snapshotInterval = Duration.ofMinutes(10);
 
 	final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
 
@@ -76,38 +64,6 @@ public final class ClusterOptions {
 	}
 
 	/**
-	 * Sets how often the Raft leader publishes the latest heartbeat time and resource
-	 * usage of each member.
-	 * @param interval the interval between reports (the default is 10 seconds)
-	 */
-	public void setReportInterval(Duration interval) {
-		this.reportInterval = interval;
-	}
-
-	/**
-	 * Sets the time window over which this instance averages the resource usage that it
-	 * reports.
-	 * @param window the length of the window, which must be at least
-	 * {@code submarine.cluster.heartbeat-interval} (the default is 5 minutes)
-	 */
-	public void setUsageWindow(Duration window) {
-		this.usageWindow = window;
-	}
-
-	/**
-	 * Sets how long the cluster keeps the session of this instance open without hearing
-	 * from the instance.
-	 * <p>
-	 * If the connection breaks while a write is in flight, the write is retried and
-	 * applied exactly once, provided that the session is still open. After the session
-	 * has expired, the outcome of such a write may be unknown.
-	 * @param timeout the session timeout (the default is 30 seconds)
-	 */
-	public void setSessionTimeout(Duration timeout) {
-		this.sessionTimeout = timeout;
-	}
-
-	/**
 	 * Sets the number of threads that call watch listeners, which limits how many of
 	 * those listeners can run concurrently.
 	 * @param threads the number of threads (the default is 3)
@@ -133,34 +89,6 @@ public final class ClusterOptions {
 	 */
 	public void setListenerShutdownTimeout(Duration timeout) {
 		this.listenerShutdownTimeout = timeout;
-	}
-
-	/**
-	 * Sets how long the application waits during shutdown for the submitted changes in
-	 * the retry queue to be committed.
-	 * @param timeout the maximum time to wait (the default is 5 seconds)
-	 */
-	public void setSubmissionShutdownTimeout(Duration timeout) {
-		this.submissionShutdownTimeout = timeout;
-	}
-
-	/**
-	 * Sets the maximum number of Raft log entries that the leader replicates
-	 * concurrently. Up to this limit, the leader allows one log entry in flight, plus one
-	 * for each millisecond of round-trip time to a majority of the servers.
-	 * @param entries the maximum number of log entries in flight (the default is 4)
-	 */
-	public void setMaxLogEntriesInFlight(int entries) {
-		this.maxLogEntriesInFlight = entries;
-	}
-
-	/**
-	 * Sets how often a server writes a snapshot. The snapshot is skipped if nothing has
-	 * changed since the previous snapshot.
-	 * @param interval the interval between snapshots (the default is 10 minutes)
-	 */
-	public void setSnapshotInterval(Duration interval) {
-		this.snapshotInterval = interval;
 	}
 
 	/**

@@ -103,10 +103,9 @@ final class EngineSettings {
 				.stallTimeout(this.properties.stallTimeout())
 				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
-				.reportInterval(this.options.reportInterval)
 				.limits(limits())
 				.finalBackupMaxSessionBytes(this.properties.sessions().finalBackupMaxSize().toBytes())
-				.snapshots(new SnapshotPolicy.Triggers(this.options.snapshotInterval,
+				.snapshots(new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
 				.writes(writes())
@@ -125,7 +124,7 @@ final class EngineSettings {
 	private ClientSettings client(String memberName) {
 		return checked(() -> new ClientSettings(this.role.cluster(), memberName, this.parts.seeds(),
 				this.properties.operationTimeout(),
-				this.options.sessionTimeout, this.properties.client().maxPending(), ClientSettings.STATUS_INTERVAL,
+				ClientSettings.SESSION_TTL, this.properties.client().maxPending(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
 	}
@@ -136,7 +135,7 @@ final class EngineSettings {
 				(int) positive("retry-queue.max-submissions", this.properties.retryQueue().maxSubmissions()),
 				(size != null) ? positive("retry-queue.max-size", size.toBytes())
 						: RetryQueueSettings.DEFAULT.maxBytes(),
-				this.options.submissionShutdownTimeout);
+				RetryQueueSettings.DEFAULT.drainTimeout());
 	}
 
 	private HeartbeatSettings heartbeats() {
@@ -148,8 +147,7 @@ final class EngineSettings {
 	 * Creates the sampler for this instance's resource usage. The caller must close it.
 	 */
 	private UsageSampler usage(@Nullable Path directory) {
-		return checked(
-				() -> new UsageSampler(this.properties.heartbeatInterval(), this.options.usageWindow, directory));
+		return new UsageSampler(this.properties.heartbeatInterval(), UsageSampler.WINDOW, directory);
 	}
 
 	private TransportSettings transport() {
@@ -227,7 +225,7 @@ final class EngineSettings {
 				(int) positive("server.max-pending-writes", this.properties.server().maxPendingWrites()),
 				(pending != null) ? positive("server.max-pending-write-size", pending.toBytes())
 						: GroupCommit.Limits.DEFAULT.maxPendingBytes(),
-				GroupCommit.Limits.DEFAULT.maxBatchBytes(), this.options.maxLogEntriesInFlight);
+				GroupCommit.Limits.DEFAULT.maxBatchBytes(), GroupCommit.Limits.DEFAULT.maxInFlight());
 	}
 
 	/**

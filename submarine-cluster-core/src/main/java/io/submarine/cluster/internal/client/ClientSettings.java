@@ -42,6 +42,8 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	 */
 	public static final Duration MAX_BACK_OFF = Duration.ofSeconds(1);
 
+	public static final Duration SESSION_TTL = Duration.ofSeconds(30);
+
 	/**
 	 * The name of the property that sets {@link #maxPending()}, for use in error
 	 * messages.
@@ -55,7 +57,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	public ClientSettings {
 		servers = List.copyOf(servers);
 		requirePositive("submarine.cluster.operation-timeout", operationTimeout);
-		requirePositive("sessionTimeout", sessionTtl);
+		requirePositive("sessionTtl", sessionTtl);
 		requirePositive("statusInterval", statusInterval);
 		requirePositive("maxBackOff", maxBackOff);
 		requireBetween(MAX_PENDING_PROPERTY, maxPending, 1, 65_536);
@@ -83,7 +85,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	 * @return the settings
 	 */
 	public static ClientSettings of(String cluster, String memberName, List<ServerAddress> servers) {
-		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), Duration.ofSeconds(30),
+		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), SESSION_TTL,
 				1_024, STATUS_INTERVAL, MAX_BACK_OFF, 3, RetryQueueSettings.DEFAULT, true);
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
@@ -51,14 +52,14 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		List<ClusterEvent<T>> found = new ArrayList<>();
-		List<UnreadableEventException> unreadable = new ArrayList<>();
+		List<ReadFailedException> unreadable = new ArrayList<>();
 		for (FeedItem item : items) {
 			if (!isClosed() && item instanceof EventPublished event) {
 				try {
 					read(event).ifPresent(found::add);
 				}
 				catch (UnreadableEventException ex) {
-					unreadable.add(ex);
+					unreadable.add(new ReadFailedException(String.valueOf(ex.getMessage()), ex.getCause()));
 				}
 			}
 		}

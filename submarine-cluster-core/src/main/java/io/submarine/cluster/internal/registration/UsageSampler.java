@@ -39,6 +39,11 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
+	/**
+	 * The period over which an instance averages the resource usage that it reports.
+	 */
+	public static final Duration WINDOW = Duration.ofMinutes(5);
+
 	private static final Logger logger = Loggers.get(UsageSampler.class);
 
 	private static final int MAX_SAMPLES = 10_000;
@@ -55,8 +60,6 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	 * @param window the period over which averages are computed
 	 * @param directory a directory on the disk to measure, or {@code null} to omit disk
 	 * usage
-	 * @throws IllegalArgumentException if the window covers fewer than 1 or more than
-	 * 10,000 heartbeat intervals
 	 */
 	public UsageSampler(Duration interval, Duration window, @Nullable Path directory) {
 		this(interval, window, (directory != null) ? List.of(UsageSampler::process, new Disk(directory))
@@ -64,12 +67,8 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	}
 
 	UsageSampler(Duration interval, Duration window, List<Supplier<Map<String, Double>>> gauges) {
-		long samples = window.toNanos() / interval.toNanos();
-		if (samples < 1 || samples > MAX_SAMPLES) {
-			throw new IllegalArgumentException(
-					"usageWindow is %s, but must be between 1 and %s times submarine.cluster.heartbeat-interval (%s)"
-						.formatted(window, MAX_SAMPLES, interval));
-		}
+		// The average covers another period if the heartbeat interval is extreme.
+		long samples = Math.max(1, Math.min(MAX_SAMPLES, window.toNanos() / interval.toNanos()));
 		this.sources = gauges.stream().map((source) -> new Source(source, (int) samples)).toList();
 		// Each source can block one thread. The additional thread detects blocked
 		// sources and reads the remaining ones.

@@ -27,7 +27,7 @@ class ClientSettingsTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().callbackThreads(0).build())
 			.withMessageContaining("'watchThreads' must be between 1 and 1024, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().sessionTtl(Duration.ZERO).build())
-			.withMessageContaining("'sessionTimeout' must be positive, but is PT0S");
+			.withMessageContaining("'sessionTtl' must be positive, but is PT0S");
 	}
 
 }

@@ -20,7 +20,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -139,13 +138,6 @@ class UsageSamplerTests {
 		int before = asked.get();
 		this.sampler.get();
 		assertThat(asked).hasValue(before);
-	}
-
-	@Test
-	void windowWithoutABeatIsRefused() {
-		sample(BEAT, null);
-		assertThatIllegalArgumentException().isThrownBy(() -> sample(Duration.ofSeconds(2), null))
-			.withMessageContaining("usageWindow is PT2S");
 	}
 
 }

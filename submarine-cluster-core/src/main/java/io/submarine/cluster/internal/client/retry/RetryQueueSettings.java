@@ -36,7 +36,7 @@ public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration dra
 		}
 		if (drainTimeout.isNegative()) {
 			throw new IllegalArgumentException(
-					"'submissionShutdownTimeout' must not be negative, but is %s".formatted(drainTimeout));
+					"'drainTimeout' must not be negative, but is %s".formatted(drainTimeout));
 		}
 	}
 
