@@ -114,14 +114,6 @@ public interface Cluster {
 	Optional<ClusterServer> server();
 
 	/**
-	 * Returns statistics about the retry queue, which holds the changes that this
-	 * instance has {@linkplain ClusterMetadataTemplate#submit submitted} but that have
-	 * not been committed yet.
-	 * @return an immutable view of the current state of the queue
-	 */
-	RetryQueueView retryQueue();
-
-	/**
 	 * Takes this instance out of service without shutting it down, for example before
 	 * maintenance on its machine. The instance deregisters from the
 	 * {@linkplain #members() directory} and withdraws from its leader elections. If its

@@ -36,12 +36,14 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.NullMarked;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
@@ -211,6 +213,16 @@ final class ArchitectureRules {
 			.arePublic()
 			.should(showNoInternalType())
 			.because("what a method shows must be kept; internal types may change with each version");
+	}
+
+	ArchRule onlyTheSetupCallsTheInstance() {
+		return noClasses().that()
+			.haveNameNotMatching(".*\\.Cluster(Parts|Factory|AutoConfiguration)(\\$.*)?")
+			.and(not(belongToAnyOf(ClusterNode.class)))
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("belongs to a ClusterNode",
+					(access) -> access.getTargetOwner().isEquivalentTo(ClusterNode.class)))
+			.because("the application may have replaced the Cluster bean; use ClusterParts");
 	}
 
 	ArchRule partsAreGiven() {

@@ -8,6 +8,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotApplied;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.internal.node.ClusterNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -55,6 +56,22 @@ class ArchitectureTests {
 				arguments(ForeignCall.nameResolution(), "resolves"),
 				arguments(ForeignCall.watchThreads(), "waitsForWatches"),
 				arguments(ForeignCall.callbackThreads(), "waitsForFutures"));
+	}
+
+	@Test
+	void integrationsReachInternalComponentsOnlyThroughClusterParts() {
+		class BypassesClusterParts {
+
+			@SuppressWarnings("unused")
+			Object locks(ClusterNode node) {
+				return node.locks();
+			}
+
+		}
+		ArchRule rule = new ArchitectureRules(BASE).onlyTheSetupCallsTheInstance();
+		rule.check(LIBRARY);
+		assertThat(rule.evaluate(new ClassFileImporter().importClasses(BypassesClusterParts.class)).hasViolation())
+			.isTrue();
 	}
 
 	@Test

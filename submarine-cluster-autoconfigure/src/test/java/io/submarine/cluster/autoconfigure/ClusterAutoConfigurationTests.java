@@ -22,6 +22,8 @@ import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -360,8 +362,8 @@ class ClusterAutoConfigurationTests {
 			.run((context) -> {
 				Cluster second = context.getBean("workbenchCluster", Cluster.class);
 				assertThat(context.getBean(ClusterEventListeners.class).ids()).isEmpty();
-				assertThat(ClusterNode.find(context.getBeanProvider(ClusterNode.class), own)).isEmpty();
-				assertThat(ClusterNode.find(context.getBeanProvider(ClusterNode.class), second)).get().isSameAs(second);
+				assertThat(ClusterParts.findServices(own, context.getBeanProvider(ClusterNode.class))).isEmpty();
+				assertThat(ClusterParts.findServices(second, context.getBeanProvider(ClusterNode.class))).map(Services::locks).get().isSameAs(second.locks());
 			});
 	}
 

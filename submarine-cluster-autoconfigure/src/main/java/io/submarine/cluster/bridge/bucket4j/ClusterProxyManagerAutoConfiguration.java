@@ -12,6 +12,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -49,9 +50,9 @@ final class ClusterProxyManagerAutoConfiguration {
 		}
 		String namespace = environment.getProperty("submarine.cluster.web.namespace", "");
 		ClientSideConfig config = ClientSideConfig.getDefault();
-		SharedBuckets shared = ClusterNode.find(nodes, cluster)
-			.map((node) -> new SharedBuckets(node.transientEntries(),
-					StringUtils.hasText(namespace) ? namespace : node.applicationName(), timeout, config))
+		SharedBuckets shared = ClusterParts.findServices(cluster, nodes)
+			.map((services) -> new SharedBuckets(services.transientEntries(),
+					StringUtils.hasText(namespace) ? namespace : services.applicationName(), timeout, config))
 			.orElse(null);
 		return new DefaultClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
 	}

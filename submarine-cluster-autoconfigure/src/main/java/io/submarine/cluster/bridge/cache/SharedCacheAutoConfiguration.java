@@ -7,6 +7,8 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,7 +40,7 @@ final class SharedCacheAutoConfiguration {
 	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster,
 			ObjectProvider<ClusterNode> nodes) {
 		return new CacheEvictions(names(environment),
-				() -> ClusterNode.find(nodes, cluster.getObject()).map(ClusterNode::events));
+				() -> ClusterParts.findServices(cluster.getObject(), nodes).map(Services::events));
 	}
 
 	private static Set<String> names(Environment environment) {

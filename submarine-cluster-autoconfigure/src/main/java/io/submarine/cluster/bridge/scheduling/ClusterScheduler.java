@@ -25,7 +25,7 @@ import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -157,12 +157,12 @@ final class ClusterScheduler implements TaskScheduler {
 			return plain.apply(this.target);
 		}
 		this.application.checkNamed(task);
-		ClusterNode node = this.application.node();
-		TaskScheduler fallback = (node == null) ? this.application.fallback(task) : null;
+		Services services = this.application.services();
+		TaskScheduler fallback = (services == null) ? this.application.fallback(task) : null;
 		if (fallback != null) {
 			return plain.apply(fallback);
 		}
-		ClusterTask added = new ClusterTask(task, schedule.get(), node);
+		ClusterTask added = new ClusterTask(task, schedule.get(), services);
 		synchronized (this) {
 			this.tasks.add(added);
 		}
@@ -178,9 +178,9 @@ final class ClusterScheduler implements TaskScheduler {
 		Jobs jobs = null;
 		for (ClusterTask task : this.tasks) {
 			String name = names.get(task.work);
-			if (task.job == null && name != null && task.node != null) {
-				jobs = task.node.localJobs();
-				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(),
+			if (task.job == null && name != null && task.services != null) {
+				jobs = task.services.jobs();
+				Job job = new Job(task.services.applicationName() + "/" + name, task.schedule, getClock(),
 						(attempt) -> dispatch(attempt, task.work));
 				warnIfTaken(job.name());
 				cancelWarning(job.name());
@@ -209,12 +209,12 @@ final class ClusterScheduler implements TaskScheduler {
 	 * Declares the jobs that are disabled with the cron expression {@code -}, for which
 	 * Spring creates no task.
 	 */
-	synchronized void declareDisabled(ClusterNode node, Set<String> names) {
+	synchronized void declareDisabled(Services services, Set<String> names) {
 		withdrawDisabled();
 		for (String name : names) {
-			String job = node.applicationName() + "/" + name;
+			String job = services.applicationName() + "/" + name;
 			cancelWarning(job);
-			this.disabled.add(node.localJobs().addDisabled(job, getClock()));
+			this.disabled.add(services.jobs().addDisabled(job, getClock()));
 		}
 	}
 
@@ -290,9 +290,9 @@ final class ClusterScheduler implements TaskScheduler {
 	}
 
 	private static void deactivate(List<ClusterTask> tasks) {
-		ClusterNode node = tasks.isEmpty() ? null : tasks.get(0).node;
-		if (node != null) {
-			node.localJobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
+		Services services = tasks.isEmpty() ? null : tasks.get(0).services;
+		if (services != null) {
+			services.jobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
 			tasks.forEach((task) -> task.job = null);
 		}
 	}
@@ -328,14 +328,14 @@ final class ClusterScheduler implements TaskScheduler {
 
 		private final Schedule schedule;
 
-		private final @Nullable ClusterNode node;
+		private final @Nullable Services services;
 
 		private volatile @Nullable Job job;
 
-		ClusterTask(Runnable work, Schedule schedule, @Nullable ClusterNode node) {
+		ClusterTask(Runnable work, Schedule schedule, @Nullable Services services) {
 			this.work = work;
 			this.schedule = schedule;
-			this.node = node;
+			this.services = services;
 		}
 
 		/**
@@ -354,7 +354,7 @@ final class ClusterScheduler implements TaskScheduler {
 		@Override
 		public long getDelay(TimeUnit unit) {
 			Job active = this.job;
-			Instant next = (active != null && this.node != null) ? this.node.localJobs().nextRun(active) : null;
+			Instant next = (active != null && this.services != null) ? this.services.jobs().nextRun(active) : null;
 			return (next != null) ? unit.convert(until(next)) : 0;
 		}
 

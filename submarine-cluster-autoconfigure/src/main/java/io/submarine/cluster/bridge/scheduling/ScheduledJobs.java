@@ -17,6 +17,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -272,13 +274,12 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	/**
-	 * Returns the cluster that runs the jobs, or null if there is no cluster or the
+	 * Returns the services of the cluster that runs the jobs, or null if there is no cluster or the
 	 * application has replaced it with a mock.
 	 */
-	@Nullable ClusterNode node() {
+	@Nullable Services services() {
 		Cluster cluster = context().getBeanProvider(Cluster.class).getIfUnique();
-		return (cluster != null) ? ClusterNode.find(context().getBeanProvider(ClusterNode.class), cluster).orElse(null)
-				: null;
+		return ClusterParts.findServices(cluster, context().getBeanProvider(ClusterNode.class)).orElse(null);
 	}
 
 	/**
@@ -331,9 +332,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	private synchronized void activate() {
-		ClusterNode node = (this.names.isEmpty() && this.disabled.isEmpty()) ? null : node();
-		if (node != null && this.scheduler != null) {
-			this.scheduler.declareDisabled(node, this.disabled);
+		Services services = (this.names.isEmpty() && this.disabled.isEmpty()) ? null : services();
+		if (services != null && this.scheduler != null) {
+			this.scheduler.declareDisabled(services, this.disabled);
 		}
 		if (this.registrar == null || this.scheduler == null || this.names.isEmpty()) {
 			return;

@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import jakarta.servlet.DispatcherType;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -70,14 +72,14 @@ import org.springframework.web.server.session.WebSessionManager;
 final class ClusterSessionAutoConfiguration {
 
 	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
-		ClusterNode node = ClusterNode.find(context.getBeanProvider(ClusterNode.class), context.getBean(Cluster.class))
+		Services services = ClusterParts.findServices(context.getBean(Cluster.class), context.getBeanProvider(ClusterNode.class))
 			.orElseThrow(() -> new IllegalStateException(
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
 		String namespace = context.getEnvironment().getProperty("submarine.cluster.web.namespace", "");
-		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
-				StringUtils.hasText(namespace) ? namespace : node.applicationName(),
+		return new SessionStore(services.transientEntries(), services.topics(), new SessionStore.Settings(
+				StringUtils.hasText(namespace) ? namespace : services.applicationName(),
 				timeout(context, binder, serverTimeoutProperty),
 				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class)
 					.orElseGet(() -> Duration.ofSeconds(30)),
@@ -163,7 +165,7 @@ final class ClusterSessionAutoConfiguration {
 
 		@Bean("submarine.storedSessionAttributes")
 		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterNode> nodes, Cluster cluster) {
-			return new StoredAttributes(store, ClusterNode.find(nodes, cluster).orElseThrow());
+			return new StoredAttributes(store, ClusterParts.findServices(cluster, nodes).orElseThrow());
 		}
 
 		@Bean("submarine.sessionEvents")
@@ -252,7 +254,7 @@ final class ClusterSessionAutoConfiguration {
 
 		@Bean("submarine.storedSessionAttributes")
 		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterNode> nodes, Cluster cluster) {
-			return new StoredAttributes(store, ClusterNode.find(nodes, cluster).orElseThrow());
+			return new StoredAttributes(store, ClusterParts.findServices(cluster, nodes).orElseThrow());
 		}
 
 		@Bean("submarine.sessionEvents")

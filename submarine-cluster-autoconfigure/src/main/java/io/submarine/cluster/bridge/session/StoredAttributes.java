@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.quota.TransientEntries;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +35,10 @@ public final class StoredAttributes {
 
 	private final TicketLocks locks;
 
-	StoredAttributes(SessionStore store, ClusterNode node) {
+	StoredAttributes(SessionStore store, Services services) {
 		this.store = store;
-		this.entries = node.transientEntries();
-		this.locks = node.locks();
+		this.entries = services.transientEntries();
+		this.locks = services.locks();
 	}
 
 	/**

@@ -6,6 +6,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -47,8 +49,8 @@ final class StompBridgeAutoConfiguration {
 			ObjectProvider<AbstractBrokerMessageHandler> handlers, ObjectProvider<UserDestinationMessageHandler> users,
 			StompConnections connections, StompSessionIds sessionIds, Environment environment) {
 		List<AbstractBrokerMessageHandler> brokers = handlers.stream().toList();
-		ClusterNode node = ClusterNode.find(nodes, cluster).orElse(null);
-		if (node == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
+		Services services = ClusterParts.findServices(cluster, nodes).orElse(null);
+		if (services == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
 			return null;
 		}
 		if (brokers.size() > 1) {
@@ -58,15 +60,15 @@ final class StompBridgeAutoConfiguration {
 			return null;
 		}
 		String configured = environment.getProperty("submarine.cluster.web.namespace", "");
-		String namespace = StringUtils.hasText(configured) ? configured : node.applicationName();
+		String namespace = StringUtils.hasText(configured) ? configured : services.applicationName();
 		SimpleBrokerMessageHandler broker = (SimpleBrokerMessageHandler) brokers.get(0);
 		UserDestinationResolver resolver = users.getObject().getUserDestinationResolver();
 		boolean closeOnGap = Binder.get(environment)
 			.bind("submarine.cluster.stomp.close-on-gap", Boolean.class)
 			.orElseGet(() -> true);
-		StompBridge bridge = new StompBridge(node.topics(), namespace, broker, resolver, connections,
+		StompBridge bridge = new StompBridge(services.topics(), namespace, broker, resolver, connections,
 				new StompGaps(broker, resolver, connections, closeOnGap, Scheduler.SYSTEM));
-		sessionIds.start(node.topics(), namespace);
+		sessionIds.start(services.topics(), namespace);
 		bridge.start();
 		logger.info(
 				"The simple STOMP broker is shared with the other instances in namespace '{}'. If the "

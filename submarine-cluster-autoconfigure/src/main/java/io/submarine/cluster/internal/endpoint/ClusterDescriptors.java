@@ -10,18 +10,18 @@ import java.util.Optional;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.localstate.Finding;
 import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.member.ClusterMembers;
@@ -59,7 +59,9 @@ final class ClusterDescriptors {
 			ClusterView view = parts.cluster().view();
 			MonitoredServer server = parts.server();
 			VotersView voters = voters(server);
-			return new Status(view.cluster(), parts.application(), view.self(), view.role().name(),
+			Services services = parts.services();
+			String application = (services != null) ? services.applicationName() : null;
+			return new Status(view.cluster(), application, view.self(), view.role().name(),
 					view.status().name(), view.detail(), voters.waitingFor(),
 					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
 					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
@@ -152,8 +154,8 @@ final class ClusterDescriptors {
 			int suspect = (int) all.stream().filter((member) -> member.state() == ClusterMember.State.SUSPECT).count();
 			Selection.Page<ClusterMember> page = selection.page(all, ClusterMember::id);
 			ClusterView view = parts.cluster().view();
-			FeedClusterMembers feed = parts.directory();
-			long revision = (feed != null) ? feed.revision() : view.revision();
+			Services services = parts.services();
+			long revision = (services != null) ? services.members().revision() : view.revision();
 			return new Members(revision, view.status() == ClusterStatus.AVAILABLE, view.staleness(), all.size(),
 					suspect,
 					page.items().stream().map((member) -> Member.of(member, reports.get(member.id()))).toList(),

@@ -28,6 +28,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +135,7 @@ public class ClusterEndpoint {
 			}
 			case "leases" -> ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0,
 					selection.limit(), names);
-			case "queue" -> ClusterDescriptors.Queue.of(shown.cluster().retryQueue());
+			case "queue" -> ClusterDescriptors.Queue.of(shown.retryQueue().get());
 			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit(), names);
 			case "quotas" -> new ClusterDescriptors.Quotas(data(shown).quotas());
 			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
@@ -222,14 +223,14 @@ public class ClusterEndpoint {
 	}
 
 	private static TicketLocks locks(ClusterParts parts) {
-		TicketLocks locks = parts.locks();
-		if (locks == null) {
+		Services services = parts.services();
+		if (services == null) {
 			throw new EndpointProblemException(409,
 					("The locks of cluster '%s' cannot be listed because the application has replaced the "
 							+ "auto-configured Cluster bean.")
 						.formatted(parts.cluster().name()));
 		}
-		return locks;
+		return services.locks();
 	}
 
 	private static EndpointProblemException noServer(Cluster cluster) {

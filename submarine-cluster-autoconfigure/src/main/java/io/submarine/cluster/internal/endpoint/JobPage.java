@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.job.JobRecord;
-import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.job.JobInfo;
 import io.submarine.cluster.job.JobRun;
@@ -82,13 +82,12 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 			List<Run> history = job.history().stream().map((run) -> Run.of(run, showMessages)).toList();
 			Run last = history.isEmpty() ? null : history.get(0);
 			JobRun failure = job.lastFailure();
-			TicketLocks locks = parts.locks();
-			Jobs local = parts.jobs();
-			boolean removed = isDueBefore(job, now.minus(REMOVED)) && locks != null
-					&& !locks.tickets(TicketLocks.JOB_ELECTIONS, true).containsKey(record.election());
+			Services services = parts.services();
+			boolean removed = isDueBefore(job, now.minus(REMOVED)) && services != null
+					&& !services.locks().tickets(TicketLocks.JOB_ELECTIONS, true).containsKey(record.election());
 			boolean active = !removed && !job.disabled();
-			boolean longRunning = active && local != null && last != null && last.outcome() == Outcome.RUNNING
-					&& Duration.between(last.started(), now).compareTo(local.longRunThreshold()) > 0;
+			boolean longRunning = active && services != null && last != null && last.outcome() == Outcome.RUNNING
+					&& Duration.between(last.started(), now).compareTo(services.jobs().longRunThreshold()) > 0;
 			return new Job(job.name(), job.schedule(), job.paused(), job.disabled(), removed,
 					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, job.runRequested(), job.nextRun(),
 					job.missed(), last, (failure != null) ? Run.of(failure, showMessages) : null, history);

@@ -9,10 +9,10 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +36,8 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
 	private final Cluster cluster;
 
+	private final Supplier<RetryQueueView> retryQueue;
+
 	private final @Nullable MonitoredServer server;
 
 	private final @Nullable Supplier<DatabaseView> database;
@@ -43,6 +45,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 	public ClusterHealthIndicator(ClusterParts parts) {
 		super("Cluster health check failed");
 		this.cluster = parts.cluster();
+		this.retryQueue = parts.retryQueue();
 		this.server = parts.server();
 		this.database = parts.database();
 	}
@@ -59,7 +62,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("term", view.term())
 			.withDetail("revision", view.revision())
 			.withDetail("staleness", view.staleness().toString())
-			.withDetail("retryQueue", describe(this.cluster.retryQueue()));
+			.withDetail("retryQueue", describe(this.retryQueue.get()));
 		MonitoredServer server = this.server;
 		if (server != null) {
 			VotersView voters = server.voters();

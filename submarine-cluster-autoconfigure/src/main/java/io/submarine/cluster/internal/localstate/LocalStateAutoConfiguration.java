@@ -1,10 +1,11 @@
 package io.submarine.cluster.internal.localstate;
 
-import java.util.Optional;
 import java.util.Set;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -25,10 +26,8 @@ final class LocalStateAutoConfiguration {
 	@Bean("submarine.localStateReport")
 	LocalStateReport localStateReport(ConfigurableListableBeanFactory beans, ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterNode> nodes, Environment environment) {
-		ClusterNode node = Optional.ofNullable(clusters.getIfUnique())
-			.flatMap((cluster) -> ClusterNode.find(nodes, cluster))
-			.orElse(null);
-		return new LocalStateReport(beans, node, names(environment, "submarine.cluster.caches"),
+		Services services = ClusterParts.findServices(clusters.getIfUnique(), nodes).orElse(null);
+		return new LocalStateReport(beans, services, names(environment, "submarine.cluster.caches"),
 				names(environment, LocalStateReport.IGNORE));
 	}
 

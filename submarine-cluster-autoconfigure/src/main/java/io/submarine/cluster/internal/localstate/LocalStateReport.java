@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.localstate.Checks.Check;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.member.MemberEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ public final class LocalStateReport {
 
 	private final ConfigurableListableBeanFactory beans;
 
-	private final @Nullable ClusterNode node;
+	private final @Nullable Services services;
 
 	private final Set<String> sharedCaches;
 
@@ -43,10 +43,10 @@ public final class LocalStateReport {
 
 	private volatile @Nullable List<Finding> findings;
 
-	LocalStateReport(ConfigurableListableBeanFactory beans, @Nullable ClusterNode node, Set<String> sharedCaches,
+	LocalStateReport(ConfigurableListableBeanFactory beans, @Nullable Services services, Set<String> sharedCaches,
 			Set<String> ignored) {
 		this.beans = beans;
-		this.node = node;
+		this.services = services;
 		this.sharedCaches = sharedCaches;
 		this.ignored = ignored;
 	}
@@ -63,13 +63,13 @@ public final class LocalStateReport {
 	@EventListener
 	synchronized void onMember(MemberEvent event) {
 		ClusterMember member = event.member();
-		if (this.findings != null || this.node == null || !this.node.name().equals(member.cluster())) {
+		if (this.findings != null || this.services == null || !this.services.clusterName().equals(member.cluster())) {
 			return;
 		}
 		// The directory already reflects the event, so a member that has left has no
 		// application name.
-		String application = this.node.applicationName();
-		if (!application.equals(this.node.members().applicationName(member))) {
+		String application = this.services.applicationName();
+		if (!application.equals(this.services.members().applicationName(member))) {
 			this.instances.remove(member.id());
 		}
 		else if (this.instances.add(member.id()) && this.instances.size() > 1) {

@@ -21,8 +21,10 @@ import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
@@ -86,18 +88,15 @@ public final class ClusterMetrics implements MeterBinder {
 			bindView(cluster, meters);
 			meters.count("logging.dropped", "Number of log messages that the library could not pass to the appenders",
 					LogQueue.SHARED::dropped);
-			bindRetryQueue(cluster, meters);
-			Topics topics = parts.topics();
-			if (topics != null) {
+			bindRetryQueue(parts.retryQueue(), meters);
+			Services services = parts.services();
+			if (services != null) {
+				Topics topics = services.topics();
 				topics.whenUsed(updates.defer(Runnable.class, () -> bindTopics(topics, meters), "run"));
-			}
-			TicketLocks locks = parts.locks();
-			if (locks != null) {
+				TicketLocks locks = services.locks();
 				locks.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded",
 						"electionRemoved"));
-			}
-			Jobs jobs = parts.jobs();
-			if (jobs != null) {
+				Jobs jobs = services.jobs();
 				jobs.observe(
 						updates.defer(Jobs.Observer.class, new JobMeters(jobs, meters), "jobAdded", "counterAdded"));
 			}
@@ -154,19 +153,19 @@ public final class ClusterMetrics implements MeterBinder {
 				topics::subscriptions);
 	}
 
-	private static void bindRetryQueue(Cluster cluster, Meters meters) {
+	private static void bindRetryQueue(Supplier<RetryQueueView> queue, Meters meters) {
 		meters.gauge("retry.depth", "Number of submitted changes in the retry queue that are not committed yet",
-				() -> cluster.retryQueue().depth());
+				() -> queue.get().depth());
 		meters.bytes()
 			.gauge("retry.size", "Total size of the submitted changes in the retry queue",
-					() -> cluster.retryQueue().bytes());
+					() -> queue.get().bytes());
 		meters.time("retry.age", "Age of the oldest submitted change in the retry queue",
-				() -> cluster.retryQueue().oldestAge());
+				() -> queue.get().oldestAge());
 		meters.count("retry.rejected",
 				"Number of submitted changes that were rejected because the retry queue was full",
-				() -> cluster.retryQueue().rejected());
+				() -> queue.get().rejected());
 		meters.count("retry.retried", "Number of failed attempts to commit a submitted change that were retried",
-				() -> cluster.retryQueue().retried());
+				() -> queue.get().retried());
 	}
 
 }

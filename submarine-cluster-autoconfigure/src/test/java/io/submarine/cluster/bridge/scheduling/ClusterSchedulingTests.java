@@ -354,7 +354,7 @@ class ClusterSchedulingTests {
 	void missedTimesAreCountedByAMeter() {
 		ClusterNode node = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterNode.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(new ClusterParts(node, null, null, node.locks(), node.localJobs())), null)
+		new ClusterMetrics(List.of(ClusterParts.of(node, List.of(node))), null)
 			.bindTo(meters);
 		await().until(
 				() -> !jobs(node, null).findValues("lastRun").isEmpty() && jobs(node, null).at("/total").asInt() == 5);

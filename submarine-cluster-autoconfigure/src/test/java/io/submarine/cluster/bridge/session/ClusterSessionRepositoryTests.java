@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.testing.Instances;
@@ -276,7 +277,7 @@ class ClusterSessionRepositoryTests {
 		StoredAttributes.Key key = new StoredAttributes.Key(own.getId(), "alice", "alice", this.now.toEpochMilli(),
 				"thread")
 			.inRequest(Map.of(SessionRequest.ATTRIBUTE, request)::get);
-		new StoredAttributes(store(this.client, "shop"), this.client)
+		new StoredAttributes(store(this.client, "shop"), ClusterParts.of(this.client, List.of(this.client)).services())
 			.update(key, (current) -> Optional.of(Thread.currentThread().getName()))
 			.join();
 		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-callback-session-");

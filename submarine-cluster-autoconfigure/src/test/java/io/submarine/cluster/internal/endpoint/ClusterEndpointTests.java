@@ -18,11 +18,11 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.member.ClusterMembers;
@@ -48,6 +48,8 @@ import static org.mockito.Mockito.verify;
 
 /** The answers of the endpoint over HTTP, as JSON. */
 class ClusterEndpointTests {
+
+	private static final RetryQueueView QUEUE = new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2);
 
 	private static final String NAME = "submarine-server";
 
@@ -82,7 +84,6 @@ class ClusterEndpointTests {
 		given(this.cluster.name()).willReturn(NAME);
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.members()).willReturn(this.members);
-		given(this.cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2));
 		given(this.server.cluster()).willReturn(NAME);
 		given(this.server.address()).willReturn(SELF);
 		given(this.server.view()).willReturn(view);
@@ -97,7 +98,7 @@ class ClusterEndpointTests {
 	}
 
 	private void createEndpoint(@Nullable MonitoredServer own) {
-		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, null, null, null)),
+		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, null, () -> QUEUE, null)),
 				ClusterEndpoint.ShowEntries.KEYS);
 		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of);
 	}

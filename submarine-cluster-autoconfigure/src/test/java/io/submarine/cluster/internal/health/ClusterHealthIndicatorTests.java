@@ -9,10 +9,10 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +31,11 @@ import static org.mockito.Mockito.verifyNoMoreInteractions;
 
 class ClusterHealthIndicatorTests {
 
+	private static final RetryQueueView QUEUE = new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2);
+
 	private final Cluster cluster = mock(Cluster.class);
 
-	private ClusterParts parts = new ClusterParts(this.cluster, null, null, null, null);
+	private ClusterParts parts = new ClusterParts(this.cluster, null, null, () -> QUEUE, null);
 
 	@ParameterizedTest
 	@CsvSource({ "AVAILABLE,UP", "STARTING,OUT_OF_SERVICE", "READ_ONLY,OUT_OF_SERVICE", "UNAVAILABLE,DOWN",
@@ -67,7 +69,7 @@ class ClusterHealthIndicatorTests {
 				List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L, false, null),
 						new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null, false, null)),
 				"start b:2"));
-		this.parts = new ClusterParts(this.cluster, server, null, null, null);
+		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
 		assertThat(health.getStatus()).isEqualTo(Status.UP);
 		assertThat(health.getDetails()).containsEntry("waitingFor", "start b:2")
@@ -90,7 +92,7 @@ class ClusterHealthIndicatorTests {
 							new VotersView.Server(ServerAddress.parse("c:1"), 3, true, true, 0L, false, "west"),
 							new VotersView.Server(ServerAddress.parse("d:1"), 4, false, true, null, true, "west")),
 					null));
-		this.parts = new ClusterParts(this.cluster, server, null, null, null);
+		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
 		Map<String, Object> details = health(ClusterStatus.AVAILABLE, ServerAddress.parse("a:1"), null).getDetails();
 		assertThat(details).containsEntry("failuresTolerated", 1);
 		assertThat(details.get("warning")).asString().contains("Losing the zone east would stop all writes");
@@ -108,14 +110,12 @@ class ClusterHealthIndicatorTests {
 	void checkSendsNoMessage() {
 		health(ClusterStatus.AVAILABLE, null, null);
 		verify(this.cluster).view();
-		verify(this.cluster).retryQueue();
 		verifyNoMoreInteractions(this.cluster);
 	}
 
 	private Health health(ClusterStatus status, @Nullable ServerAddress leader, @Nullable String detail) {
 		given(this.cluster.view()).willReturn(new ClusterView("submarine-server", "10.0.0.1:6060", RaftRole.FOLLOWER,
 				status, leader, 3, 42, 50, List.of(), Duration.ofMillis(100), detail));
-		given(this.cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2));
 		return new ClusterHealthIndicator(this.parts).health();
 	}
 

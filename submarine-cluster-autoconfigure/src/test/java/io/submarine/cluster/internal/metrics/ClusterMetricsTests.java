@@ -13,7 +13,6 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.LeaderChangedEvent;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.client.StateMachineClient;
@@ -22,6 +21,7 @@ import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserve
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -44,8 +44,8 @@ class ClusterMetricsTests {
 				Duration.ofMillis(1_500), null);
 		given(cluster.view()).willReturn(view);
 		given(cluster.status()).willReturn(view.status());
-		given(cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6));
-		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, null, null)), null).bindTo(this.registry);
+		RetryQueueView queue = new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6);
+		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, () -> queue, null)), null).bindTo(this.registry);
 		assertThat(gauge("status", "status", "READ_ONLY")).isOne();
 		assertThat(gauge("status", "status", "AVAILABLE")).isZero();
 		assertThat(gauge("leading")).isOne();
@@ -63,8 +63,8 @@ class ClusterMetricsTests {
 
 	@Test
 	void changeToAnotherLeaderIsCounted() {
-		ClusterMetrics metrics = new ClusterMetrics(List.of(new ClusterParts(cluster("a"), null, null, null, null),
-				new ClusterParts(cluster("b"), null, null, null, null)), null);
+		ClusterMetrics metrics = new ClusterMetrics(List.of(ClusterParts.of(cluster("a"), List.of()),
+				ClusterParts.of(cluster("b"), List.of())), null);
 		metrics.bindTo(this.registry);
 		for (Integer leader : new @Nullable Integer[] { 1, null, 1, 2, null, 1 }) {
 			metrics.leaderChanged(leader("a", leader));

@@ -22,7 +22,6 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Scheduler;
@@ -31,11 +30,14 @@ import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.node.ClusterParts.Services;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.topic.Topics;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -124,7 +126,6 @@ class MetricsDocumentationTests {
 		ClusterView view = new ClusterView("submarine-server", "a:1", RaftRole.LEADER, ClusterStatus.AVAILABLE, null,
 				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
 		given(this.cluster.view()).willReturn(view);
-		given(this.cluster.retryQueue()).willReturn(RetryQueueView.EMPTY);
 		ClusterClient client = mock(ClusterClient.class);
 		given(client.scheduler()).willReturn(Scheduler.SYSTEM);
 		TicketLocks locks = new TicketLocks(client, () -> "a:1", Duration.ofSeconds(9), Duration.ofSeconds(5),
@@ -138,8 +139,9 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
+		Services services = new Services("submarine-server", "shop", null, locks, jobs, null, mock(Topics.class), null);
 		new ClusterMetrics(List
-			.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database, null)),
+			.of(new ClusterParts(this.cluster, server.orElse(null), this.database, () -> RetryQueueView.EMPTY, services)),
 				null)
 			.bindTo(this.registry);
 	}

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RequestId;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
@@ -25,6 +24,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -22,7 +21,6 @@ import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -44,6 +42,7 @@ import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -207,16 +206,6 @@ public final class ClusterNode implements EventSource {
 		return accepted;
 	}
 
-	/**
-	 * Finds the {@code ClusterNode} that has the name of the given cluster. The result is
-	 * empty if the application has replaced that cluster's bean, for example with a mock.
-	 */
-	public static Optional<ClusterNode> find(Iterable<ClusterNode> nodes, Cluster cluster) {
-		return StreamSupport.stream(nodes.spliterator(), false)
-			.filter((node) -> node.name().equals(cluster.name()))
-			.findFirst();
-	}
-
 	@Override
 	public String name() {
 		return this.client.cluster();
@@ -227,8 +216,7 @@ public final class ClusterNode implements EventSource {
 		return this.client.view();
 	}
 
-	@Override
-	public RetryQueueView retryQueue() {
+	RetryQueueView retryQueue() {
 		return this.client.retryQueue();
 	}
 

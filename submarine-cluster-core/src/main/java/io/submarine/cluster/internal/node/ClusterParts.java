@@ -1,36 +1,58 @@
 package io.submarine.cluster.internal.node;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.discovery.FeedClusterMembers;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of a cluster that the health indicator, the metrics and the endpoints
- * use. All internal components are {@code null} if the application has replaced the
- * cluster bean, for example with a mock. The server is also {@code null} if this instance
- * is a client, and the database is {@code null} unless database mode is used.
+ * Gives the integrations and the Actuator support access to the internal components of a
+ * cluster. They must not call a {@link ClusterNode} directly, because the application may
+ * have replaced the {@link Cluster} bean, for example with a mock.
+ *
+ * @param cluster the bean that the application uses
+ * @param server the server, or {@code null} for a client or a replaced bean
+ * @param database the state of database mode, or {@code null} if that mode is not in use
+ * @param retryQueue the state of the retry queue, which is empty for a replaced bean
+ * @param services the other components, or {@code null} for a replaced bean
  */
-public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterMembers directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application,
-		@Nullable Supplier<DatabaseView> database, @Nullable Topics topics) {
-
-	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterMembers directory,
-			@Nullable TicketLocks locks, @Nullable Jobs jobs) {
-		this(cluster, server, directory, locks, jobs, null, null, null);
-	}
+public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable Supplier<DatabaseView> database,
+		Supplier<RetryQueueView> retryQueue, @Nullable Services services) {
 
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterNode> nodes) {
-		return ClusterNode.find(nodes, cluster)
-			.map((node) -> new ClusterParts(cluster, node.raftServer(), node.members(), node.locks(), node.localJobs(),
-					node.applicationName(), node.databaseView(), node.topics()))
-			.orElseGet(() -> new ClusterParts(cluster, null, null, null, null));
+		for (ClusterNode node : nodes) {
+			if (node.name().equals(cluster.name())) {
+				return new ClusterParts(cluster, node.raftServer(), node.databaseView(), node::retryQueue,
+						new Services(node.name(), node.applicationName(), node.members(), node.locks(),
+								node.localJobs(), node.events(), node.topics(), node.transientEntries()));
+			}
+		}
+		return new ClusterParts(cluster, null, null, () -> RetryQueueView.EMPTY, null);
+	}
+
+	/**
+	 * Returns the services of a cluster, or an empty result if its bean is missing or has
+	 * been replaced.
+	 */
+	public static Optional<Services> findServices(@Nullable Cluster cluster, Iterable<ClusterNode> nodes) {
+		return Optional.ofNullable(cluster).map((bean) -> of(bean, nodes).services());
+	}
+
+	/**
+	 * The components that every instance has, regardless of its role and mode.
+	 */
+	public record Services(String clusterName, String applicationName, FeedClusterMembers members, TicketLocks locks,
+			Jobs jobs, ClusterEventPublisher events, Topics topics, TransientEntries transientEntries) {
 	}
 
 }

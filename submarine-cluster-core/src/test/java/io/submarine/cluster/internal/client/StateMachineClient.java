@@ -23,7 +23,6 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RequestId;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lease.HeldLeases;
@@ -50,6 +49,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -82,6 +82,12 @@ class UsageSamplerTests {
 	}
 
 	@Test
+	void windowThatIsShorterThanTheHeartbeatIntervalHoldsOneSample() {
+		sampleFrom(BEAT.dividedBy(2), () -> Map.of("QUEUE_LENGTH", 7.0));
+		assertThat(awaitUsage("QUEUE_LENGTH").get("QUEUE_LENGTH").asDouble()).isEqualTo(7);
+	}
+
+	@Test
 	void sourceThatThrowsIsLeftOutAndComesBack(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		sampleFrom(Duration.ofMinutes(5), () -> {

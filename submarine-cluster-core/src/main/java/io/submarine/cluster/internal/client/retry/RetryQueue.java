@@ -7,7 +7,6 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
 import io.submarine.cluster.internal.concurrent.Loggers;
@@ -15,6 +14,7 @@ import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import org.slf4j.Logger;
 
 /**

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.stats.RetryQueueView;
 import org.jspecify.annotations.Nullable;
 
 /**

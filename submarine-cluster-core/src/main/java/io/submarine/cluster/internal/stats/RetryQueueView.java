@@ -1,4 +1,4 @@
-package io.submarine.cluster;
+package io.submarine.cluster.internal.stats;
 
 import java.time.Duration;
 
