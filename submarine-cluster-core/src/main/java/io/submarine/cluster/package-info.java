@@ -19,6 +19,12 @@
  * {@code internal.endpoint} provide Actuator support. The {@code bridge} package
  * integrates with Spring's scheduling, proxies and caching, as well as with ShedLock,
  * Spring Cloud and Spring Integration.
+ * <h2>Records</h2>
+ * <p>
+ * In all API packages, a record component that can be absent is {@code @Nullable} and
+ * never an {@code Optional}. For the records that the library creates, only the accessors
+ * and other methods are stable. A release can add components, which breaks constructor
+ * calls and record patterns.
  * <h2>Exceptions</h2>
  * <p>
  * Failed cluster operations throw a subclass of

@@ -24,7 +24,7 @@ class ArchitectureTests {
 
 	private static final String WRONG_BASE = "io.submarine.cluster.architecture.wrong";
 
-	private static final JavaClasses LIBRARY = importModulesOf(Cluster.class, ClusterAutoConfiguration.class);
+	static final JavaClasses LIBRARY = importModulesOf(Cluster.class, ClusterAutoConfiguration.class);
 
 	private static final JavaClasses WRONG = new ClassFileImporter().importPackages(WRONG_BASE);
 
