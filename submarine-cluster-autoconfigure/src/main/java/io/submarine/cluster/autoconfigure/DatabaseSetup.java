@@ -29,7 +29,7 @@ import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
+import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -126,7 +126,7 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
-		server.instance(InstanceSettings.ofDatabase(poller, this.properties.serverCount(),
+		server.database(poller, new PromotionSettings(this.properties.serverCount(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
 	}
 

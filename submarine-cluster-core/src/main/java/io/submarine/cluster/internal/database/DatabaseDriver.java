@@ -53,6 +53,10 @@ public final class DatabaseDriver {
 		this.release = new Release(poller, host, this.backups, this::whileStopped);
 	}
 
+	public RegistryPoller poller() {
+		return this.poller;
+	}
+
 	/**
 	 * Starts the driver and its poller, unless they are already running.
 	 */

@@ -41,8 +41,7 @@ import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
-import io.submarine.cluster.internal.server.voters.StopDeadline;
+import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import io.submarine.cluster.internal.server.voters.VoterRules;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -311,11 +310,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public void stop() {
-		InstanceSettings instance = this.settings.instance();
+		PromotionSettings instance = this.settings.instance();
 		if (instance != null) {
 			this.applicationStopped = this.database != null;
 			applicationStopping();
-			awaitRelease(instance.stopTimeout());
+			awaitRelease(PromotionSettings.HANDOVER_TIMEOUT);
 		}
 		synchronized (this) {
 			this.started = false;
@@ -343,22 +342,12 @@ public final class JRaftClusterServer implements MonitoredServer {
 		// In database mode, the last voter decides only after the application has
 		// stopped.
 		long begun = (this.database != null) ? Clock.SYSTEM.nanoTime() : since;
-		StopDeadline deadline = new StopDeadline(begun, limit);
 		boolean logged = false;
 		while (!mayStop() && !Thread.currentThread().isInterrupted()) {
 			long now = Clock.SYSTEM.nanoTime();
-			ServerRuntime server = this.running.get();
-			if (this.database != null && deadline.hasPassed(now, false)) {
+			if (now - begun >= limit.toNanos()) {
 				logger.warn("The server of cluster '{}' at {} is shutting down although its handover did not complete "
 						+ "within {} s.", cluster(), address(), limit.toSeconds());
-				return;
-			}
-			if (this.database == null
-					&& deadline.hasPassed(now, server != null && !server.voters.newcomers().isEmpty())) {
-				logger.warn("The server of cluster '{}' at {} is shutting down although no other instance took over "
-						+ "within {} s (spring.lifecycle.timeout-per-shutdown-phase). If this server is the last "
-						+ "voter, the data now exists only in {}.", cluster(), address(), limit.toSeconds(),
-						this.settings.dataDirectory());
 				return;
 			}
 			if (!logged && now - begun > QUIET_NANOS) {

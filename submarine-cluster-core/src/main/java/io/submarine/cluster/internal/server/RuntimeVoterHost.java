@@ -3,10 +3,8 @@ package io.submarine.cluster.internal.server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.LogId;
@@ -15,14 +13,11 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.voters.VoterHost;
 import io.submarine.cluster.internal.server.voters.Voters;
@@ -68,11 +63,6 @@ final class RuntimeVoterHost implements VoterHost {
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(state.storeBytes() + state.transientBytes(), state.limits().getMaxStoreBytes()) : 0;
 		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision());
-	}
-
-	@Override
-	public @Nullable DatabaseDriver database() {
-		return this.server.restarts.database();
 	}
 
 	@Override
@@ -154,15 +144,12 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public IdentityFile bootstrap(IdentityFile identity) {
 		IdentityFile first = identity.bootstrapping();
-		if (first.instance() || this.server.settings.restoreFrom() != null) {
+		if (this.server.settings.restoreFrom() != null) {
 			// Start from a restored state so that revisions, and therefore fencing
 			// tokens, are higher than in any earlier cluster. The data set ID in the
 			// state stays 0, which makes a cluster with a server list wait for all
 			// listed servers.
 			this.server.directory.replace(first, this.server.firstState().restored(0, Clock.SYSTEM.wallMillis()));
-		}
-		if (first.instance()) {
-			logger.info("Instance {} is bootstrapping a new cluster because no instance has data", this.server.address);
 		}
 		this.server.directory.change(first);
 		return first;
@@ -228,20 +215,6 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void lookUp(Consumer<List<ServerAddress>> found) {
-		InstanceSettings instance = Objects.requireNonNull(this.server.settings.instance());
-		this.server.threads.names.execute(() -> {
-			List<ServerAddress> addresses = List.of();
-			try {
-				addresses = instance.lookUp().get();
-			}
-			finally {
-				found.accept(addresses);
-			}
-		});
-	}
-
-	@Override
 	public void locate(Map<Integer, ServerAddress> addresses) {
 		this.server.raft.locate(addresses);
 		this.server.status.update();
@@ -253,17 +226,6 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void raiseRevision(long revision, Runnable committed) {
-		Command raise = Command.newBuilder().setConfigure(Configure.newBuilder().setMinRevision(revision)).build();
-		this.server.commits.submit(raise, (reply) -> {
-			if (!reply.hasFailure()) {
-				this.server.threads.raft.execute(committed);
-			}
-		}, (refusal) -> logger.debug("The revision could not be raised yet. The leader will retry. Cause: {}",
-				refusal.getMessage()));
-	}
-
-	@Override
 	public void reportDataLoss(String message) {
 		logger.error("The server of cluster '{}' at {} {}.", this.server.settings.cluster(), this.server.address,
 				message);
@@ -271,30 +233,8 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void recover(List<Long> replaces) {
-		this.server.restarts.restart(this.server, (directory) -> {
-			ClusterState state = directory.recover(replaces, this.server::firstState);
-			if (state.revision() == 0) {
-				reportDataLoss(
-						"is starting with an empty key-value store because all instances that had data have been lost. "
-								+ "All previous data is lost. If this happened during a rollout, check that the pods have a readiness "
-								+ "probe, that terminationGracePeriodSeconds is long enough, and that the JVM receives SIGTERM");
-			}
-			else {
-				reportDataLoss(
-						("has recovered the cluster without the previous voters, using the data as of %s (revision %s). "
-								+ "Any later writes are lost, and so are all HTTP sessions and rate limits. "
-								+ "To keep a majority of the servers running, spread the pods over nodes "
-								+ "(topologySpreadConstraints), and use a PodDisruptionBudget and a readiness probe")
-							.formatted(Instant.ofEpochMilli(state.timeMillis() + state.wallOffsetMillis()),
-									state.revision()));
-			}
-		});
-	}
-
-	@Override
-	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
-		DatabaseDriver database = database();
+	public void switchDataSet(long dataSet, @Nullable String reason) {
+		DatabaseDriver database = this.server.restarts.database();
 		boolean unknown = reason != null && database != null
 				&& database.isUnknownToDatabase(this.server.voters.dataSet());
 		if (reason != null && database != null && !unknown) {
@@ -311,7 +251,7 @@ final class RuntimeVoterHost implements VoterHost {
 			this.server.restarts.dataDiscarded();
 		}
 		this.server.restarts.restart(this.server, (directory) -> {
-			directory.switchDataSet(dataSet, replaces, reason != null);
+			directory.switchDataSet(dataSet, List.of(), reason != null);
 			if (database != null) {
 				directory.pruneArchives(unknown);
 			}
@@ -332,7 +272,7 @@ final class RuntimeVoterHost implements VoterHost {
 	public void restartAsNew() {
 		logger.info("The cluster that this server was about to join no longer exists. The server is looking "
 				+ "for another cluster to join.");
-		switchDataSet(0, List.of(), null);
+		switchDataSet(0, null);
 	}
 
 	@Override

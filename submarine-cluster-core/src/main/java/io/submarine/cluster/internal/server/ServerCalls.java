@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Configure;
-import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -38,7 +38,6 @@ import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.server.read.PendingRead;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.PendingCommand;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -279,9 +278,8 @@ class ServerCalls implements ClusterService {
 		// server knows and waits for in a recovery.
 		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();
 		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
-		InstanceSettings instance = server.settings.instance();
-		if (instance != null) {
-			reply.setName(DiscoveryName.of(instance.name()));
+		if (server.settings.instance() != null) {
+			reply.setName(DatabaseSettings.NAME.toString());
 		}
 		view.servers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();

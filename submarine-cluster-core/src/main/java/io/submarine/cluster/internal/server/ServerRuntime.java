@@ -281,7 +281,7 @@ final class ServerRuntime implements Supervisor.Server {
 		// Passing 'this' is safe here. The following components only store the reference
 		// and do not use it before start().
 		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
-				new RuntimeVoterHost(this), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
+				new RuntimeVoterHost(this), restarts.database(), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
 				new Random());
 		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
@@ -461,7 +461,6 @@ final class ServerRuntime implements Supervisor.Server {
 
 	private ServerReport report() {
 		return this.voters.report()
-			.setRestoreDataSet(this.restoredDataSet)
 			.setRestoreTerm(this.restoredEnd.getTerm())
 			.setRestoreIndex(this.restoredEnd.getIndex())
 			.setStartedMillis(this.startedMillis)

@@ -12,7 +12,7 @@ import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
+import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +52,9 @@ import org.jspecify.annotations.Nullable;
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
  * room for a snapshot, or 0 to disable the check
  * @param restoreFrom the backup that this server restores if it bootstraps the cluster
- * @param instance the settings for DNS discovery, or {@code null} if a server list is
- * used. With DNS discovery, {@code peers} contains only this server
+ * @param instance the settings for database mode, or {@code null} if a server list is
+ * used. In database mode, {@code peers} contains only this server
+ * @param database the poller of the database, or {@code null} if a server list is used
  * @param nodeOptions a customizer that is applied to JRaft's options after all other
  * settings
  */
@@ -62,7 +63,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
 		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
 		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
-		@Nullable InstanceSettings instance, Consumer<NodeOptions> nodeOptions) {
+		@Nullable PromotionSettings instance, @Nullable RegistryPoller database, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -124,19 +125,12 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 	}
 
 	/**
-	 * Returns how long the instances may need to bootstrap a cluster with DNS discovery,
+	 * Returns how long the instances may need to bootstrap a cluster in database mode,
 	 * or zero if a server list is used.
 	 */
 	public Duration bootstrapWait() {
 		return (this.instance != null)
-				? this.instance.heartbeatTimeout().multipliedBy(2).plus(this.instance.bootstrapDelay()) : Duration.ZERO;
-	}
-
-	/**
-	 * Returns the poller of the database, or {@code null} unless database mode is used.
-	 */
-	public @Nullable RegistryPoller database() {
-		return (this.instance != null) ? this.instance.database() : null;
+				? this.instance.heartbeatTimeout().multipliedBy(2) : Duration.ZERO;
 	}
 
 	/**
@@ -193,7 +187,9 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private @Nullable Path restoreFrom;
 
-		private @Nullable InstanceSettings instance;
+		private @Nullable PromotionSettings instance;
+
+		private @Nullable RegistryPoller database;
 
 		private Consumer<NodeOptions> nodeOptions = (options) -> {
 		};
@@ -345,10 +341,11 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		}
 
 		/**
-		 * Enables DNS discovery with the given settings. By default, the server list is
+		 * Enables database mode with the given settings. By default, the server list is
 		 * used.
 		 */
-		public Builder instance(@Nullable InstanceSettings instance) {
+		public Builder database(RegistryPoller database, PromotionSettings instance) {
+			this.database = database;
 			this.instance = instance;
 			return this;
 		}
@@ -375,7 +372,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
 					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes,
-					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
+					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.database, this.nodeOptions);
 		}
 
 	}

@@ -70,12 +70,6 @@ final class Threads implements AutoCloseable {
 	 */
 	final BoundedPool listeners;
 
-	/**
-	 * Performs the lookups for DNS discovery. A lookup can hang, so shutdown does not
-	 * wait for this pool.
-	 */
-	final BoundedPool names;
-
 	private final String name;
 
 	private final Consumer<Throwable> errors;
@@ -105,7 +99,6 @@ final class Threads implements AutoCloseable {
 			this.backgroundThread = Thread.currentThread();
 			guarded(worker, errors);
 		}), 1, IDLE, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
-		this.names = pool(name + "-names", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 		// An Error thrown by a listener comes from application code, so it is not
 		// reported as a server failure.
 		this.listeners = new BoundedPool(new DaemonThreads(name + "-listeners"), 1, IDLE, Integer.MAX_VALUE,
@@ -166,7 +159,6 @@ final class Threads implements AutoCloseable {
 		// parallel.
 		loops.forEach((loop) -> loop.close(Duration.ZERO));
 		pools.forEach(BoundedPool::shutdown);
-		this.names.shutdown();
 		Clock clock = this.timer.clock();
 		long deadline = clock.nanoTime() + CLOSE_TIMEOUT.toNanos();
 		loops.forEach((loop) -> loop.close(Duration.ofNanos(deadline - clock.nanoTime())));

@@ -64,9 +64,6 @@ final class ConfigureOperation {
 			// and sessions from an earlier data set.
 			draft.nextLeaseId = Math.max(draft.nextLeaseId, Math.min(draft.timeMillis, MAX_MILLIS) * 1000);
 		}
-		if (configure.getMinRevision() > draft.revision) {
-			draft.skipToRevision(configure.getMinRevision());
-		}
 	}
 
 	private static void rejectNegative(String field, long limit) {

@@ -411,17 +411,6 @@ final class Draft {
 		this.items.clear();
 	}
 
-	/**
-	 * Jumps to a higher revision. The change feed has an item for every revision, so it
-	 * starts again and its readers receive a gap. This cannot be rolled back, so it must
-	 * be the last step of a command that cannot fail afterward.
-	 */
-	void skipToRevision(long next) {
-		this.items.clear();
-		this.revision = next;
-		this.feed = RetainedFeed.after(next);
-	}
-
 	ClusterState toState() {
 		updateFeed();
 		updateSessions();

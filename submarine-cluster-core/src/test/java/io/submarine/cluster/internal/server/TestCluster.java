@@ -36,7 +36,7 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionOpen;
 import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
+import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -242,7 +242,7 @@ public final class TestCluster implements AutoCloseable {
 				this.routes);
 		this.pollers.put(name, poller);
 		return launch(name, settings(name, self, List.of(self))
-			.instance(InstanceSettings.ofDatabase(poller, 3, "zone-" + name, Duration.ofSeconds(3))));
+			.database(poller, new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3))));
 	}
 
 	/** Shuts down instances in database mode gracefully and simultaneously. */

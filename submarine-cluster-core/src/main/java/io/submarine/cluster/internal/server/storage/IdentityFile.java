@@ -159,21 +159,6 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 				List.of(peer()), false);
 	}
 
-	/**
-	 * Returns the system time at which the data set with the given ID was created.
-	 */
-	public static long createdMillis(long dataSet) {
-		return dataSet >> RANDOM_BITS;
-	}
-
-	/**
-	 * Returns a copy of this identity whose data set also replaces the given data sets.
-	 */
-	public IdentityFile replacing(Collection<Long> further) {
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, this.dataSet,
-				Stream.concat(this.replaces.stream(), further.stream()).distinct().toList(), this.voters, this.removed);
-	}
-
 	public IdentityFile withVoters(Collection<PeerId> changed) {
 		return new IdentityFile(this.cluster, this.server, this.instance, this.id, this.dataSet, this.replaces,
 				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList(),

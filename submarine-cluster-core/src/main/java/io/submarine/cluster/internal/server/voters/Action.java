@@ -112,14 +112,7 @@ sealed interface Action {
 	}
 
 	/**
-	 * Raises the revision above the revisions of newer data sets. If a quorum commits
-	 * that change, the driver reports {@link Observation.Overruled}.
-	 */
-	record Overrule(List<Long> dataSets, long minRevision) implements Action {
-	}
-
-	/**
-	 * Logs an error about data that was lost or is about to be lost.
+	 * Logs an error about data that was lost.
 	 */
 	record ReportDataLoss(Wait loss) implements Action {
 	}
@@ -128,17 +121,10 @@ sealed interface Action {
 	}
 
 	/**
-	 * Restarts this instance as the only voter of a new data set that replaces the given
-	 * data sets. The driver then reports {@link Observation.RestartBegun}.
-	 */
-	record Recover(List<Long> replaces) implements Action {
-	}
-
-	/**
 	 * Restarts this instance without data so that it can join another data set. The
 	 * driver then reports {@link Observation.RestartBegun}.
 	 */
-	record SwitchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) implements Action {
+	record SwitchDataSet(long dataSet, @Nullable String reason) implements Action {
 	}
 
 }

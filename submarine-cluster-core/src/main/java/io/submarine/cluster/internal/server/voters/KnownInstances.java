@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server.voters;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,49 +19,40 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * The addresses of the instances, as far as this instance knows them from DNS and from
- * reports. Used only with DNS discovery. Immutable.
+ * The addresses of the instances, as far as this instance knows them from the database and from
+ * reports. Used only in database mode. Immutable.
  *
- * @param named the sorted addresses that DNS lists, or {@code null} until the first
- * lookup has completed
- * @param lookedUpNanos when the lookup that returned these addresses started
- * @param listing the last lookup that returned any addresses
+ * @param admitted the sorted addresses of this instance and of the instances that it has
+ * admitted, or {@code null} until they have been read for the first time
+ * @param admittedNanos when these addresses were read
  * @param contacts the addresses to poll for reports
  * @param addresses the last known address of each server ID
  * @param answered on the leader, the time of the last response of each voter, or the time
  * at which the leader started to poll a voter that has not responded yet
  */
-record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, Listing listing,
+record KnownInstances(@Nullable List<ServerAddress> admitted, long admittedNanos,
 		PSortedMap<ServerAddress, Contact> contacts, PSortedMap<Integer, ServerAddress> addresses,
 		Map<Integer, Long> answered) {
 
-	static final KnownInstances NONE = new KnownInstances(null, 0, new Listing(List.of(), 0, null), TreePMap.empty(),
+	static final KnownInstances NONE = new KnownInstances(null, 0, TreePMap.empty(),
 			TreePMap.empty(), Map.of());
 
 	/**
 	 * How long an address is still polled after it was last mentioned or last responded.
-	 * A new instance may be assigned that address and find only itself in a cached DNS
-	 * response. Polling the address lets the new instance learn about the existing
-	 * cluster.
 	 */
 	static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
 	/**
-	 * Returns a copy with the result of a DNS lookup. An empty result may be a temporary
-	 * DNS failure, so it does not replace a non-empty result that is still valid.
+	 * Returns a copy with the addresses that were admitted at the given time.
 	 */
-	KnownInstances lookedUp(List<ServerAddress> found, ServerAddress self, long begunNanos) {
-		if (found.isEmpty() && this.named != null && !this.named.isEmpty()
-				&& begunNanos - this.lookedUpNanos < RollCall.LOOK_UP_VALID_NANOS) {
-			return this;
-		}
-		return new KnownInstances(List.copyOf(new TreeSet<>(found)), begunNanos,
-				this.listing.next(found, self, begunNanos), this.contacts, this.addresses, this.answered)
-			.with(found, begunNanos);
+	KnownInstances withAdmitted(List<ServerAddress> found, long nanos) {
+		return new KnownInstances(List.copyOf(new TreeSet<>(found)), nanos, this.contacts, this.addresses,
+				this.answered)
+			.with(found, nanos);
 	}
 
 	/**
-	 * Returns a copy that also polls the given addresses, which were obtained from DNS or
+	 * Returns a copy that also polls the given addresses, which were obtained from the database or
 	 * from another instance.
 	 */
 	KnownInstances with(Collection<ServerAddress> mentioned, long now) {
@@ -70,9 +60,9 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 		for (ServerAddress address : mentioned) {
 			Contact before = next.get(address);
 			next = next.plus(address,
-					new Contact(now, (before != null) ? before.silentNanos : now, before != null && before.responded));
+					new Contact(now, (before != null) ? before.silentNanos : now));
 		}
-		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, next, this.addresses, this.answered);
+		return new KnownInstances(this.admitted, this.admittedNanos, next, this.addresses, this.answered);
 	}
 
 	/**
@@ -86,7 +76,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 	KnownInstances heard(Map<ServerAddress, ServerReport> reports, Collection<PeerId> voters, long now) {
 		PSortedMap<ServerAddress, Contact> nextContacts = this.contacts;
 		for (ServerAddress address : reports.keySet()) {
-			nextContacts = nextContacts.plus(address, new Contact(now, now, true));
+			nextContacts = nextContacts.plus(address, new Contact(now, now));
 		}
 		for (Map.Entry<ServerAddress, Contact> contact : this.contacts.entrySet()) {
 			if (now - contact.getValue().knownNanos > MEMORY_NANOS && !reports.containsKey(contact.getKey())) {
@@ -103,7 +93,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 		// Apply the addresses from the leader's overview first, and then overwrite them.
 		// The address that an instance reports itself is more recent.
 		reports.values().forEach((report) -> locateVoters(report.getOverview(), located));
-		Map<Integer, ServerReport> running = InstanceRules.runningById(reports.values());
+		Map<Integer, ServerReport> running = DatabaseRules.runningById(reports.values());
 		reports.forEach((address, report) -> {
 			if (running.containsKey(report.getId())) {
 				located.put(report.getId(), ServerAddress.parse(running.get(report.getId()).getAddress()));
@@ -114,7 +104,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 				located.remove(report.getId());
 			}
 		});
-		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, nextContacts,
+		return new KnownInstances(this.admitted, this.admittedNanos, nextContacts,
 				located.equals(this.addresses) ? this.addresses : TreePMap.from(located), this.answered);
 	}
 
@@ -136,14 +126,14 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 	 */
 	KnownInstances answered(List<PeerId> voters, ServerReports.Answers answers, Collection<ServerReport> reports,
 			long now) {
-		Map<Integer, ServerReport> running = InstanceRules.runningById(reports);
+		Map<Integer, ServerReport> running = DatabaseRules.runningById(reports);
 		Map<Integer, Long> next = new TreeMap<>();
 		for (PeerId voter : voters) {
 			ServerReports.Received received = answers.others().get(address(voter));
 			next.put(voter.getIdx(), (received != null && running.containsKey(voter.getIdx())) ? received.askedNanos()
 					: this.answered.getOrDefault(voter.getIdx(), now));
 		}
-		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, this.contacts, this.addresses, next);
+		return new KnownInstances(this.admitted, this.admittedNanos, this.contacts, this.addresses, next);
 	}
 
 	long silenceNanos(PeerId voter, long now) {
@@ -155,23 +145,11 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 	}
 
 	/**
-	 * Returns the addresses that DNS listed recently, but that disappeared without ever
-	 * responding.
-	 */
-	List<ServerAddress> vanished(Set<ServerAddress> answering) {
-		return this.contacts.entrySet()
-			.stream()
-			.filter((contact) -> !contact.getValue().responded && !answering.contains(contact.getKey()))
-			.map(Map.Entry::getKey)
-			.toList();
-	}
-
-	/**
-	 * Returns the addresses in DNS that are not among the responding ones and have been
+	 * Returns the admitted addresses that are not among the responding ones and have been
 	 * unresponsive for at least the given number of nanoseconds.
 	 */
 	List<ServerAddress> silent(Set<ServerAddress> answering, long nanos, long now) {
-		return (this.named == null) ? List.of() : this.named.stream().filter((address) -> {
+		return (this.admitted == null) ? List.of() : this.admitted.stream().filter((address) -> {
 			Contact contact = this.contacts.get(address);
 			return !answering.contains(address) && (contact == null || now - contact.silentNanos >= nanos);
 		}).toList();
@@ -180,38 +158,12 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, L
 	/**
 	 * The timestamps that are kept for one polled address.
 	 *
-	 * @param knownNanos when the address was last mentioned by DNS or another instance,
+	 * @param knownNanos when the address was last mentioned by the database or another instance,
 	 * or last responded
 	 * @param silentNanos when the address last responded, or when it was first mentioned
 	 * if it has never responded
-	 * @param responded whether the address has ever responded
 	 */
-	record Contact(long knownNanos, long silentNanos, boolean responded) {
-	}
-
-	/**
-	 * The last DNS result that was not empty. It remains in use during a DNS outage, so
-	 * that the leader can still promote the standbys that were listed before the outage.
-	 *
-	 * @param nanos when the lookup started
-	 * @param omittedNanos since when all results have omitted this instance, or
-	 * {@code null} if the last result lists it
-	 */
-	record Listing(List<ServerAddress> addresses, long nanos, @Nullable Long omittedNanos) {
-
-		Listing next(List<ServerAddress> found, ServerAddress self, long begunNanos) {
-			return found.isEmpty() ? this : new Listing(List.copyOf(found), begunNanos,
-					found.contains(self) ? null : Objects.requireNonNullElse(this.omittedNanos, begunNanos));
-		}
-
-		/**
-		 * Returns whether DNS has omitted this instance for longer than caches can
-		 * explain.
-		 */
-		boolean omitsSelf() {
-			return this.omittedNanos != null && this.nanos - this.omittedNanos >= RollCall.AFTER_CHANGE_NANOS;
-		}
-
+	record Contact(long knownNanos, long silentNanos) {
 	}
 
 }

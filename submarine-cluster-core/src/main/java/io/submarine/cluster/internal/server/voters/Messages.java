@@ -38,71 +38,9 @@ final class Messages {
 		return (detail instanceof Collection<?> servers) ? VoterRules.names(servers) : detail.toString();
 	}
 
-	private static String template(Reason reason) {
+	static String template(Reason reason) {
 		return switch (reason) {
-			// DNS discovery: problems with the DNS name
-			case DNS_RESULT_OUTDATED -> "DNS has not returned a current result for '%s' yet";
-			case DNS_RESULT_EMPTY -> "DNS name '%s' does not resolve to any address, so the instances "
-					+ "cannot discover each other. Correct submarine.server.addr or, on Kubernetes, create a "
-					+ "headless Service with publishNotReadyAddresses: true";
-			case ADDRESS_SHARED -> "DNS name '%s' lists %s, where a server identifies itself as %s, which "
-					+ "is the address of this instance. Every instance must be listed under its own unique "
-					+ "address. Set submarine.cluster.self on each instance to the address that DNS lists for "
-					+ "it or, on Kubernetes, make the Service headless (clusterIP: None)";
-			case SELF_NOT_LISTED -> "DNS name '%s' does not list this instance (%s), so other instances "
-					+ "may not be able to discover it. This is normal shortly after startup. If it persists on "
-					+ "Kubernetes, set clusterIP: None and publishNotReadyAddresses: true on the Service, and "
-					+ "check the selector of the Service";
-
-			// DNS discovery: the roll call
-			case ADDRESSES_UNRESPONSIVE -> "the cluster cannot be bootstrapped or recovered because there is no "
-					+ "response from %s, which DNS lists under '%s'. An unresponsive instance may hold the "
-					+ "latest data, so the cluster waits for it. Start each such instance, and check that its "
-					+ "cluster port is reachable. If it is permanently lost or does not belong to this "
-					+ "cluster, remove it from DNS, which discards any data that it holds. If no pod of a "
-					+ "broken release can start, delete its ReplicaSet (kubectl delete replicaset), because "
-					+ "deleted pods are recreated. If a machine has failed, power the machine off and delete "
-					+ "the Node";
-			case SETTINGS_DIFFER -> "the cluster cannot be bootstrapped or recovered because DNS lists %s "
-					+ "under '%s', where at least one running instance has different settings than this "
-					+ "instance. Do not delete that instance, because it may hold the only copy of the data. "
-					+ "Correct the settings of the instances that were changed, for example by rolling the "
-					+ "update back";
-			case DNS_RESULTS_DIFFER -> "the cluster cannot be bootstrapped or recovered because DNS lists %s "
-					+ "for the instance at %s, but not for this instance, and there is no response from there. "
-					+ "This is normal for up to 40 s after a pod was created or deleted. If it persists, make "
-					+ "sure that all instances get the same addresses from DNS";
-			case LEADER_UNREACHABLE -> "%s reports that %s is the Raft leader, but this instance has no "
-					+ "contact with that leader. Check that this instance can connect to %2$s";
-			case OTHER_INSTANCE_CREATING -> "%s is bootstrapping or recovering the cluster";
-			case ROLL_CALL_RUNNING -> "no instance knows of a Raft leader. The instances are waiting a few "
-					+ "seconds for further instances to appear";
-			case COMPARING_LOGS -> "the instances are comparing their Raft logs to find the most recent " + "data";
-			case ELECTION_RUNNING ->
-				"a majority of the voters is responding, and a Raft leader election is " + "in progress";
-			case ALL_SHUTTING_DOWN -> "no cluster is bootstrapped because all instances are shutting down";
-			case BOOTSTRAP_DELAY -> "no instance knows of a Raft leader. Because a cached DNS response "
-					+ "could hide a running cluster, the cluster is bootstrapped or recovered only after the "
-					+ "following instances have been running for %s s (submarine.cluster.bootstrap-delay): %s. "
-					+ "If one of them keeps restarting, repair it or roll its release back";
-			case VOTERS_MISSING -> "no Raft leader can be elected because too many voters are missing "
-					+ "(%s). Start the missing voters with their data. If they are permanently lost, call the "
-					+ "'recover' operation of the cluster endpoint at %s. Writes that only the missing voters "
-					+ "stored are then lost. With submarine.cluster.ephemeral=true, this recovery happens "
-					+ "automatically, but that setting is safe only if a stopped instance never returns with "
-					+ "its data";
-			case VOTERS_CHANGED_RECENTLY -> "no Raft leader can be elected because too many voters are missing. %s "
-					+ "will recover the cluster without them, but only %s s after the last membership change, "
-					+ "because DNS may not list recently added voters before then";
-			case OTHER_INSTANCE_SELECTED -> "%s is about to bootstrap or recover the cluster. If this message "
-					+ "persists, check the health endpoint of that instance, which reports the cause";
-			case SELECTED_INSTANCE_NOT_LISTED -> "the cluster cannot be recovered because %s holds the most recent "
-					+ "data, but DNS name '%s' does not list that instance. Do not delete that instance, because it "
-					+ "may hold the only copy of the data. Add the instance to DNS, on Kubernetes by giving its pod "
-					+ "the labels that the Service selects. The recovery then starts automatically";
-			case CREATING_DATA_SET -> "this instance is bootstrapping or recovering the cluster";
-
-			// DNS discovery: starting the Raft node
+			// Database mode: starting the Raft node
 			case CHECKING_OTHER_INSTANCES ->
 				"this instance is checking which data the other instances hold before " + "it starts its Raft node";
 			case JOINING_CLUSTER -> "this instance is joining the cluster";
@@ -110,19 +48,8 @@ final class Messages {
 			case SERVER_ID_SHARED -> "%s and %s have the same server ID, which means that one of them uses "
 					+ "a copy of the other's data directory. Stop the instance that uses the copy, and restart "
 					+ "it with an empty data directory (submarine.cluster.data-dir)";
-			case NEWER_DATA_PROTECTED -> "this instance and %s hold data that belongs to different clusters. To "
-					+ "protect the newer data, this instance does not join any cluster until it is restarted. "
-					+ "Stop the instances that hold the wrong data, archive their data directories, and then "
-					+ "restart this instance";
-			case DATA_SETS_CONFLICT -> "this instance and %s hold data that belongs to different clusters, so "
-					+ "this instance does not start its Raft node. Stop the instances that hold the wrong "
-					+ "data, and archive their data directories. Current state: %s";
-			case INSTANCES_SLOW -> "this instance does not start its Raft node yet, because an "
-					+ "unresponsive instance may hold data of another cluster. Startup continues when the "
-					+ "following instances respond or are stopped: %s. Prefer resuming them, because newer "
-					+ "data on a stopped instance is discarded when that instance returns";
 
-			// DNS discovery: a cluster that has a leader
+			// Database mode: a cluster that has a leader
 			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
 			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new voter. This instance "
 					+ "becomes ready when the copy is complete";
@@ -132,49 +59,10 @@ final class Messages {
 					+ "instance is not meant to store data, set submarine.cluster.role=client";
 			case APPLICATION_STARTING ->
 				"%s will be promoted to server when its application has finished " + "starting";
-			case STANDBY_NOT_LISTED -> "%s is not promoted to server because DNS name '%s' does not list it. "
-					+ "This is normal for up to 40 s after its startup. If the instance is meant to store "
-					+ "data, check the selector of the Service. Otherwise, set submarine.cluster.role=client "
-					+ "on it";
-			case VOTERS_NOT_LISTED -> "DNS name '%s' does not list the voters %s, so a network failure could "
-					+ "split the cluster. The Raft leader replaces them when it can. Check the selector of the "
-					+ "Service, and set publishNotReadyAddresses: true";
 			case VOTERS_LOST -> "%s did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it";
-			case INSTANCES_WITH_OTHER_DATA -> "%s cannot join this cluster while holding data of another cluster. "
-					+ "That data may be the only copy of the original data, so download a local backup from each such "
-					+ "instance or copy its data directory first. Then decide which cluster to keep, and restart the "
-					+ "instances of the other cluster with empty data directories, which discards their data";
-			case LEADER_GETS_NO_RESPONSE -> "DNS lists %s under '%s', but the Raft leader gets no response from "
-					+ "there. An unresponsive address does no harm while the cluster has a leader, but it "
-					+ "would block a bootstrap or a recovery. Start each such instance or, if it is "
-					+ "permanently lost or does not belong to this cluster, remove its address from DNS";
 
-			// DNS discovery: data that was lost or is about to be lost
-			case NO_SUCCESSOR -> "is shutting down with the last copy of the data, and no other "
-					+ "instance has taken over within %s s. All data will be lost if this pod is killed first. "
-					+ "Make sure that the pods have a readiness probe, so that a rollout waits for each new "
-					+ "pod, and that terminationGracePeriodSeconds covers the startup of a new pod";
-			case NETWORK_GONE -> "is exiting without a handover because all other instances (%s) refuse "
-					+ "its connections. The quorum and the latest writes may be lost. If the pod has a service "
-					+ "mesh proxy, run the proxy as a native sidecar container, so that it exits after the "
-					+ "application";
-			case PREDECESSORS_VANISHED -> "is bootstrapping an empty cluster, although DNS recently listed %s, "
-					+ "which disappeared without responding. If those instances had data, all of it is lost. "
-					+ "Use the RollingUpdate strategy with a readiness probe, and make "
-					+ "terminationGracePeriodSeconds longer than the startup of a new pod";
-			case SPLIT_BRAIN -> "has found that a second cluster was running. This cluster has kept "
-					+ "its quorum, so it keeps its data, and all writes to the other cluster are lost. Locks "
-					+ "may have had two holders. Make sure that DNS lists every running instance "
-					+ "(publishNotReadyAddresses: true), and set submarine.cluster.bootstrap-delay if DNS "
-					+ "responses are cached";
-			case RECOVERED_WHILE_RUNNING ->
-				"is going out of service because an operator has recovered the cluster on %s, "
-						+ "although the previous cluster still had a Raft leader. Locks may have had two holders, and the "
-						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
-						+ "stop this server, archive its data directory, and restart it with an empty one";
-
-			// Database mode
+			// Database mode: the database and the takeover
 			case READING_DATABASE -> "this instance is reading the state of the cluster from the database";
 			case DATABASE_UNAVAILABLE -> "this instance cannot use the database: %s";
 			case ADDRESS_REGISTERED_TWICE -> "another running instance on host %s has registered the address of this "
@@ -191,12 +79,12 @@ final class Messages {
 					+ "the locks of other instances have expired";
 			case AWAITING_FIRST_BACKUP -> "%s has taken over the cluster. This instance keeps its previous data and "
 					+ "joins when that server has stored a backup. If this persists, check the health of that server";
+			case OTHER_INSTANCE_SELECTED -> "%s is about to bootstrap or recover the cluster. If this message "
+					+ "persists, check the health endpoint of that instance, which reports the cause";
+			case CREATING_DATA_SET -> "this instance is bootstrapping or recovering the cluster";
 			case TAKEOVER_FAILED -> "this instance cannot take over the cluster and will retry: %s";
 			case BACKUP_FAILED -> "the Raft leader cannot store a backup in the database and will retry. If all "
 					+ "instances stop now, the writes since the last backup are lost. Cause: %s";
-			case RECOVERY_IS_AUTOMATIC -> "a manual recovery is not possible in database mode, because it could create "
-					+ "a second cluster. The instance with the most recent data takes over automatically when the "
-					+ "lease has expired (submarine.cluster.database.lease)";
 
 			// Both modes: adding a voter
 			case RELEASE_TOO_OLD -> "%s needs a newer release to become a voter, because the cluster "
@@ -245,6 +133,11 @@ final class Messages {
 			case DATA_REPLACED -> "the cluster was recovered without the data of this server, so that "
 					+ "data is obsolete and this server can no longer vote. To rejoin the cluster, stop this "
 					+ "server, archive its data directory, and restart it with an empty one";
+			case RECOVERED_WHILE_RUNNING ->
+				"is going out of service because an operator has recovered the cluster on %s, "
+						+ "although the previous cluster still had a Raft leader. Locks may have had two holders, and the "
+						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
+						+ "stop this server, archive its data directory, and restart it with an empty one";
 			case NOT_A_VOTER_YET ->
 				"this server is not a voter yet and is waiting for the Raft leader to " + "add it to the cluster";
 			case ONLY_VOTER_CHECKS_SERVERS -> "this server was the only voter and does not start its Raft node yet, "
@@ -292,20 +185,14 @@ final class Messages {
 					+ "them with empty ones";
 
 			// Both modes: the reasons for rejecting a manual recovery
+			case RECOVERY_IS_AUTOMATIC -> "a manual recovery is not possible in database mode, because it could create "
+					+ "a second cluster. The instance with the most recent data takes over automatically when the "
+					+ "lease has expired (submarine.cluster.database.lease)";
 			case HAS_LEADER -> "the cluster needs no recovery, because %s is its Raft leader";
 			case HAS_QUORUM -> "the cluster needs no recovery, because a majority of the voters is "
 					+ "running with its data and can elect a Raft leader";
 			case NO_DISK_SPACE_FOR_RECOVERY -> "this server does not have enough disk space for the copy of the data "
 					+ "that a recovery writes. Free up disk space and retry the request. Disk status: %s";
-			case LOOK_UP_TIMED_OUT -> "the DNS lookup did not complete in time, so a voter that has just "
-					+ "started with newer data could be overlooked. Retry the request";
-			case INSTANCE_LOG_UNREADABLE -> "the Raft log of an instance cannot be read at the moment, so the "
-					+ "instance with the most recent data cannot be determined. Retry the request";
-			case OTHER_INSTANCE_AHEAD -> "the Raft log of %s is at least as up-to-date as the log of this "
-					+ "instance. Send the recovery request to %1$s instead";
-			case LOST_ADDRESSES_DIFFER -> "the 'lost' parameter is [%s], but the unresponsive addresses in DNS "
-					+ "are [%s]. Start the instances that still have their data, and then retry with exactly "
-					+ "the remaining addresses in 'lost'";
 			case NO_DATA_TO_RECOVER -> "this server has no data from which to recover the cluster. Send the "
 					+ "request to a server that has data, or restore a backup";
 			case ALREADY_RECOVERED -> "the cluster has already been recovered, and %s holds the recovered " + "data";

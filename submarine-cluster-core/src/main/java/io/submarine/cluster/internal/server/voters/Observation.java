@@ -40,15 +40,16 @@ sealed interface Observation {
 	}
 
 	/**
-	 * A DNS lookup that started at {@code begunNanos} has returned the given addresses.
+	 * Reports the addresses of this instance and of the instances that it had admitted at
+	 * the given time.
 	 */
-	record LookedUp(List<ServerAddress> addresses, long begunNanos) implements Observation {
+	record Admitted(List<ServerAddress> addresses, long nanos) implements Observation {
 	}
 
 	/**
 	 * The application has finished starting or has started to shut down.
 	 */
-	record Progressed(InstanceState.Application application, long sinceNanos) implements Observation {
+	record Progressed(DatabaseState.Application application, long sinceNanos) implements Observation {
 	}
 
 	/**
@@ -66,13 +67,6 @@ sealed interface Observation {
 	 * An {@link Action.Bootstrap} has completed, and the new data set is on disk.
 	 */
 	record Bootstrapped(IdentityFile identity) implements Observation {
-	}
-
-	/**
-	 * An {@link Action.Overrule} has been committed, which proves that the local data set
-	 * still has a quorum.
-	 */
-	record Overruled(List<Long> dataSets) implements Observation {
 	}
 
 	/**
@@ -113,19 +107,17 @@ sealed interface Observation {
 	 * @param absent the subset of {@code down} to which a connection attempt has failed,
 	 * as opposed to servers that are only slow to connect
 	 * @param closed the subset of {@code absent} whose machines refuse connections
-	 * @param rejected whether connections are rejected because of different settings
 	 * @param connected the number of other servers that this server is connected to
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
-	 * @param waitingFor what the previous decision was waiting for
 	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
-	 * @param database what is known about the database, or {@code null} in other modes
+	 * @param database what is known about the database, or {@code null} with a server list
 	 */
-	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed, boolean rejected,
+	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed,
 			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
-			int connected, @Nullable String unlistedCaller, Decision waitingFor, Duration timeoutExtension, int random,
+			int connected, @Nullable String unlistedCaller, Duration timeoutExtension, int random,
 			@Nullable DatabaseStatus database) implements Observation {
 	}
 

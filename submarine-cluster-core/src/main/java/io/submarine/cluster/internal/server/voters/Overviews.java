@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 /**
  * Builds and holds the overview that operators see: a table of the servers, and a message
  * that explains what this server is waiting for. The Raft leader sends its overview to
- * the other servers. With DNS discovery, instances also read the addresses of the voters
+ * the other servers. In database mode, instances also read the addresses of the voters
  * from that overview.
  * <p>
  * Only the decision thread updates the overview, but any thread may read it.
@@ -40,8 +40,6 @@ final class Overviews {
 
 	private boolean warned;
 
-	private volatile Decision decided = Decision.proceed();
-
 	Overviews(String name, VoterHost host) {
 		this.name = name;
 		this.host = host;
@@ -52,21 +50,13 @@ final class Overviews {
 	}
 
 	/**
-	 * Returns what the last decision was waiting for.
-	 */
-	Decision waitingFor() {
-		return this.decided;
-	}
-
-	/**
 	 * Publishes a new overview and the reason why this server is waiting. If the same
 	 * reason persists for longer than expected, it is logged once as a warning.
 	 */
-	void show(Overview next, Decision waitingFor, VoterStep rules, String wrongNames) {
+	void show(Overview next, Decision waitingFor, VoterStep rules, String hints) {
 		VoterState state = rules.before;
 		long now = rules.now.nanos();
-		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + wrongNames;
-		this.decided = waitingFor;
+		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + hints;
 		List<String> refusals = this.host.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
@@ -110,7 +100,7 @@ final class Overviews {
 	}
 
 	/**
-	 * Builds the overview for DNS discovery. Voters are matched by server ID instead of
+	 * Builds the overview for database mode. Voters are matched by server ID instead of
 	 * by address, because the address of a lost voter may have been reassigned to another
 	 * instance. In that case the address appears twice.
 	 */

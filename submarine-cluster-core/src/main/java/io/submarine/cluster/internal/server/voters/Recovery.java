@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a surviving server may recover a cluster that has permanently lost its
- * majority. These rules apply when a server list is configured. {@link RollCall} contains
- * the rules for DNS discovery.
+ * majority. These rules apply when a server list is configured.
  * <p>
  * The surviving server creates a new data set from its own data and takes a new server
  * ID. If the lost servers came back with their disks, they would form a majority of the

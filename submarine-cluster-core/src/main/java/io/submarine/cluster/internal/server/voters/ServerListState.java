@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.voters;
 import java.util.Map;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Moment;
 
 /**
  * The state that a server with a server list needs in addition to the common
@@ -17,7 +18,7 @@ import io.submarine.cluster.ServerAddress;
  * election since it started
  */
 record ServerListState(boolean knowsData, boolean askedByVoter, long quorumNanos,
-		boolean mayElectEarly) implements VoterState.Discovery {
+		boolean mayElectEarly) implements VoterState.Mode {
 
 	ServerListState withKnowsData(boolean known) {
 		return new ServerListState(known, this.askedByVoter, this.quorumNanos, this.mayElectEarly);
@@ -33,6 +34,11 @@ record ServerListState(boolean knowsData, boolean askedByVoter, long quorumNanos
 
 	ServerListState withoutEarlyElection() {
 		return new ServerListState(this.knowsData, this.askedByVoter, this.quorumNanos, false);
+	}
+
+	@Override
+	public VoterStep newStep(VoterState state, Moment now) {
+		return new ServerListStep(state, this, now);
 	}
 
 	@Override

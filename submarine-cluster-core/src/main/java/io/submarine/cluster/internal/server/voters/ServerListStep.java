@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -46,7 +45,7 @@ final class ServerListStep extends VoterStep {
 	}
 
 	@Override
-	ServerListState discovery() {
+	ServerListState mode() {
 		return this.state;
 	}
 
@@ -332,7 +331,7 @@ final class ServerListStep extends VoterStep {
 	@Override
 	Polling polling(boolean stable, boolean serving) {
 		boolean asks = !stable || serving || !this.before.hasVote() || !this.run.listed().contains(identity().server());
-		return new Polling(asks ? 0 : Polling.NEVER, Polling.NEVER, false);
+		return new Polling(asks ? 0 : Polling.NEVER, false);
 	}
 
 	@Override
@@ -391,20 +390,10 @@ final class ServerListStep extends VoterStep {
 	}
 
 	@Override
-	boolean needsLookUp(long sinceNanos) {
-		return false;
-	}
-
-	@Override
-	Decision mayRecover(RecoveryRequest request) {
-		Map<ServerAddress, ServerReport> recent = request.reports();
+	Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
+			VoterHost.Store store) {
 		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
-				this.before.rules(voters(), request.store(), recent), recent.values(), request.lost());
-	}
-
-	@Override
-	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
-		return Stream.concat(identity().replaces().stream(), Stream.of(dataSet())).toList();
+				this.before.rules(voters(), store, recent), recent.values(), lost);
 	}
 
 }

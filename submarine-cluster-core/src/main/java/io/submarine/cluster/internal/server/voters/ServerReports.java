@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
@@ -34,7 +32,7 @@ import org.slf4j.Logger;
  * <p>
  * A report is trusted only if it is the response to a request that this server sent to
  * that address. The report that a caller attaches to its own request is not stored. The
- * exception is a request from the leader with DNS discovery, which is treated like a
+ * exception is a request from the leader in database mode, which is treated like a
  * response.
  * <p>
  * The reports also determine whether the leader accepts writes and which limits apply.
@@ -85,10 +83,10 @@ public final class ServerReports {
 	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
 
 	/**
-	 * The responses of servers that are configured with a different DNS name. These
+	 * The responses of servers that use database mode although this server has a server list. These
 	 * servers are treated as not responding.
 	 */
-	private final Map<ServerAddress, Received> otherNames = new ConcurrentHashMap<>();
+	private final Map<ServerAddress, Received> otherMode = new ConcurrentHashMap<>();
 
 	/**
 	 * The report that a Raft leader sent with its most recent request.
@@ -204,7 +202,7 @@ public final class ServerReports {
 	private boolean receive(ServerAddress server, Received received, ServerReport own) {
 		ServerReport report = received.report;
 		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
-				: DiscoveryName.isSameCluster(report.getName(), own.getName()) ? this.others : this.otherNames;
+				: (report.getUsesDatabase() == own.getUsesDatabase()) ? this.others : this.otherMode;
 		kind.merge(server, received, Received::newer);
 		notice(report);
 		boolean isNews = isNews(server, report);
@@ -214,7 +212,7 @@ public final class ServerReports {
 
 	/**
 	 * Stores the report that the Raft leader sent with its request as if it were a
-	 * response. This is used with DNS discovery, so that standbys do not need to poll the
+	 * response. This is used in database mode, so that standbys do not need to poll the
 	 * leader.
 	 * @return whether the report shows progress since the leader's previous report
 	 */
@@ -256,11 +254,8 @@ public final class ServerReports {
 	 * is the longest limit that this server or any responding server has seen.
 	 */
 	public Duration recoveryDelay() {
-		return recoveryDelay(since(this.clock.nanoTime() - VALID_NANOS).values());
-	}
-
-	static Duration recoveryDelay(Collection<ServerReport> reports) {
-		return Duration.ofMillis(reports.stream().mapToLong(ServerReport::getRecoveryDelayMillis).max().orElse(0));
+		Collection<ServerReport> recent = since(this.clock.nanoTime() - VALID_NANOS).values();
+		return Duration.ofMillis(recent.stream().mapToLong(ServerReport::getRecoveryDelayMillis).max().orElse(0));
 	}
 
 	/**
@@ -315,7 +310,7 @@ public final class ServerReports {
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
-				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList(),
+				report.getReady(), report.getLeaving(), report.getReleasedList(),
 				report.getReplacesList(), report.getRenewsLease());
 	}
 
@@ -327,7 +322,7 @@ public final class ServerReports {
 		SortedMap<ServerAddress, ServerAddress> aliases = new TreeMap<>();
 		this.misdirected
 			.forEach((alias, received) -> aliases.put(alias, ServerAddress.parse(received.report.getAddress())));
-		return new Answers(this.self, new TreeMap<>(this.others), aliases, Set.copyOf(this.otherNames.keySet()), own());
+		return new Answers(this.self, new TreeMap<>(this.others), aliases, own());
 	}
 
 	/**
@@ -350,27 +345,25 @@ public final class ServerReports {
 
 	/**
 	 * Returns hints about addresses at which a server with a different address or a
-	 * different DNS name responds. Each hint starts with a period and a space, so the
+	 * different mode responds. Each hint starts with a period and a space, so the
 	 * result can be appended to another message. The result is empty if there is nothing
 	 * to report.
 	 * @param withAliases whether to report servers that are reached through an address
 	 * other than their own, which is an error only with a server list
 	 */
-	String wrongNames(boolean withAliases) {
+	String configurationHints(boolean withAliases) {
 		Stream<String> aliases = this.misdirected.entrySet()
 			.stream()
 			.filter((server) -> withAliases)
 			.map((server) -> (". The server at %s identifies itself as %s. Use the same address for that server in all "
 					+ "server lists (submarine.server.addr)")
 				.formatted(server.getKey(), server.getValue().report.getAddress()));
-		Stream<String> names = this.otherNames.values()
+		Stream<String> modes = this.otherMode.keySet()
 			.stream()
-			.map(Received::report)
-			.map((report) -> (". The server at %s is ignored because it has %s in submarine.server.addr. All servers "
-					+ "of a cluster must use the same setting")
-				.formatted(report.getAddress(),
-						report.getName().isEmpty() ? "a server list" : "dns:" + report.getName()));
-		return Stream.concat(aliases, names).sorted().collect(Collectors.joining());
+			.map((server) -> (". The server at %s is ignored because it uses database mode. All servers of a "
+					+ "cluster must use the same setting in submarine.server.addr")
+				.formatted(server));
+		return Stream.concat(aliases, modes).sorted().collect(Collectors.joining());
 	}
 
 	/**
@@ -440,11 +433,11 @@ public final class ServerReports {
 		long now = this.clock.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
-		this.otherNames.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
-		// With DNS discovery, new addresses keep appearing. Drop old ones so that the
+		this.otherMode.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
+		// In database mode, new addresses keep appearing. Drop old ones so that the
 		// map does not grow without bound.
 		this.remembered.values()
-			.removeIf((received) -> !received.report.getName().isEmpty()
+			.removeIf((received) -> received.report.getUsesDatabase()
 					&& now - received.askedNanos > KnownInstances.MEMORY_NANOS);
 		String problem = this.disk.problem();
 		List<ServerAddress> answering = allHaveDiskSpace() ? List.of() : alive.get();
@@ -499,11 +492,9 @@ public final class ServerReports {
 	 *
 	 * @param aliases maps each address at which a server with a different address
 	 * responded to the address that this server reported
-	 * @param otherNames the addresses at which a server with a different DNS name
-	 * responds
 	 */
 	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others,
-			SortedMap<ServerAddress, ServerAddress> aliases, Set<ServerAddress> otherNames, ServerReport own) {
+			SortedMap<ServerAddress, ServerAddress> aliases, ServerReport own) {
 
 		/**
 		 * Returns the reports that were requested after the given time, together with

@@ -70,6 +70,8 @@ public final class VoterDriver {
 
 	private final VoterHost host;
 
+	private final @Nullable DatabaseDriver database;
+
 	private final ServerReports reports;
 
 	private final Executor loop;
@@ -98,7 +100,7 @@ public final class VoterDriver {
 	 */
 	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
 
-	private final AtomicBoolean lookingUp = new AtomicBoolean();
+	private final AtomicBoolean readingAdmitted = new AtomicBoolean();
 
 	private volatile VoterState state;
 
@@ -122,23 +124,25 @@ public final class VoterDriver {
 
 	private long askedAllNanos;
 
-	private long lookUpNanos;
-
 	/**
 	 * Creates a driver that has not been started yet.
 	 * @param knowsData the value that {@link VoterHost#rememberData} last stored
+	 * @param database the connection to the database, or {@code null} with a server list
 	 * @param loop the executor for decisions, which write files and must run one at a
 	 * time
 	 * @param blocking the executor for tasks that may block until JRaft releases the lock
 	 * of the Raft node
 	 */
-	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, VoterHost host, ServerReports reports,
-			Executor loop, Executor blocking, Clock clock, RandomGenerator random) {
+	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, VoterHost host,
+			@Nullable DatabaseDriver database, ServerReports reports, Executor loop, Executor blocking,
+			Clock clock, RandomGenerator random) {
 		this.run = run;
-		this.state = VoterState.initial(run, identity, knowsData);
+		this.state = VoterState.initial(run, identity,
+				(database != null) ? DatabaseState.initial(Objects.requireNonNull(run.promotion()), run.createdNanos())
+						: new ServerListState(knowsData, false, 0, true));
+		this.database = database;
 		this.host = host;
 		this.reports = reports;
-		reports.acceptOnly(run::admits);
 		this.loop = loop;
 		this.blocking = blocking;
 		this.clock = clock;
@@ -146,7 +150,7 @@ public final class VoterDriver {
 		this.overviews = new Overviews("The server of cluster '" + identity.cluster() + "' at " + run.address(), host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
-		this.lookUpNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
+		reports.acceptOnly(this::admits);
 	}
 
 	/**
@@ -188,15 +192,16 @@ public final class VoterDriver {
 	 * Returns the rules for the current state, for queries that do not change the state.
 	 */
 	private VoterStep rules() {
-		return VoterStep.of(this.state, this.clock.now());
+		VoterState present = this.state;
+		return present.mode().newStep(present, this.clock.now());
 	}
 
 	private void poll(VoterStep.Polling polling, long now) {
-		if (now - this.lookUpNanos >= polling.lookUpNanos() && this.lookingUp.compareAndSet(false, true)) {
-			this.lookUpNanos = now;
-			this.host.lookUp((found) -> {
-				this.lookingUp.set(false);
-				step(new Observation.LookedUp(found, now));
+		if (this.database != null && this.readingAdmitted.compareAndSet(false, true)) {
+			RegistryPoller poller = this.database.poller();
+			this.blocking.execute(() -> {
+				this.readingAdmitted.set(false);
+				step(new Observation.Admitted(poller.addresses(), now));
 			});
 		}
 		if (now - this.askedAllNanos >= polling.allNanos()) {
@@ -222,7 +227,7 @@ public final class VoterDriver {
 	 * instance eligible for promotion to voter.
 	 */
 	public void applicationReady() {
-		step(new Observation.Progressed(InstanceState.Application.READY, this.clock.nanoTime()));
+		step(new Observation.Progressed(DatabaseState.Application.READY, this.clock.nanoTime()));
 	}
 
 	/**
@@ -231,7 +236,7 @@ public final class VoterDriver {
 	 * voter until other instances have taken over.
 	 */
 	public void applicationStopping(long sinceNanos) {
-		step(new Observation.Progressed(InstanceState.Application.LEAVING, sinceNanos));
+		step(new Observation.Progressed(DatabaseState.Application.LEAVING, sinceNanos));
 	}
 
 	/**
@@ -239,7 +244,7 @@ public final class VoterDriver {
 	 * cluster.
 	 */
 	public void applicationStopped(long leavingNanos) {
-		step(new Observation.Progressed(InstanceState.Application.STOPPED, leavingNanos));
+		step(new Observation.Progressed(DatabaseState.Application.STOPPED, leavingNanos));
 	}
 
 	/**
@@ -247,7 +252,7 @@ public final class VoterDriver {
 	 */
 	public ServerState serverState() {
 		VoterState present = this.state;
-		InstanceState instance = (InstanceState) present.discovery();
+		DatabaseState instance = (DatabaseState) present.mode();
 		boolean nodeStarted = this.host.data().nodeStarted();
 		ServerState.Role role = this.host.isLeader() ? ServerState.Role.LEADER
 				: (present.hasVote() && this.host.status().leader() != null) ? ServerState.Role.FOLLOWER
@@ -260,7 +265,7 @@ public final class VoterDriver {
 
 	private LocalLog localLog() {
 		VoterState present = this.state;
-		RegistryPoller poller = Objects.requireNonNull(this.run.database());
+		RegistryPoller poller = Objects.requireNonNull(this.database).poller();
 		LogPosition current = null;
 		// Reading the log takes the lock of the Raft node, so avoid it while serving.
 		if (this.host.status().leader() == null || !poller.lease().isHeld(dataSet())) {
@@ -287,11 +292,19 @@ public final class VoterDriver {
 	/**
 	 * Returns the highest format level that all instances support, including the
 	 * standbys, because a standby that runs an older release must remain able to take
-	 * over. Returns the given current level if an instance is not responding or there is
-	 * a problem with the DNS name. With a server list, returns {@link Integer#MAX_VALUE}.
+	 * over. Returns the given current level if an instance is not responding or is not ready. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
 		return rules().formatLevelOfInstances(present, this.reports::answers);
+	}
+
+	/**
+	 * Returns whether a report may be used. In database mode, a system that was restored
+	 * from a dump has the same secret, and one of its instances can receive the address
+	 * of a stopped instance.
+	 */
+	private boolean admits(ServerReport report) {
+		return this.database == null || this.database.poller().isAdmitted(report.getProcessId());
 	}
 
 	private boolean needsDecision() {
@@ -308,7 +321,7 @@ public final class VoterDriver {
 	 * If that report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
-		if (!this.run.admits(caller)) {
+		if (!admits(caller)) {
 			return this.reports.own();
 		}
 		step(new Observation.Asked(caller));
@@ -369,11 +382,10 @@ public final class VoterDriver {
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
 		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
-		DatabaseDriver database = this.host.database();
-		step(new Observation.Survey(down, absent, closed, !this.host.rejectedConnections().isEmpty(),
+		step(new Observation.Survey(down, absent, closed,
 				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
-				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.host.timeoutExtension(),
-				this.random.nextInt(), (database != null) ? database.status(localLog()) : null), now);
+				this.reports.unlistedCaller(), this.host.timeoutExtension(),
+				this.random.nextInt(), (this.database != null) ? this.database.status(localLog()) : null), now);
 	}
 
 	private List<ServerAddress> down() {
@@ -481,18 +493,11 @@ public final class VoterDriver {
 		else if (action instanceof Action.CancelCopy cancel) {
 			this.host.cancelCopy(cancel.newcomers());
 		}
-		else if (action instanceof Action.Overrule overrule) {
-			this.host.raiseRevision(overrule.minRevision(), () -> step(new Observation.Overruled(overrule.dataSets())));
-		}
 		else if (action instanceof Action.ReportDataLoss report) {
 			this.host.reportDataLoss(Messages.of(report.loss()));
 		}
-		else if (action instanceof Action.Recover recover) {
-			this.host.recover(recover.replaces());
-			step(new Observation.RestartBegun());
-		}
 		else if (action instanceof Action.SwitchDataSet other) {
-			this.host.switchDataSet(other.dataSet(), other.replaces(), other.reason());
+			this.host.switchDataSet(other.dataSet(), other.reason());
 			step(new Observation.RestartBegun());
 		}
 	}
@@ -506,7 +511,7 @@ public final class VoterDriver {
 			case RESTART_AS_NEW -> this.host.restartAsNew();
 			case ELECT_NOW -> this.host.electNow();
 
-			case TAKE_OVER -> Objects.requireNonNull(this.host.database()).takeOver();
+			case TAKE_OVER -> Objects.requireNonNull(this.database).takeOver();
 			case RETIRE -> this.host.retire();
 			case VOTE_WITH_LOGGED -> voteWithLogged();
 			case STORE_IDENTITY -> this.host.storeIdentity(this.state.identity());
@@ -515,18 +520,11 @@ public final class VoterDriver {
 
 	private void show(Overview overview, Decision waitingFor) {
 		VoterStep rules = rules();
-		this.overviews.show(overview, waitingFor, rules, this.reports.wrongNames(rules.reportsAliases()));
+		this.overviews.show(overview, waitingFor, rules, this.reports.configurationHints(rules.reportsAliases()));
 	}
 
 	public long dataSet() {
 		return this.state.identity().dataSet();
-	}
-
-	/**
-	 * Returns what the last decision was waiting for.
-	 */
-	Decision waitingFor() {
-		return this.overviews.waitingFor();
 	}
 
 	/**
@@ -598,8 +596,8 @@ public final class VoterDriver {
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
 		rules.describe(report, data, this.host.store());
-		RegistryPoller poller = this.run.database();
-		if (poller != null) {
+		if (this.database != null) {
+			RegistryPoller poller = this.database.poller();
 			report.setProcessId(poller.processId()).setRenewsLease(poller.lease().isBeingRenewed(identity.dataSet()));
 			report.setPaused(poller.lease().wasHeld(identity.dataSet()) && !poller.lease().isHeld(identity.dataSet()));
 		}
@@ -642,7 +640,7 @@ public final class VoterDriver {
 
 	/**
 	 * Checks whether this server may recover the cluster and continue as its only voter.
-	 * Blocks until fresh reports and, with DNS discovery, a fresh DNS result have arrived
+	 * Blocks until fresh reports have arrived
 	 * or timed out.
 	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
@@ -654,41 +652,26 @@ public final class VoterDriver {
 		if (diskProblem != null) {
 			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
 		}
-		long called = this.clock.nanoTime();
-		if (rules().needsLookUp(called)) {
-			lookUp();
-		}
-		while (rules().needsLookUp(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
-			LockSupport.parkNanos(POLL_NANOS);
-		}
 		Map<ServerAddress, ServerReport> recent = awaitNewReports();
 		for (int round = 1; round < RECOVERY_ROUNDS && recent.values().stream().anyMatch(Recovery::lacksLog); round++) {
 			LockSupport.parkNanos(POLL_NANOS);
 			recent = awaitNewReports();
 		}
-		return recoveryRefusal(lost, recent, called);
+		return recoveryRefusal(lost, recent);
 	}
 
-	/**
-	 * Starts a DNS lookup outside the regular schedule.
-	 */
-	void lookUp() {
-		long now = this.clock.nanoTime();
-		this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
-	}
-
-	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent, long calledNanos) {
+	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent) {
 		readVoters();
-		VoterStep.RecoveryRequest request = new VoterStep.RecoveryRequest(lost, calledNanos, recent,
-				this.reports.answers(), this::down, this.host.store());
-		return (rules().mayRecover(request) instanceof Wait refusal) ? Messages.of(refusal) : null;
+		Decision decision = rules().mayRecover(lost, recent, this.host.store());
+		return (decision instanceof Wait refusal) ? Messages.of(refusal) : null;
 	}
 
 	/**
 	 * Returns the IDs of the data sets that a recovery on this server would replace.
 	 */
 	public List<Long> dataSetsToReplace() {
-		return rules().dataSetsToReplace(this.reports.answers());
+		IdentityFile identity = this.state.identity();
+		return Stream.concat(identity.replaces().stream(), Stream.of(identity.dataSet())).toList();
 	}
 
 	private Map<ServerAddress, ServerReport> awaitNewReports() {
@@ -709,25 +692,11 @@ public final class VoterDriver {
 	 * @param hasFreePort whether the server binds to an arbitrary free port, in which
 	 * case it always remains a single-server cluster
 	 * @param restores whether the server is configured to restore a backup
-	 * @param instance the settings for DNS discovery, or {@code null} with a server list.
-	 * With DNS discovery, {@code listed} contains only this server
+	 * @param promotion the settings for database mode, or {@code null} with a server list.
+	 * In database mode, {@code listed} contains only this server
 	 */
 	public record Run(ServerAddress address, List<ServerAddress> listed, boolean hasFreePort, boolean restores,
-			Duration electionTimeout, long createdNanos, @Nullable InstanceSettings instance) {
-
-		@Nullable RegistryPoller database() {
-			return (this.instance != null) ? this.instance.database() : null;
-		}
-
-		/**
-		 * Returns whether a report may be used. In database mode, a system that was
-		 * restored from a dump has the same secret, and one of its instances can receive
-		 * the address of a stopped instance.
-		 */
-		boolean admits(ServerReport report) {
-			RegistryPoller poller = database();
-			return poller == null || poller.isAdmitted(report.getProcessId());
-		}
+			Duration electionTimeout, long createdNanos, @Nullable PromotionSettings promotion) {
 
 	}
 

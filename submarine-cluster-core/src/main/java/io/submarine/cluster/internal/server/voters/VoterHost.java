@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +24,6 @@ public interface VoterHost {
 	Data data();
 
 	Store store();
-
-	/**
-	 * Returns the connection to the database, or {@code null} unless database mode is
-	 * used.
-	 */
-	@Nullable DatabaseDriver database();
 
 	/**
 	 * Returns for how long this server has neither been the leader nor received a message
@@ -169,13 +162,7 @@ public interface VoterHost {
 	void transferLeadership(@Nullable ServerAddress successor);
 
 	/**
-	 * Resolves the DNS name on another thread and passes the addresses to the callback.
-	 * The callback receives an empty list if the lookup fails.
-	 */
-	void lookUp(Consumer<List<ServerAddress>> found);
-
-	/**
-	 * Passes the current address of each server ID to the transport. With DNS discovery,
+	 * Passes the current address of each server ID to the transport. In database mode,
 	 * Raft identifies servers only by ID.
 	 */
 	void locate(Map<Integer, ServerAddress> addresses);
@@ -187,23 +174,10 @@ public interface VoterHost {
 	void cancelCopy(List<PeerId> newcomers);
 
 	/**
-	 * Proposes, on the leader, to raise the revision to at least the given value.
-	 * @param committed called on any thread if a quorum has committed the proposal
-	 */
-	void raiseRevision(long revision, Runnable committed);
-
-	/**
-	 * Logs an error about data that was lost or is about to be lost, and counts it for
+	 * Logs an error about data that was lost, and counts it for
 	 * the alert rules.
 	 */
 	void reportDataLoss(String message);
-
-	/**
-	 * Restarts this instance with a new server ID as the only voter of a new data set
-	 * that replaces the given data sets. The new data set is built from the local log. If
-	 * there is no local log, it starts like a newly bootstrapped cluster.
-	 */
-	void recover(List<Long> replaces);
 
 	/**
 	 * Restarts this instance with a new server ID and without data, so that it can join
@@ -212,7 +186,7 @@ public interface VoterHost {
 	 * has no data. If the reason is {@code null} but the instance has received data in
 	 * the meantime, the instance keeps that data and its identity
 	 */
-	void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason);
+	void switchDataSet(long dataSet, @Nullable String reason);
 
 	/**
 	 * Stops the Raft node and records in the data directory that a recovery has replaced

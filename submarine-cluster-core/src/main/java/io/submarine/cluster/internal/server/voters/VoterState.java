@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -19,16 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param run the values that do not change until the server stops
  * @param membership the identity and the role of this server
  * @param leadership the progress of this server as the Raft leader
- * @param discovery the state that depends on how the servers find each other
+ * @param mode the state that depends on how the servers find each other
  */
-record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, Discovery discovery) {
+record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, Mode mode) {
 
-	static VoterState initial(VoterDriver.Run run, IdentityFile identity, boolean knowsData) {
+	static VoterState initial(VoterDriver.Run run, IdentityFile identity, Mode mode) {
 		return new VoterState(run,
 				new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING, Voters.of(identity.voters()),
 						List.of()),
-				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), (run.instance() != null)
-						? InstanceState.initial(run.createdNanos()) : new ServerListState(knowsData, false, 0, true));
+				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), mode);
 	}
 
 	IdentityFile identity() {
@@ -56,7 +56,7 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 		return Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
 			.flatMap(List::stream)
 			.filter((voter) -> !voter.equals(self))
-			.map((voter) -> PeerIds.address(voter, this.discovery.addresses()))
+			.map((voter) -> PeerIds.address(voter, this.mode.addresses()))
 			.distinct()
 			.toList();
 	}
@@ -70,11 +70,11 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	}
 
 	/**
-	 * Returns the sorted addresses of the given servers. With DNS discovery, the
+	 * Returns the sorted addresses of the given servers. In database mode, the
 	 * addresses are looked up by server ID.
 	 */
 	List<ServerAddress> addresses(List<PeerId> peers) {
-		return PeerIds.addresses(peers, this.discovery.addresses());
+		return PeerIds.addresses(peers, this.mode.addresses());
 	}
 
 	/**
@@ -102,7 +102,12 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	/**
 	 * The part of the state that depends on how the servers find each other.
 	 */
-	sealed interface Discovery permits ServerListState, InstanceState {
+	sealed interface Mode permits ServerListState, DatabaseState {
+
+		/**
+		 * Creates a step that applies the rules of this mode to the given state.
+		 */
+		VoterStep newStep(VoterState state, Moment now);
 
 		/**
 		 * Returns the address of each server ID, for servers that Raft identifies only by

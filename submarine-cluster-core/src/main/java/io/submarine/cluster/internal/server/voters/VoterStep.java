@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * This base class contains the logic that does not depend on how servers find each other.
  * It tracks the voters in the log and the leadership, and it carries out membership
- * changes. The subclasses {@link ServerListStep} and {@link InstanceStep} decide which
+ * changes. The subclasses {@link ServerListStep} and {@link DatabaseStep} decide which
  * servers should be voters.
  * <p>
  * A server that has been removed keeps its files and its running Raft node, and only
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * harm is done if a server wrongly concludes from an outdated report that it has been
  * removed.
  */
-abstract sealed class VoterStep permits ServerListStep, InstanceStep {
+abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 
 	final VoterState before;
 
@@ -60,18 +60,10 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		this.leadership = state.leadership();
 	}
 
-	/**
-	 * Returns the rules for the way in which the given server finds the other servers.
-	 */
-	static VoterStep of(VoterState state, Moment now) {
-		return (state.discovery() instanceof InstanceState instance) ? new InstanceStep(state, instance, now)
-				: new ServerListStep(state, (ServerListState) state.discovery(), now);
-	}
-
 	static Result step(VoterState state, Observation observation, Moment now) {
-		VoterStep step = of(state, now);
+		VoterStep step = state.mode().newStep(state, now);
 		step.observe(observation);
-		return new Result(new VoterState(step.run, step.membership, step.leadership, step.discovery()), step.actions);
+		return new Result(new VoterState(step.run, step.membership, step.leadership, step.mode()), step.actions);
 	}
 
 	/**
@@ -90,12 +82,12 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	/**
 	 * Returns the part of the next state that the subclass maintains.
 	 */
-	abstract VoterState.Discovery discovery();
+	abstract VoterState.Mode mode();
 
 	// The driver calls the following queries on a step that it then discards.
 
 	/**
-	 * Returns how often the other servers are polled and DNS is queried in the current
+	 * Returns how often the other servers are polled in the current
 	 * state.
 	 * @param stable the result of {@link #isStable}
 	 * @param serving whether this server is the leader and is ready to serve clients
@@ -157,27 +149,17 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 
 	/**
 	 * Returns, on the leader, the IDs of the instances that are shutting down and may
-	 * exit now. These instances are not voters, are not being added as voters, and hold
-	 * no data that is still needed.
+	 * exit now. These instances are not voters and are not being added as voters.
 	 */
 	abstract List<Integer> released();
 
 	/**
-	 * Returns whether a manual recovery still lacks a DNS result from after the given
-	 * time. A voter that holds the latest writes may have started since an earlier
-	 * lookup.
-	 */
-	abstract boolean needsLookUp(long sinceNanos);
-
-	/**
 	 * Checks whether an operator may recover the cluster on this server.
+	 * @param lost the addresses that the operator has declared lost
+	 * @param recent the reports that were collected for the request
 	 */
-	abstract Decision mayRecover(RecoveryRequest request);
-
-	/**
-	 * Returns the IDs of the data sets that a recovery on this server would replace.
-	 */
-	abstract List<Long> dataSetsToReplace(ServerReports.Answers answers);
+	abstract Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
+			VoterHost.Store store);
 
 	void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
@@ -232,7 +214,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		this.membership = this.membership.withVoters(Voters.of(first.voters()));
 		this.membership = this.membership.withRole(Role.VOTER);
 		this.actions.add(new Action.SetVoters(first.voters()));
-		this.actions.add(new Action.StartNode((this.run.restores() || first.instance()) ? null : first.peer()));
+		this.actions.add(new Action.StartNode(this.run.restores() ? null : first.peer()));
 	}
 
 	/**
@@ -392,7 +374,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	List<ServerAddress> addresses(List<PeerId> peers) {
-		return PeerIds.addresses(peers, discovery().addresses());
+		return PeerIds.addresses(peers, mode().addresses());
 	}
 
 	long dataSet() {
@@ -437,24 +419,12 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * The work of a polling round.
 	 *
 	 * @param allNanos the minimum interval at which all other servers are polled
-	 * @param lookUpNanos the minimum interval between DNS lookups
 	 * @param voters whether the voters are polled in the remaining rounds
 	 */
-	record Polling(long allNanos, long lookUpNanos, boolean voters) {
+	record Polling(long allNanos, boolean voters) {
 
 		static final long NEVER = Long.MAX_VALUE;
 
-	}
-
-	/**
-	 * An operator's request to recover the cluster, with the facts that decide it.
-	 *
-	 * @param lost the addresses that the operator has declared lost
-	 * @param calledNanos when the request arrived
-	 * @param reports the reports that were collected for the request
-	 */
-	record RecoveryRequest(Collection<ServerAddress> lost, long calledNanos, Map<ServerAddress, ServerReport> reports,
-			ServerReports.Answers answers, Supplier<List<ServerAddress>> down, VoterHost.Store store) {
 	}
 
 }

@@ -11,9 +11,9 @@
  * Two identifiers appear throughout the package. A <i>server ID</i> is chosen when a data
  * directory is created, so a server that loses its disk comes back with a different ID. A
  * <i>data set</i> is the data of one bootstrapped cluster and is identified by its data
- * set ID. A recovery creates a new data set that <i>replaces</i> the old one.
+ * set ID. A recovery or a takeover creates a new data set that <i>replaces</i> the old one.
  * <p>
- * The rules depend on how the servers find each other. With a <b>server list</b>, every
+ * There are two modes, and {@code VoterDriver} selects one of them when it is created. With a <b>server list</b>, every
  * voter has a fixed address, and the list specifies which servers should be voters.
  * {@code ServerListStep} applies the following rules:
  * <ul>
@@ -25,64 +25,26 @@
  * has been lost.</li>
  * </ul>
  * <p>
- * With <b>DNS discovery</b>, instances can appear and disappear at any time. A voter is
+ * In <b>database mode</b>, instances can appear and disappear at any time. A voter is
  * identified only by its server ID, and every instance that is not a voter is a standby.
- * {@code InstanceStep} tracks the addresses of the instances in {@code KnownInstances},
- * decides when an instance that is shutting down may exit, and applies the following
+ * {@code DatabaseStep} tracks the addresses of the instances in {@code KnownInstances},
+ * decides when an instance is ready and when it may exit, and applies the following
  * rules:
  * <ul>
- * <li>{@code InstanceRules} decides how the leader replaces voters that are unresponsive
- * or are shutting down.</li>
- * <li>{@code DataSets} decides which data set survives when two of them meet.</li>
- * <li>{@code RollCall} decides whether instances without a leader may create a new data
- * set, either empty or from the most up-to-date log. The safety of this decision depends
- * on an assumption about DNS instead of on a Raft majority.</li>
+ * <li>{@code DatabaseRules} decides how the leader promotes standbys and removes voters
+ * that are unresponsive or are shutting down.</li>
+ * <li>{@code DataSetRules} decides whether an instance starts its Raft node, joins
+ * another data set, or requests a takeover. These rules follow the cluster row in the
+ * database, which names the only data set that may serve. {@code VoterDriver} passes a
+ * request for a takeover to the {@code DatabaseDriver} in {@code internal.database},
+ * which checks the conditions again and carries it out.</li>
  * </ul>
  * <p>
- * <b>Database mode</b> also uses {@code InstanceStep} and {@code InstanceRules}. The two
- * modes differ only in their {@code Arbiter}. {@code DnsArbiter} applies {@code DataSets}
- * and {@code RollCall}, whereas {@code DatabaseArbiter} follows the cluster row in the
- * database, which the package {@code internal.database} maintains.
- * <p>
- * With DNS discovery, an instance is always in one {@code Phase}:
- *
- * <pre>
- *                  +---------+  (7)
- *          +-----&gt; | REFUSED | - - - - - - - - - - - - - - - - - - - - - - +
- *          | (6)   +---------+                                             v
- *  start   |         (1)                (2)               (4)        +------------+
- *  ---&gt; DISCOVERING ----&gt; ROLL_CALL --------&gt; CREATING -------------&gt; | RESTARTING |
- *        |    ^   &lt;----       |                  |                   +------------+
- *    (5) |    | (8)   (8)     | (5)              | (3)                     ^
- *        v    |               v                  v                         | (7)
- *      +----------------------------------------------+                    |
- *      |   JOINING ------&gt; STANDBY &lt;-------&gt; VOTER    | - - - - - - - - - -+
- *      +----------------------------------------------+
- *                    (9)             (10)
- * </pre>
- *
- * <ol>
- * <li>Every address in DNS responds, and no instance knows a leader.</li>
- * <li>The roll call has outlasted all locks and has selected this instance.</li>
- * <li>No instance knows a data set, so this instance bootstraps one and leads it.</li>
- * <li>A data set is known, so this instance recovers it from its own log.</li>
- * <li>The instance learns of a leader of its data set.</li>
- * <li>The instance finds that its data directory is a copy, or that starting it would
- * endanger newer data. It moves from {@code DISCOVERING} to {@code REFUSED}.</li>
- * <li>Another data set takes precedence. This can happen in every phase.</li>
- * <li>The leader is lost, or an address in DNS stops responding to the roll call.</li>
- * <li>The instance can hold the data, and no copy to a new voter is running.</li>
- * <li>The leader promotes or removes the instance.</li>
- * </ol>
- * After {@code RESTARTING}, the server starts in {@code DISCOVERING} again.
- * <p>
- * <b>An instance discards its data</b> only in transition 7, and only if another data set
- * <i>replaces</i> its own (see {@code DataSets}). That happens in two cases. In the first
- * case, a recovery has created the other data set, and the local data set has no leader
- * or was not running at the time of the recovery. In the second case, the other data set
- * is older and has proved with a commit that it still has a quorum. The instance archives
- * its files in a directory named {@code before-...}, logs an error, and joins the other
- * data set as a standby.
+ * <b>An instance discards its data</b> in this package only in database mode, and only
+ * after another instance has taken over, holds the lease and has stored a backup. The
+ * instance then archives its files in a directory named {@code before-...}, and joins the
+ * cluster again as a standby. With a server list, a server whose data was replaced stops
+ * voting and leaves its files to the operator.
  * <p>
  * A rule returns a {@code Decision}, which is either to proceed or to wait for a
  * {@code Reason}. Only {@code Messages} knows the text for each reason.

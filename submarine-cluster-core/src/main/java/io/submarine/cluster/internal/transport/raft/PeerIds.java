@@ -72,7 +72,7 @@ public final class PeerIds {
 	 * @return the peer
 	 */
 	public static PeerId of(ServerReport report) {
-		return report.getName().isEmpty() ? of(ServerAddress.parse(report.getAddress()), report.getId())
+		return !report.getUsesDatabase() ? of(ServerAddress.parse(report.getAddress()), report.getId())
 				: ofInstance(report.getId());
 	}
 

@@ -5,18 +5,18 @@ import java.time.Duration;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import org.junit.jupiter.api.Test;
 
-import static io.submarine.cluster.internal.server.voters.SimulatedCluster.address;
-import static io.submarine.cluster.internal.server.voters.SimulatedCluster.addresses;
+import static io.submarine.cluster.internal.server.voters.ServerListCluster.address;
+import static io.submarine.cluster.internal.server.voters.ServerListCluster.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AddressClaimsTests {
 
-	private final SimulatedCluster cluster = new SimulatedCluster(0);
+	private final ServerListCluster cluster = new ServerListCluster(0);
 
 	@Test
 	void serverNamesTwoRunningServersThatClaimOneAddress() {
 		addresses("ac").forEach((server) -> this.cluster.start(server, addresses("abc")));
-		SimulatedServer third = this.cluster.servers.get(address('c'));
+		ServerListNode third = this.cluster.servers.get(address('c'));
 		ServerReport copy = this.cluster.servers.get(address('a')).reports.own().toBuilder().setId(99).build();
 		run(5, () -> third.driver.answer(copy));
 		assertThat(third.waitingFor).startsWith("two running servers claim the same address, a:1");

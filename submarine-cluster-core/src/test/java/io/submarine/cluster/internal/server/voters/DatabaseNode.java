@@ -2,20 +2,18 @@ package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
-import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the server of a {@link DatabaseProcess}. */
-final class DatabaseNode extends SimulatedNode {
+final class DatabaseNode extends VoterNode {
 
 	private final DatabaseSimulation simulation;
 
@@ -25,8 +23,8 @@ final class DatabaseNode extends SimulatedNode {
 
 	private long writtenMillis;
 
-	DatabaseNode(DatabaseSimulation simulation, DatabaseProcess process, InstanceSettings settings) {
-		super(simulation, process.address, process.disk, List.of(process.address), settings);
+	DatabaseNode(DatabaseSimulation simulation, DatabaseProcess process, PromotionSettings settings) {
+		super(simulation, process.address, process.disk, List.of(process.address), settings, process.database);
 		this.simulation = simulation;
 		this.process = process;
 	}
@@ -63,7 +61,7 @@ final class DatabaseNode extends SimulatedNode {
 	}
 
 	@Override
-	boolean delivers(SimulatedNode follower) {
+	boolean delivers(VoterNode follower) {
 		return !((DatabaseNode) follower).process.lags;
 	}
 
@@ -74,7 +72,7 @@ final class DatabaseNode extends SimulatedNode {
 
 	@Override
 	void checkChange(List<PeerId> before, List<PeerId> after) {
-		SimulatedNetwork.require(Math.abs(before.size() - after.size()) == 1, () -> this + " changes several voters");
+		VoterNetwork.require(Math.abs(before.size() - after.size()) == 1, () -> this + " changes several voters");
 	}
 
 	@Override
@@ -93,18 +91,8 @@ final class DatabaseNode extends SimulatedNode {
 	}
 
 	@Override
-	public DatabaseDriver database() {
-		return this.process.database;
-	}
-
-	@Override
 	public void storeIdentity(IdentityFile identity) {
 		this.disk.identity = identity;
-	}
-
-	@Override
-	public void lookUp(Consumer<List<ServerAddress>> found) {
-		this.loop.add(() -> found.accept(this.process.poller.addresses()));
 	}
 
 	@Override
@@ -124,11 +112,11 @@ final class DatabaseNode extends SimulatedNode {
 	}
 
 	@Override
-	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
+	public void switchDataSet(long dataSet, @Nullable String reason) {
 		this.process.restart(() -> {
 			if (reason != null || this.disk.log.isEmpty()) {
 				note("discards its log");
-				this.disk.identity = this.simulation.newIdentity(this.address).joining(dataSet, replaces);
+				this.disk.identity = this.simulation.newIdentity(this.address).joining(dataSet, List.of());
 				this.disk.log.clear();
 				this.disk.term = 0;
 			}
@@ -142,11 +130,6 @@ final class DatabaseNode extends SimulatedNode {
 
 	@Override
 	public IdentityFile bootstrap(IdentityFile identity) {
-		throw new UnsupportedOperationException("Not used in database mode");
-	}
-
-	@Override
-	public void recover(List<Long> replaces) {
 		throw new UnsupportedOperationException("Not used in database mode");
 	}
 

@@ -30,7 +30,7 @@ import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.database.ServerState;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +55,8 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	Duration clockError = Duration.ZERO;
 
 	int formatLevel = 1;
+
+	String zone = "";
 
 	boolean becomesReady = true;
 
@@ -135,7 +137,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	private void startServer() {
 		this.node = new DatabaseNode(this.simulation, this,
-				InstanceSettings.ofDatabase(this.poller, 3, "", this.lockTime.multipliedBy(3).dividedBy(2)));
+				new PromotionSettings(this.simulation.voters, this.zone, this.lockTime.multipliedBy(3).dividedBy(2)));
 		this.simulation.servers.put(this.address, this.node);
 		this.node.start();
 	}

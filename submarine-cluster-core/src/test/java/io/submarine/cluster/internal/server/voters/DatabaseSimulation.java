@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * A thread that blocks lets the rest of the simulation {@linkplain #run run} inside its
  * call, so anything can happen between two statements although there are no real threads.
  */
-final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
+final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	static final Duration ROUND = Duration.ofMillis(250);
 
@@ -54,6 +54,9 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 	boolean usesLocks = true;
 
 	boolean databaseIsDown;
+
+	/** The number of voters that the instances are configured with. */
+	int voters = 3;
 
 	/** Runs in every round, also while threads are blocked. */
 	Runnable faults = () -> {
@@ -174,7 +177,7 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 
 	private boolean isStable() {
 		DatabaseNode leader = this.processes.stream().anyMatch(DatabaseProcess::serves) ? leader().node : null;
-		return leader != null && leader.disk.voters().all().size() == Math.min(3, this.processes.size())
+		return leader != null && leader.disk.voters().all().size() == Math.min(this.voters, this.processes.size())
 				&& this.processes.stream()
 					.map((process) -> process.node)
 					.allMatch((node) -> node != null && leader.address.equals(node.status().leader())

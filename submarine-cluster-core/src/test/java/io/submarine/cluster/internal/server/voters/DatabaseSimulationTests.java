@@ -12,7 +12,7 @@ import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.RegistryException;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.Tag;

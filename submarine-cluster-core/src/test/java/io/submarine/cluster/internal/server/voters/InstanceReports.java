@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.voters;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,11 +16,6 @@ final class InstanceReports {
 	static final long DATA_SET = 7;
 
 	private final Map<ServerAddress, ServerReport.Builder> reports = new TreeMap<>();
-
-	static InstanceSettings settings(int voters) {
-		return new InstanceSettings(new ServerAddress("shop", 1), voters, "", true, Duration.ZERO,
-				Duration.ofSeconds(9), Duration.ofSeconds(30), List::of);
-	}
 
 	static PeerId peer(char name) {
 		return PeerIds.ofInstance(name);
@@ -45,10 +39,10 @@ final class InstanceReports {
 
 	/** The report of an instance, which answers from now on. */
 	ServerReport.Builder of(char name) {
-		return this.reports.computeIfAbsent(SimulatedCluster.address(name),
+		return this.reports.computeIfAbsent(ServerListCluster.address(name),
 				(address) -> ServerReport.newBuilder()
 					.setAddress(address.toString())
-					.setName("shop:1")
+					.setUsesDatabase(true)
 					.setId(name)
 					.setDataSet(DATA_SET)
 					.setHasData(true)

@@ -93,7 +93,7 @@ class ServerReportsTests {
 		this.answers.put(OTHER, ServerReport.getDefaultInstance());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
-		assertThat(this.reports.wrongNames(true)).isEmpty();
+		assertThat(this.reports.configurationHints(true)).isEmpty();
 	}
 
 	@Test

@@ -9,25 +9,25 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
-import static io.submarine.cluster.internal.server.voters.SimulatedNetwork.require;
+import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /**
  * The run of one seed: a cluster begins, suffers faults, and must settle when they end.
- * {@link SimulatedServer} checks safety at each step. A cluster that has kept the disks
+ * {@link ServerListNode} checks safety at each step. A cluster that has kept the disks
  * of a majority must settle by itself and with all its data; any other may need an
  * operator.
  */
 final class VoterSimulation {
 
-	private static final List<ServerAddress> MACHINES = SimulatedCluster.addresses("abcde");
+	private static final List<ServerAddress> MACHINES = ServerListCluster.addresses("abcde");
 
 	/** Belongs to no cluster, but lists one of its servers by mistake. */
-	private static final ServerAddress STRANGER = SimulatedCluster.address('x');
+	private static final ServerAddress STRANGER = ServerListCluster.address('x');
 
 	private static final int ROUNDS_WITH_FAULTS = 10;
 
@@ -36,7 +36,7 @@ final class VoterSimulation {
 	/** Longer than a report counts. */
 	private static final int ROUNDS_BEFORE_OPERATOR = 4;
 
-	private final SimulatedCluster cluster;
+	private final ServerListCluster cluster;
 
 	private final Random random;
 
@@ -54,7 +54,7 @@ final class VoterSimulation {
 	private @Nullable ServerAddress missing;
 
 	VoterSimulation(long seed) {
-		this.cluster = new SimulatedCluster(seed);
+		this.cluster = new ServerListCluster(seed);
 		this.random = this.cluster.random;
 		this.list = MACHINES.subList(0, (this.random.nextInt(4) == 0) ? 4 : 3);
 	}
@@ -120,10 +120,10 @@ final class VoterSimulation {
 			}
 			case 25 -> {
 				if (!this.cluster.isRunning(STRANGER) && this.random.nextInt(3) == 0) {
-					this.cluster.start(STRANGER, List.of(pick(this.list), STRANGER, SimulatedCluster.address('y')));
+					this.cluster.start(STRANGER, List.of(pick(this.list), STRANGER, ServerListCluster.address('y')));
 				}
 			}
-			case 26, 27, 28, 29, 30, 31 -> this.cluster.running().forEach(SimulatedServer::write);
+			case 26, 27, 28, 29, 30, 31 -> this.cluster.running().forEach(ServerListNode::write);
 			default -> {
 			}
 		}
@@ -144,7 +144,7 @@ final class VoterSimulation {
 	 * A server that has left the server list runs on with the new one, as the guide says.
 	 */
 	private boolean needsStart(ServerAddress address) {
-		SimulatedServer server = this.cluster.servers.get(address);
+		ServerListNode server = this.cluster.servers.get(address);
 		return !address.equals(this.missing) && ((server != null) ? !server.running || !server.listed.equals(this.list)
 				: this.list.contains(address));
 	}
@@ -224,7 +224,7 @@ final class VoterSimulation {
 	}
 
 	/** Names as lost what the server does not reach, also if it is only cut off. */
-	private @Nullable String recover(SimulatedServer server) {
+	private @Nullable String recover(ServerListNode server) {
 		List<PeerId> voters = Objects.requireNonNullElse(server.disk.voters(), Voters.of(List.of())).all();
 		return this.cluster.recover(server,
 				PeerIds.addresses(voters.stream()
@@ -283,7 +283,7 @@ final class VoterSimulation {
 	 * to it, and it asks to be listed again.
 	 */
 	private void recoverAnywhere() {
-		for (SimulatedServer server : this.cluster.running()) {
+		for (ServerListNode server : this.cluster.running()) {
 			String refusal = recover(server);
 			if (refusal == null) {
 				if (this.list.size() > 3) {
@@ -304,7 +304,7 @@ final class VoterSimulation {
 	 * that is committed.
 	 */
 	private boolean isSettled() {
-		SimulatedServer leader = this.cluster.running()
+		ServerListNode leader = this.cluster.running()
 			.stream()
 			.filter((server) -> server.status().leading() && this.list.contains(server.address))
 			.findFirst()

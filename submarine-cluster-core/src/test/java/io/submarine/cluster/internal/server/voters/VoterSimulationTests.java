@@ -31,28 +31,28 @@ class VoterSimulationTests {
 
 	@Test
 	void serversThatReturnAfterSeveralRecoveriesRetire() {
-		SimulatedCluster cluster = new SimulatedCluster(1);
-		ServerAddress survivor = SimulatedCluster.address('a');
+		ServerListCluster cluster = new ServerListCluster(1);
+		ServerAddress survivor = ServerListCluster.address('a');
 		List<String> generations = List.of("bc", "de", "fg");
 		for (String others : generations) {
-			List<ServerAddress> list = SimulatedCluster.addresses("a" + others);
+			List<ServerAddress> list = ServerListCluster.addresses("a" + others);
 			list.forEach((server) -> cluster.start(server, list));
 			advance(cluster);
-			List<ServerAddress> lost = SimulatedCluster.addresses(others);
+			List<ServerAddress> lost = ServerListCluster.addresses(others);
 			lost.forEach(cluster::stop);
 			advance(cluster);
 			assertThat(cluster.recover(cluster.servers.get(survivor), lost)).isNull();
 			advance(cluster);
 		}
 		for (String others : generations) {
-			List<ServerAddress> returning = SimulatedCluster.addresses(others);
-			returning.forEach((server) -> cluster.start(server, SimulatedCluster.addresses("a" + others)));
+			List<ServerAddress> returning = ServerListCluster.addresses(others);
+			returning.forEach((server) -> cluster.start(server, ServerListCluster.addresses("a" + others)));
 			advance(cluster);
 			assertThat(returning).allMatch((server) -> cluster.disk(server).replaced, "has retired");
 		}
 	}
 
-	private static void advance(SimulatedCluster cluster) {
+	private static void advance(ServerListCluster cluster) {
 		for (int round = 0; round < 10; round++) {
 			cluster.round(Duration.ofMillis(1100), () -> {
 			});

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static io.submarine.cluster.internal.server.voters.SimulatedCluster.addresses;
+import static io.submarine.cluster.internal.server.voters.ServerListCluster.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Plays the traces under {@code traces/} on a {@link SimulatedCluster} without chance.
+ * Plays the traces under {@code traces/} on a {@link ServerListCluster} without chance.
  * Lines with {@code >} are commands, and those with {@code <} what the servers do. A
  * server is a letter, followed by its id where that matters. After a change that is
  * meant, {@code -Dtraces.rewrite=true} writes the traces anew: the difference is the
@@ -35,7 +35,7 @@ class VoterTraceTests {
 
 	private static final int ROUNDS_PER_SECOND = 4;
 
-	private final SimulatedCluster cluster = new SimulatedCluster(0);
+	private final ServerListCluster cluster = new ServerListCluster(0);
 
 	static List<String> names() throws IOException {
 		try (Stream<Path> files = Files.list(FOLDER)) {
@@ -91,10 +91,10 @@ class VoterTraceTests {
 			this.cluster.round(Duration.ofSeconds(1).dividedBy(ROUNDS_PER_SECOND), () -> {
 			});
 		}
-		for (SimulatedServer server : this.cluster.running()) {
+		for (ServerListNode server : this.cluster.running()) {
 			String role = server.isLeader() ? "leader"
 					: server.driver.hasVote() ? "voter" : server.isClient() ? "client" : "no vote";
-			this.cluster.events.add("  %s: %s%s".formatted(SimulatedServer.names(List.of(server.peer)), role,
+			this.cluster.events.add("  %s: %s%s".formatted(ServerListNode.names(List.of(server.peer)), role,
 					(server.waitingFor != null) ? "; " + server.waitingFor : ""));
 		}
 	}

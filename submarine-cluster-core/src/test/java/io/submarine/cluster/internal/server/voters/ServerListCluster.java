@@ -9,8 +9,8 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
 
-/** Machines with fixed addresses and disks, for {@link SimulatedServer}s. */
-final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
+/** Machines with fixed addresses and disks, for {@link ServerListNode}s. */
+final class ServerListCluster extends VoterNetwork<ServerListNode> {
 
 	private final Map<ServerAddress, Disk> disks = new TreeMap<>();
 
@@ -19,7 +19,7 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 
 	private int lastId;
 
-	SimulatedCluster(long seed) {
+	ServerListCluster(long seed) {
 		super(seed);
 	}
 
@@ -49,13 +49,13 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 
 	void start(ServerAddress address, List<ServerAddress> listed) {
 		stop(address);
-		SimulatedServer server = new SimulatedServer(this, address, listed);
+		ServerListNode server = new ServerListNode(this, address, listed);
 		this.servers.put(address, server);
 		server.start();
 	}
 
 	void stop(ServerAddress address) {
-		SimulatedServer server = this.servers.get(address);
+		ServerListNode server = this.servers.get(address);
 		if (server != null) {
 			server.running = false;
 		}
@@ -69,7 +69,7 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 	/**
 	 * Gives a server without data a new id. It keeps what it knows of the data of others.
 	 */
-	void restartAsNew(SimulatedServer server) {
+	void restartAsNew(ServerListNode server) {
 		if (server.disk.log.isEmpty()) {
 			server.disk.identity = newIdentity(server.address);
 			server.disk.term = 0;
@@ -85,13 +85,13 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 	}
 
 	/** Does what the operator's call does, and returns the refusal. */
-	@Nullable String recover(SimulatedServer server, List<ServerAddress> lost) {
+	@Nullable String recover(ServerListNode server, List<ServerAddress> lost) {
 		String refusal = recoveryRefusal(server, lost);
 		if (refusal != null) {
 			return refusal;
 		}
 		IdentityFile old = server.disk.identity;
-		List<SimulatedServer> survivors = running().stream()
+		List<ServerListNode> survivors = running().stream()
 			.filter((other) -> other == server
 					|| (server.others.contains(other.address) && reaches(server.address, other.address)))
 			.filter((other) -> other.disk.identity.dataSet() == old.dataSet())

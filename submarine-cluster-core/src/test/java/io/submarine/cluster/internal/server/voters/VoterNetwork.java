@@ -6,9 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,14 +18,12 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network and a clock for {@link SimulatedNode}s. All chance comes from one seed. Knows
+ * A network and a clock for {@link VoterNode}s. All chance comes from one seed. Knows
  * what each data set has committed, which no server does.
  *
  * @param <N> the kind of server
  */
-abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
-
-	private static final int NUMBER_BITS = 20;
+abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	final Random random;
 
@@ -48,9 +44,6 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	/** The responses that are delayed for longer than a report is valid. */
 	private final List<Overdue> overdue = new ArrayList<>();
 
-	/** The addresses that cannot reach any other address. */
-	final Set<ServerAddress> isolated = new TreeSet<>();
-
 	private List<ServerAddress> cutOff = List.of();
 
 	/**
@@ -66,7 +59,7 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 	private long millis;
 
-	SimulatedNetwork(long seed) {
+	VoterNetwork(long seed) {
 		this.random = new Random(seed);
 		// The first numbers of neighbouring seeds are alike.
 		this.random.setSeed(this.random.nextLong());
@@ -86,19 +79,12 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	/** Makes a server the only voter of a new data set. */
 	IdentityFile newDataSet(IdentityFile server, List<Long> replaces) {
 		this.dataSets.add(new DataSet(!replaces.isEmpty()));
-		// With DNS discovery, the ID of a data set contains its creation time.
-		long created = server.instance() ? this.millis << NUMBER_BITS : 0;
-		return new IdentityFile("test", server.server(), server.instance(), server.id(), created + this.dataSets.size(),
+		return new IdentityFile("test", server.server(), false, server.id(), this.dataSets.size(),
 				replaces, List.of(server.peer()), false);
 	}
 
 	DataSet dataSet(Disk disk) {
-		return this.dataSets.get(number(disk.identity.dataSet()) - 1);
-	}
-
-	/** Returns the position of a data set in the order of creation, starting at 1. */
-	static int number(long dataSet) {
-		return (int) (dataSet % (1 << NUMBER_BITS));
+		return this.dataSets.get((int) disk.identity.dataSet() - 1);
 	}
 
 	void note(String event) {
@@ -150,8 +136,7 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	}
 
 	boolean isConnected(ServerAddress from, ServerAddress to) {
-		return this.cutOff.contains(from) == this.cutOff.contains(to)
-				&& (from.equals(to) || !(this.isolated.contains(from) || this.isolated.contains(to)));
+		return this.cutOff.contains(from) == this.cutOff.contains(to);
 	}
 
 	List<N> running() {
@@ -159,11 +144,10 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	}
 
 	/** A question and its answer may each be lost or late. */
-	void exchange(SimulatedNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
+	void exchange(VoterNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
 		send(() -> {
-			ServerAddress reached = from.relays.getOrDefault(to, to);
-			if (reaches(from.address, reached)) {
-				ServerReport report = this.servers.get(reached).driver.answer(own);
+			if (reaches(from.address, to) && !from.blocked.contains(to)) {
+				ServerReport report = this.servers.get(to).driver.answer(own);
 				Runnable response = () -> {
 					if (from.running) {
 						from.received(report);
@@ -231,11 +215,6 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 		/** Of a write: the format level in use. */
 		final int formatLevel;
 
-		/**
-		 * The revision that the data set reaches at least when this entry is committed.
-		 */
-		long minRevision;
-
 		Entry(long term, @Nullable Voters voters) {
 			this(term, voters, 0);
 		}
@@ -255,12 +234,6 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 		final boolean recovered;
 
-		/**
-		 * The revision of the last committed write, which is also the highest fencing
-		 * token.
-		 */
-		long revision;
-
 		DataSet(boolean recovered) {
 			this.recovered = recovered;
 		}
@@ -277,9 +250,6 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 		long term;
 
 		boolean replaced;
-
-		/** The files that an instance has given up for those of a recovery. */
-		@Nullable Disk movedAside;
 
 		/** Since when the server remembers that its cluster has data. */
 		@Nullable Long knowsDataNanos;
@@ -304,11 +274,6 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 				}
 			}
 			return null;
-		}
-
-		/** The files with which an instance would recover. */
-		Disk newest() {
-			return (this.log.isEmpty() && this.movedAside != null) ? this.movedAside : this;
 		}
 
 		int formatLevel() {

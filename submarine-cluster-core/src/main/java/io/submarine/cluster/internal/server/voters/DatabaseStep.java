@@ -7,18 +7,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
-import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.DatabaseState.Application;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
-import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
@@ -26,17 +24,15 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link VoterStep} for DNS discovery and database mode. On the Raft leader, it
- * applies {@link InstanceRules} to choose the voters. When there is no leader, its
- * {@link Arbiter} decides whether to bootstrap or recover the cluster.
+ * The {@link VoterStep} for database mode. On the Raft leader, it
+ * applies {@link DatabaseRules} to choose the voters. {@link DataSetRules} decides which data set the instance joins, and when it takes over.
  * <p>
  * The leader polls every instance for its report. Each request carries the leader's own
  * report, which tells the instance who the voters are and at which addresses they can be
- * reached. A cluster that has a leader therefore does not depend on DNS, and a standby
- * needs only one connection. An instance other than the leader polls all other instances
+ * reached. A standby therefore needs only one connection. An instance other than the leader polls all other instances
  * only at startup and when it has been without a leader for some time.
  */
-final class InstanceStep extends VoterStep {
+final class DatabaseStep extends VoterStep {
 
 	private static final Decision STANDBY = Reason.STANDBY.with();
 
@@ -65,61 +61,45 @@ final class InstanceStep extends VoterStep {
 	 */
 	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	final InstanceSettings settings;
+	/**
+	 * How long the admitted addresses are passed on to other instances after they were
+	 * read.
+	 */
+	private static final long ADMITTED_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	final PromotionSettings settings;
 
 	KnownInstances known;
 
-	InstanceState.LeaderContact contact;
+	private DatabaseState.LeaderContact contact;
 
-	InstanceState.Progress progress;
+	private DatabaseState.Progress progress;
 
-	InstanceState.Lifecycle lifecycle;
-
-	InstanceState.History history;
-
-	DataRisk risk;
+	DatabaseState.Lifecycle lifecycle;
 
 	@Nullable Long transferWantedNanos;
 
-	InstanceStep(VoterState state, InstanceState instance, Moment now) {
+	DatabaseStep(VoterState state, DatabaseState mode, Moment now) {
 		super(state, now);
-		this.settings = Objects.requireNonNull(state.run().instance());
-		this.known = instance.known();
-		this.contact = instance.contact();
-		this.progress = instance.progress();
-		this.lifecycle = instance.lifecycle();
-		this.history = instance.history();
-		this.risk = instance.risk();
-		this.transferWantedNanos = instance.transferWantedNanos();
+		this.settings = mode.settings();
+		this.known = mode.known();
+		this.contact = mode.contact();
+		this.progress = mode.progress();
+		this.lifecycle = mode.lifecycle();
+		this.transferWantedNanos = mode.transferWantedNanos();
 	}
 
 	@Override
-	InstanceState discovery() {
-		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle, this.history, this.risk,
+	DatabaseState mode() {
+		return new DatabaseState(this.settings, this.known, this.contact, this.progress, this.lifecycle,
 				this.transferWantedNanos);
-	}
-
-	private Arbiter arbiter() {
-		return this.settings.hasDatabase() ? new DatabaseArbiter(this) : new DnsArbiter(this);
-	}
-
-	private Phase phase() {
-		return Phase.of(discovery(), role());
 	}
 
 	@Override
 	void observe(Observation observation) {
-		if (observation instanceof Observation.LookedUp lookUp) {
-			this.known = this.known.lookedUp(lookUp.addresses(), this.run.address(), lookUp.begunNanos());
+		if (observation instanceof Observation.Admitted admitted) {
+			this.known = this.known.withAdmitted(admitted.addresses(), admitted.nanos());
 			this.actions.add(Plain.DECIDE_AGAIN);
-		}
-		else if (observation instanceof Observation.Overruled overruled) {
-			if (!identity().replaces().containsAll(overruled.dataSets())) {
-				this.membership = this.membership.withIdentity(identity().replacing(overruled.dataSets()));
-				this.actions.add(new Action.ReportDataLoss(Reason.SPLIT_BRAIN.with()));
-				this.actions.add(Plain.ASK_OTHERS);
-				this.actions.add(Plain.DECIDE_AGAIN);
-			}
 		}
 		else if (observation instanceof Observation.RestartBegun) {
 			this.progress = this.progress.restartBegun();
@@ -139,9 +119,6 @@ final class InstanceStep extends VoterStep {
 		}
 		else {
 			super.observe(observation);
-			if (!voters().equals(this.before.voters())) {
-				this.contact = this.contact.withVoters(this.contact.reportedVoters(), this.now.nanos());
-			}
 		}
 	}
 
@@ -163,50 +140,44 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	void asked(ServerReport caller) {
-		if (DiscoveryName.isSameCluster(caller.getName(), DiscoveryName.of(this.settings.name()))) {
-			ServerAddress address = ServerAddress.parse(caller.getAddress());
-			if (!this.known.contacts().containsKey(address)) {
-				this.actions.add(Plain.DECIDE_AGAIN);
-			}
-			this.known = this.known.with(List.of(address), this.now.nanos());
-			if (caller.getBegins()) {
-				this.progress = this.progress.withAnnouncement(new RollCall.Announcement(address, this.now.nanos()));
-			}
+		ServerAddress address = ServerAddress.parse(caller.getAddress());
+		if (!this.known.contacts().containsKey(address)) {
+			this.actions.add(Plain.DECIDE_AGAIN);
 		}
+		this.known = this.known.with(List.of(address), this.now.nanos());
 	}
 
 	@Override
 	void decide(Survey survey) {
-		if (phase() == Phase.RESTARTING) {
+		if (this.progress.restarting()) {
 			return;
 		}
 		Map<ServerAddress, ServerReport> reports = recent(survey, this.now.nanos() - ServerReports.VALID_NANOS);
 		ServerReport leader = leader(reports.values());
 		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		Arbiter arbiter = arbiter();
-		Arbiter.Round round = new Arbiter.Round(survey, reports, leader, led);
-		if (arbiter.switchesDataSet(round)) {
+		DataSetRules dataSets = new DataSetRules(this);
+		DataSetRules.Round round = new DataSetRules.Round(survey, reports, leader, led);
+		if (dataSets.switchesDataSet(round)) {
 			return;
 		}
-		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed() : arbiter.startNode(round);
+		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed() : dataSets.startNode(round);
 		if (leading()) {
-			waitingFor = Decision
-				.all(List.of(lead(survey, reports.values(), arbiter.listed(round)), arbiter.withLeader(round)));
+			waitingFor = Decision.all(List.of(lead(survey, reports.values()), dataSets.withLeader(round)));
 		}
 		else if (survey.data().nodeStarted()) {
 			Decision following = (leader != null) ? follow(leader, survey.answers().own()) : Decision.proceed();
-			waitingFor = led ? Decision.all(List.of(following, arbiter.withLeader(round))) : withoutLeader(round);
-			this.actions.add(new Action.HoldElections(arbiter.holdsElections(round)
+			waitingFor = led ? Decision.all(List.of(following, dataSets.withLeader(round))) : withoutLeader(round);
+			this.actions.add(new Action.HoldElections(dataSets.holdsElections(round)
 					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
-		if (arbiter.mayStopWithoutHandover(round)
+		if (dataSets.mayStopWithoutHandover(round)
 				|| (this.lifecycle.application().isLeaving() && isDispensable(survey, leader))) {
 			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
 		}
 		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
-				Overviews.ofInstances(shown, this.known, arbiter.unresponsive(round), reports, dataSet()), waitingFor));
+				Overviews.ofInstances(shown, this.known, dataSets.unresponsive(round), reports, dataSet()), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -216,7 +187,7 @@ final class InstanceStep extends VoterStep {
 	 * because such an address may have been reassigned to another instance since the
 	 * response.
 	 */
-	static Map<ServerAddress, ServerReport> recent(Survey survey, long sinceNanos) {
+	private static Map<ServerAddress, ServerReport> recent(Survey survey, long sinceNanos) {
 		Map<ServerAddress, ServerReport> reports = survey.answers().since(sinceNanos);
 		survey.down().stream().filter((down) -> !down.equals(survey.answers().self())).forEach(reports::remove);
 		return reports;
@@ -229,13 +200,8 @@ final class InstanceStep extends VoterStep {
 	private void learn(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader,
 			boolean led) {
 		long nanos = this.now.nanos();
-		if (leader != null && !this.contact.reportedVoters().equals(peers(leader.getConfirmedVotersList()))) {
-			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()), nanos);
-		}
-		RollCall.Announcement announced = this.progress.announcement();
-		ServerReport since = (announced != null) ? recent(survey, announced.nanos()).get(announced.instance()) : null;
-		if (since != null && !since.getBegins()) {
-			this.progress = this.progress.withAnnouncement(null);
+		if (leader != null) {
+			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()));
 		}
 		List<PeerId> allVoters = Stream
 			.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all(), this.contact.reportedVoters())
@@ -260,10 +226,10 @@ final class InstanceStep extends VoterStep {
 			allVoters.forEach((voter) -> near.add(this.known.address(voter)));
 		}
 		near.removeIf((address) -> !PeerIds.isKnown(address));
-		// Also poll the addresses that DNS lists only for other instances.
+		// Also poll the addresses that only other instances have admitted so far.
 		this.known = this.known.with(reports.values()
 			.stream()
-			.flatMap((report) -> report.getNamedList().stream())
+			.flatMap((report) -> report.getAdmittedList().stream())
 			.distinct()
 			.map(ServerAddress::parse)
 			.toList(), nanos);
@@ -285,7 +251,7 @@ final class InstanceStep extends VoterStep {
 	 * an election that is already slow.
 	 */
 	private long electionNanos(Collection<ServerReport> reports) {
-		Set<Integer> running = InstanceRules.runningById(reports).keySet();
+		Set<Integer> running = DatabaseRules.runningById(reports).keySet();
 		return Voters.of(lastVoters()).isQuorum((voter) -> running.contains(voter.getIdx()))
 				? Math.max(ELECTION_NANOS, this.settings.heartbeatTimeout().toNanos()) : ELECTION_NANOS;
 	}
@@ -300,7 +266,7 @@ final class InstanceStep extends VoterStep {
 		if (since == null) {
 			return false;
 		}
-		return this.now.nanos() - since > ServerReports.VALID_NANOS || (this.known.named() != null
+		return this.now.nanos() - since > ServerReports.VALID_NANOS || (this.known.admitted() != null
 				&& survey.answers().areComplete(otherInstances(survey), survey.down(), since, this.now.nanos()));
 	}
 
@@ -344,7 +310,6 @@ final class InstanceStep extends VoterStep {
 	 * Adopts the role (voter or standby) that the leader's report implies.
 	 */
 	private Decision follow(ServerReport leader, ServerReport own) {
-		this.membership = this.membership.withIdentity(identity().replacing(leader.getReplacesList()));
 		if (this.contact.reportedVoters().contains(identity().peer())) {
 			vote(isLoggedVoter() ? identity().voters() : this.contact.reportedVoters());
 			return Decision.proceed();
@@ -374,8 +339,8 @@ final class InstanceStep extends VoterStep {
 		return Decision.proceed();
 	}
 
-	private Decision withoutLeader(Arbiter.Round round) {
-		Decision reason = arbiter().withoutLeader(round);
+	private Decision withoutLeader(DataSetRules.Round round) {
+		Decision reason = new DataSetRules(this).withoutLeader(round);
 		if (role() == Role.CLIENT) {
 			becomeClient(reason.then(() -> STANDBY), null, addresses(this.contact.reportedVoters()));
 		}
@@ -385,7 +350,7 @@ final class InstanceStep extends VoterStep {
 		return reason;
 	}
 
-	List<PeerId> lastVoters() {
+	private List<PeerId> lastVoters() {
 		return (role() == Role.VOTER || this.contact.reportedVoters().isEmpty()) ? voters().all()
 				: this.contact.reportedVoters();
 	}
@@ -394,14 +359,14 @@ final class InstanceStep extends VoterStep {
 	 * Performs the leader's part of a decision by starting or canceling a membership
 	 * change where necessary. Returns what the leader is waiting for.
 	 */
-	private Decision lead(Survey survey, Collection<ServerReport> reports, Predicate<ServerReport> isListed) {
+	private Decision lead(Survey survey, Collection<ServerReport> reports) {
 		PeerId self = identity().peer();
-		InstanceRules rules = rules(survey, reports, isListed);
-		this.lifecycle = this.lifecycle.withDispensable(rules.dispensable());
+		DatabaseRules rules = rules(survey, reports);
+		this.lifecycle = this.lifecycle
+			.withLeaving(reports.stream().filter(ServerReport::getLeaving).map(ServerReport::getId).toList());
 		// A last voter that is about to store its final backup must remain the only
 		// voter.
-		boolean exits = this.settings.hasDatabase() && mayExit();
-		if (mayChangeVoters() && !exits) {
+		if (mayChangeVoters() && !mayExit()) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
 			// of all instances instead of only the voters. Otherwise the leader could
@@ -414,7 +379,7 @@ final class InstanceStep extends VoterStep {
 			VoterState.Attempt attempt = this.leadership.attempt();
 			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
-					? rules(survey, sinceChange.values(), isListed).next(self, failed ? survey.random() : null) : null;
+					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
 				changeTo(next, rules.successor(self));
 			}
@@ -453,14 +418,14 @@ final class InstanceStep extends VoterStep {
 	 */
 	private boolean knowsWhoElseStops() {
 		Long since = this.contact.asksAllNanos();
-		return since != null && this.now.nanos() - since >= InstanceRules.STOP_SPREAD.toNanos();
+		return since != null && this.now.nanos() - since >= DatabaseRules.STOP_SPREAD.toNanos();
 	}
 
-	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, Predicate<ServerReport> isListed) {
+	private DatabaseRules rules(Survey survey, Collection<ServerReport> reports) {
 		long lostNanos = this.settings.heartbeatTimeout().plus(survey.timeoutExtension()).toNanos();
-		return new InstanceRules(this.settings, voters(), dataSet(), survey.store(), reports,
+		return new DatabaseRules(this.settings, voters(), dataSet(), survey.store(), reports,
 				(voter) -> this.known.silenceNanos(voter, this.now.nanos()) >= lostNanos,
-				(voter) -> survey.closed().contains(this.known.address(voter)), isListed);
+				(voter) -> survey.closed().contains(this.known.address(voter)));
 	}
 
 	/**
@@ -469,7 +434,7 @@ final class InstanceStep extends VoterStep {
 	 * standby, or the removal of this voter may not be committed yet.
 	 */
 	private boolean isDispensable(Survey survey, @Nullable ServerReport leader) {
-		if (!survey.data().nodeStarted() && (dataSet() == 0 || phase() == Phase.REFUSED)) {
+		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.progress.refusal() != null)) {
 			return true;
 		}
 		return leader != null && leader.getReleasedList().contains(identity().id())
@@ -481,7 +446,7 @@ final class InstanceStep extends VoterStep {
 		// An instance that follows a leader does not poll, because the leader's requests
 		// tell it everything that it needs.
 		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		return new Polling((leading() || !stable) ? pause : Polling.NEVER, arbiter().lookUpNanos(stable), leading());
+		return new Polling((leading() || !stable) ? pause : Polling.NEVER, leading());
 	}
 
 	@Override
@@ -517,7 +482,7 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	long quietNanos() {
-		// The roll call makes every normal bootstrap take most of this time.
+		// A healthy instance does not respond until it has admitted this instance.
 		return this.settings.heartbeatTimeout().toNanos();
 	}
 
@@ -528,25 +493,20 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
-		ServerReports.Answers current = answers.get();
-		Map<ServerAddress, ServerReport> recent = current.since(this.run.createdNanos());
-		return !arbiter().mayRaiseFormatLevel(current, recent) ? present
+		Map<ServerAddress, ServerReport> recent = answers.get().since(this.run.createdNanos());
+		return !new DataSetRules(this).mayRaiseFormatLevel(recent) ? present
 				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
 	}
 
 	@Override
 	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
 		Application application = this.lifecycle.application();
-		List<ServerAddress> named = this.known.named();
-		if (named != null && !this.contact.led()
-				&& this.now.nanos() - this.known.lookedUpNanos() <= RollCall.LOOK_UP_VALID_NANOS) {
-			report.addAllNamed(texts(named));
+		List<ServerAddress> admitted = this.known.admitted();
+		if (admitted != null && !this.contact.led()
+				&& this.now.nanos() - this.known.admittedNanos() <= ADMITTED_VALID_NANOS) {
+			report.addAllAdmitted(texts(admitted));
 		}
-		report.setName(DiscoveryName.of(this.settings.name()))
-			.setUnlisted(this.known.listing().omitsSelf())
-			.setEphemeral(this.settings.ephemeral())
-			.setPersistent(!this.settings.ephemeral() || this.history.persistentLeader())
-			.addAllServicePeriods(this.history.servicePeriods())
+		report.setUsesDatabase(true)
 			.setRevision(store.revision())
 			.setZone(this.settings.zone())
 			.setUptimeMillis(millisSince(this.run.createdNanos()))
@@ -555,7 +515,6 @@ final class InstanceStep extends VoterStep {
 			.setLeaving(application.isLeaving())
 			.setLeavingMillis(application.isLeaving() ? millisSince(this.lifecycle.leavingNanos()) : 0)
 			.setCopying(!this.before.newcomers().isEmpty())
-			.setBegins(this.progress.begins())
 			.setNeededStoreBytes(store.neededBytes())
 			.setFormatLevelInUse(store.formatLevel());
 	}
@@ -563,7 +522,7 @@ final class InstanceStep extends VoterStep {
 	@Override
 	List<Integer> released() {
 		return this.leadership.confirmed().isEmpty() ? List.of()
-				: this.lifecycle.dispensable()
+				: this.lifecycle.leaving()
 					.stream()
 					.filter((id) -> Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
 						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
@@ -571,20 +530,9 @@ final class InstanceStep extends VoterStep {
 	}
 
 	@Override
-	boolean needsLookUp(long sinceNanos) {
-		return this.known.named() == null || this.known.lookedUpNanos() - sinceNanos < 0;
-	}
-
-	@Override
-	Decision mayRecover(RecoveryRequest request) {
-		return arbiter().mayRecover(request);
-	}
-
-	@Override
-	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
-		return new RollCall(this.settings, this.known, answers, answers.since(this.run.createdNanos()),
-				this.now.nanos())
-			.dataSets();
+	Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
+			VoterHost.Store store) {
+		return Reason.RECOVERY_IS_AUTOMATIC.with();
 	}
 
 	private long millisSince(long nanos) {

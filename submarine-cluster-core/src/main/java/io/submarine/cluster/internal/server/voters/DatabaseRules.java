@@ -21,38 +21,28 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which membership change the Raft leader makes next with DNS discovery, where
+ * Decides which membership change the Raft leader makes next in database mode, where
  * instances can appear and disappear at any time.
  * <p>
  * A voter is <i>lost</i> if it has not responded for the heartbeat timeout,
  * <i>leaving</i> if it reports that it is shutting down, and <i>staying</i> otherwise. A
- * standby is <i>eligible</i> if it can hold the data and, except as a last resort, DNS
- * lists it and its application has finished starting. A voter whose port is closed is
- * lost as soon as an eligible standby exists. The leader makes the first of the following
+ * standby is <i>eligible</i> if it can hold the data and its application has finished starting. A voter whose port is closed is
+ * lost as soon as an eligible standby exists or another voter is leaving. The leader makes the first of the following
  * changes that applies:
  * <ol>
- * <li>Remove a lost voter if an eligible standby exists, another voter is leaving, there
- * are more voters than configured, or the removal reduces the quorum (for example, from
- * three of four voters to two of three). Otherwise the lost voter is kept, because it may
- * come back.</li>
+ * <li>Remove a lost voter. That is safe even if only two voters remain, because either of
+ * them can take over without a loss of data.</li>
  * <li>Remove a leaving voter, unless it is the only voter. The leader does not wait for a
  * replacement to start, because the leaving process may be killed soon. If an eligible
  * standby is already running, the leader {@linkplain #removalCanWait may add that standby
- * first}. If all instances are shutting down and have persistent storage, no voter is
- * removed.</li>
+ * first}.</li>
  * <li>Promote an eligible standby if fewer voters are staying than configured.</li>
- * <li>Remove a staying voter if more voters are staying than configured, or if voters
- * that DNS no longer lists could form a quorum. A roll call would overlook such a
- * quorum.</li>
+ * <li>Remove a staying voter if more voters are staying than configured.</li>
  * </ol>
  * Each change adds or removes a single server. The leader starts a change only if a
  * majority of both the old and the new voters is responding.
- * <p>
- * Database mode uses the same rules with two changes. A lost voter is always removed,
- * because either of two voters can take over without a loss of data. There is also no
- * last resort, because a final backup is safer than a standby that may fail to start.
  */
-final class InstanceRules {
+final class DatabaseRules {
 
 	/**
 	 * The longest time that we expect to pass between the first and the last instance
@@ -62,11 +52,9 @@ final class InstanceRules {
 
 	private static final Duration LONG_STARTUP = Duration.ofSeconds(30);
 
-	private final InstanceSettings settings;
+	private final PromotionSettings settings;
 
 	private final Voters voters;
-
-	private final long dataSet;
 
 	private final VoterHost.Store store;
 
@@ -80,13 +68,6 @@ final class InstanceRules {
 
 	private final List<PeerId> staying;
 
-	private final Predicate<ServerReport> isListed;
-
-	/**
-	 * The staying voters that DNS has stopped listing.
-	 */
-	private final List<PeerId> unlisted;
-
 	private final List<PeerId> exited;
 
 	/**
@@ -94,15 +75,11 @@ final class InstanceRules {
 	 * @param reports the recent reports of all instances, including this instance
 	 * @param isLost tests whether a voter has been unresponsive for the heartbeat timeout
 	 * @param isPortClosed tests whether a voter's port refuses connections
-	 * @param isListed tests whether the leader's DNS result contains an instance
 	 */
-	InstanceRules(InstanceSettings settings, Voters voters, long dataSet, VoterHost.Store store,
-			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<PeerId> isPortClosed,
-			Predicate<ServerReport> isListed) {
-		this.isListed = isListed;
+	DatabaseRules(PromotionSettings settings, Voters voters, long dataSet, VoterHost.Store store,
+			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<PeerId> isPortClosed) {
 		this.settings = settings;
 		this.voters = voters;
-		this.dataSet = dataSet;
 		this.store = store;
 		this.reports = reports;
 		this.running = runningById(reports);
@@ -111,10 +88,6 @@ final class InstanceRules {
 		this.leaving = voters((voter) -> report(voter).getLeaving());
 		this.staying = voters((voter) -> !this.lost.contains(voter) && !this.leaving.contains(voter));
 		this.exited = voters((voter) -> !isPresent(voter) && isPortClosed.test(voter));
-		// Require both views, so that one wrong DNS result cannot shrink the cluster.
-		this.unlisted = this.staying.stream()
-			.filter((voter) -> report(voter).getUnlisted() && !isListed.test(report(voter)))
-			.toList();
 	}
 
 	/**
@@ -163,41 +136,27 @@ final class InstanceRules {
 		List<PeerId> before = this.voters.current();
 		List<PeerId> after = new ArrayList<>(before);
 		List<ServerReport> fit = standbys().stream().filter((standby) -> mayPromote(standby).proceeds()).toList();
-		int wanted = this.settings.voters();
-		boolean lowersQuorum = (before.size() - this.lost.size()) / 2 < before.size() / 2;
 		boolean mayAdd = lacksVoters() && !fit.isEmpty();
-		boolean addsFirst = (mayAdd || (lacksVoters() && standbys().stream().anyMatch(this::awaitsListing)))
-				&& removalCanWait() && !this.leaving.contains(leader);
-		if (!this.lost.isEmpty() && (!fit.isEmpty() || !this.leaving.isEmpty() || before.size() > wanted || lowersQuorum
-				|| this.settings.hasDatabase())) {
+		boolean addsFirst = mayAdd && removalCanWait() && !this.leaving.contains(leader);
+		if (!this.lost.isEmpty()) {
 			after.remove(this.lost.get(0));
 		}
-		else if (!this.exited.isEmpty() && !fit.isEmpty()) {
-			after.remove(this.exited.get(0));
-		}
-		else if (!this.exited.isEmpty() && !this.leaving.isEmpty() && this.settings.hasDatabase()) {
+		else if (!this.exited.isEmpty() && (!fit.isEmpty() || !this.leaving.isEmpty())) {
 			after.remove(this.exited.get(0));
 		}
 		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
-			if (mayBeFullShutdown()) {
-				return null;
-			}
 			after.remove(firstToLeave(leader));
 		}
 		else if (mayAdd) {
 			// Prefer the zone with the fewest voters, and then the most recently started
 			// standby, because a rolling update is about to stop the older instances.
 			after.add(PeerIds.of((random != null) ? fit.get(Math.floorMod(random, fit.size()))
-					: Collections.max(fit,
-							Comparator.<ServerReport, Boolean>comparing(this.isListed::test)
-								.thenComparingLong((ServerReport standby) -> -votersInZoneOf(standby))
+					: Collections.max(fit, Comparator.comparingLong((ServerReport standby) -> -votersInZoneOf(standby))
 								.thenComparingLong(ServerReport::getStartedMillis))));
 		}
-		else if (this.staying.size() > wanted || (this.voters.isQuorum(this.unlisted::contains)
-				&& this.staying.stream().anyMatch((voter) -> isPresent(voter) && !this.unlisted.contains(voter)))) {
+		else if (this.staying.size() > this.settings.voters()) {
 			after.remove(Collections.min(this.staying,
 					Comparator.comparing(this::isPresent)
-						.thenComparing((voter) -> !this.unlisted.contains(voter))
 						.thenComparing(leader::equals)
 						.thenComparingLong((voter) -> -votersInZoneOf(report(voter)))));
 		}
@@ -222,58 +181,20 @@ final class InstanceRules {
 	}
 
 	/**
-	 * Returns whether the whole cluster may be shutting down with persistent storage. We
-	 * assume so for the first {@link #STOP_SPREAD} of a shutdown, because other instances
-	 * may not have reported their shutdown yet.
-	 * <p>
-	 * In that case the leader does not remove leaving voters, so any majority can restart
-	 * the cluster later. If the leader shrank the cluster to one voter, the restart would
-	 * depend on that single instance coming back.
-	 */
-	private boolean mayBeFullShutdown() {
-		return !this.settings.ephemeral() && (!hasBeenLeavingFor(STOP_SPREAD)
-				|| this.running.values().stream().allMatch(ServerReport::getLeaving));
-	}
-
-	/**
 	 * Returns whether the leader may postpone the removal of a leaving voter until the
 	 * data has been copied to its replacement. Removing the voter first could leave two
-	 * voters, which tolerate no failure, and with ephemeral storage a failed voter never
-	 * comes back.
+	 * voters, which lose their quorum if either of them fails.
 	 * <p>
 	 * The staying voters must form a majority on their own, in case the leaving voter is
-	 * killed early. The removal is postponed for at most half of the shutdown timeout.
+	 * killed early. The removal is postponed for at most half of the handover timeout.
 	 */
 	boolean removalCanWait() {
-		return this.settings.ephemeral() && this.leaving.size() == 1 && this.staying.size() >= 2 && this.lost.isEmpty()
-				&& !isHalfOfStopTimeoutOver();
-	}
-
-	private boolean isHalfOfStopTimeoutOver() {
-		return hasBeenLeavingFor(this.settings.stopTimeout().dividedBy(2));
+		return this.leaving.size() == 1 && this.staying.size() >= 2 && this.lost.isEmpty()
+				&& !hasBeenLeavingFor(PromotionSettings.HANDOVER_TIMEOUT.dividedBy(2));
 	}
 
 	private boolean hasBeenLeavingFor(Duration time) {
 		return this.leaving.stream().anyMatch((voter) -> report(voter).getLeavingMillis() >= time.toMillis());
-	}
-
-	/**
-	 * Returns the IDs of the leaving instances whose data is not needed, so that they may
-	 * exit as soon as they are no longer voters.
-	 * <p>
-	 * With ephemeral storage, a terminating pod is not restarted after a crash. If no
-	 * voter is staying, former voters therefore keep running as extra copies of the data
-	 * until a standby has received it. If there is no standby that could hold the data,
-	 * the former voters are allowed to exit, because the platform may be waiting for them
-	 * to exit before it starts a replacement.
-	 */
-	List<Integer> dispensable() {
-		boolean handsOver = this.settings.ephemeral() && !this.settings.hasDatabase() && this.staying.isEmpty()
-				&& standbys().stream().anyMatch((standby) -> canHoldData(standby).proceeds());
-		return this.reports.stream()
-			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
-			.map(ServerReport::getId)
-			.toList();
 	}
 
 	/**
@@ -285,8 +206,7 @@ final class InstanceRules {
 		return this.staying.stream()
 			.filter((voter) -> isPresent(voter) && !voter.equals(leader))
 			.map(this::report)
-			.max(Comparator.comparing((ServerReport voter) -> !voter.getUnlisted())
-				.thenComparing((voter) -> voter.getDiskProblem().isEmpty())
+			.max(Comparator.comparing((ServerReport voter) -> voter.getDiskProblem().isEmpty())
 				.thenComparingLong(ServerReport::getStartedMillis))
 			.map((voter) -> ServerAddress.parse(voter.getAddress()))
 			.orElse(null);
@@ -319,20 +239,10 @@ final class InstanceRules {
 		if (canHoldData(standby) instanceof Wait lack) {
 			return lack;
 		}
-		// A roll call treats a voter that DNS does not list as permanently lost, so such
-		// voters could keep running next to a recovered cluster. The only exception saves
-		// the data of the last voter, which cannot wait for DNS caches to expire.
-		if (!this.isListed.test(standby)
-				&& !(this.staying.isEmpty() && (!standby.getUnlisted() || isHalfOfStopTimeoutOver()))) {
-			return Reason.STANDBY_NOT_LISTED.with(standby.getAddress(), this.settings.name().host());
-		}
-		// A standby whose application is still starting is promoted only as a last
-		// resort. If a new release crashed during startup after its promotion, the old
-		// release could lose its quorum. That standby could also end up with the only
-		// copy of the data, although a healthy replacement might still have appeared.
-		boolean lastResort = this.staying.isEmpty() && !this.settings.hasDatabase()
-				&& (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
-		return (standby.getReady() || lastResort || sharesLongStartup(standby)) ? Decision.proceed()
+		// If a new release crashed during startup after its promotion, the old release
+		// could lose its quorum. Even for the last voter, a final backup is safer than a
+		// standby that may fail to start.
+		return (standby.getReady() || sharesLongStartup(standby)) ? Decision.proceed()
 				: Reason.APPLICATION_STARTING.with(standby.getAddress());
 	}
 
@@ -350,15 +260,8 @@ final class InstanceRules {
 		return VoterRules.canHoldData(standby, this.store.formatLevel(), this.store.neededBytes());
 	}
 
-	/**
-	 * Returns whether a standby will probably be eligible as soon as DNS caches expire.
-	 */
-	private boolean awaitsListing(ServerReport standby) {
-		return standby.getReady() && !standby.getUnlisted() && mayPromote(standby).waitsFor(Reason.STANDBY_NOT_LISTED);
-	}
-
 	private boolean lacksVoters() {
-		return this.staying.size() - this.unlisted.size() < this.settings.voters();
+		return this.staying.size() < this.settings.voters();
 	}
 
 	/**
@@ -370,19 +273,8 @@ final class InstanceRules {
 		if (!this.lost.isEmpty()) {
 			reasons.add(Reason.VOTERS_LOST.with(this.lost.stream().map(known::address).toList()));
 		}
-		if (!this.unlisted.isEmpty()) {
-			reasons.add(Reason.VOTERS_NOT_LISTED.with(this.settings.name().host(),
-					this.unlisted.stream().map(known::address).toList()));
-		}
 		if (lacksVoters()) {
 			standbys().stream().map(this::mayPromote).filter(Wait.class::isInstance).limit(3).forEach(reasons::add);
-		}
-		List<String> foreign = this.reports.stream()
-			.filter((report) -> report.getHasData() && report.getDataSet() != this.dataSet)
-			.map(ServerReport::getAddress)
-			.toList();
-		if (!foreign.isEmpty() && !this.settings.hasDatabase()) {
-			reasons.add(Reason.INSTANCES_WITH_OTHER_DATA.with(foreign));
 		}
 		return Decision.all(reasons);
 	}

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -12,16 +13,16 @@ import static io.submarine.cluster.internal.server.voters.InstanceReports.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The leader is a, three voters are wanted, and a voter that does not answer is lost. */
-class InstanceRulesTests {
+class DatabaseRulesTests {
 
 	private final InstanceReports reports = new InstanceReports();
 
 	private int wanted = 3;
 
-	private InstanceRules rules(String voters) {
-		return new InstanceRules(InstanceReports.settings(this.wanted), Voters.of(peers(voters)),
+	private DatabaseRules rules(String voters) {
+		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9)), Voters.of(peers(voters)),
 				InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0), this.reports.build().values(),
-				(voter) -> true, (voter) -> false, (instance) -> true);
+				(voter) -> true, (voter) -> false);
 	}
 
 	private @Nullable List<PeerId> next(String voters) {
@@ -40,11 +41,11 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void lostVoterStaysAndIsNamedUntilAStandbyIsFit() {
+	void lostVoterIsReportedAndRemovedWithOrWithoutAStandby() {
 		InstanceReports earlier = new InstanceReports();
 		earlier.answer("c");
 		this.reports.answer("ab");
-		assertThat(next("abc")).isNull();
+		assertThat(next("abc")).isEqualTo(peers("ab"));
 		assertThat(message(rules("abc").waitingFor(KnownInstances.NONE.heard(earlier.build(), List.of(), 0))))
 			.isEqualTo("c:1 did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it");
@@ -53,13 +54,14 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void lostVoterGoesIfTheOthersTolerateMoreFailuresWithoutIt() {
+	void lostVotersAreRemovedOneAtATimeAndOnlyWhileAMajorityResponds() {
 		this.wanted = 5;
 		this.reports.answer("abc");
 		assertThat(next("abcd")).isEqualTo(peers("abc"));
 		assertThat(next("abcde")).isEqualTo(peers("abce"));
 		this.reports.answer("d");
-		assertThat(next("abcde")).isNull();
+		assertThat(next("abcde")).isEqualTo(peers("abcd"));
+		assertThat(next("abef")).isNull();
 	}
 
 	@Test
@@ -104,24 +106,26 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void standbyThatIsStillStartingTakesOverFromTheLastVoterAfterHalfOfItsTime() {
-		this.reports.of('a').setLeaving(true).setLeavingMillis(14_999);
+	void lastVoterNeverHandsOverToAStandbyThatIsStillStarting() {
+		this.reports.of('a').setLeaving(true).setLeavingMillis(4_999);
 		this.reports.of('b').setReady(false);
 		assertThat(next("a")).isNull();
-		this.reports.of('a').setLeavingMillis(15_000);
+		this.reports.of('a').setLeavingMillis(60_000);
+		assertThat(next("a")).isNull();
+		this.reports.of('b').setReady(true);
 		assertThat(next("a")).isEqualTo(peers("ab"));
 	}
 
 	@Test
 	void oneLeavingVoterKeepsItsVoteDuringTheCopyToAStandbyForHalfOfItsTime() {
 		this.reports.answer("ab");
-		this.reports.of('c').setLeaving(true).setLeavingMillis(14_999);
+		this.reports.of('c').setLeaving(true).setLeavingMillis(4_999);
 		assertThat(next("abc")).isEqualTo(peers("ab"));
 		this.reports.answer("d");
 		assertThat(next("abc")).isEqualTo(peers("abcd"));
 		assertThat(rules("abc").isRemovalUrgent()).isFalse();
 		assertThat(next("abcd")).isEqualTo(peers("abd"));
-		this.reports.of('c').setLeavingMillis(15_000);
+		this.reports.of('c').setLeavingMillis(5_000);
 		assertThat(rules("abc").isRemovalUrgent()).isTrue();
 		assertThat(next("abc")).isEqualTo(peers("ab"));
 	}
@@ -138,16 +142,6 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void formerVoterKeepsItsPlaceOnlyForAStandbyThatCanTakeTheData() {
-		this.reports.of('a').setLeaving(true).setHasData(true);
-		this.reports.of('b').setLeaving(true).setHasData(true);
-		this.reports.of('c').setFormatLevel(0);
-		assertThat(rules("a").dispensable()).contains((int) 'b');
-		this.reports.of('c').setFormatLevel(1);
-		assertThat(rules("a").dispensable()).isEmpty();
-	}
-
-	@Test
 	void instancesWithOneIdGetNoVoteAndAreNamed() {
 		this.reports.answer("ab");
 		this.reports.of('c').setId('b');
@@ -157,12 +151,10 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void instanceWithOtherDataGetsNoVoteAndIsNamed() {
+	void instanceOfAnotherDataSetIsNotPromoted() {
 		this.reports.answer("a");
 		this.reports.of('b').setDataSet(3);
 		assertThat(next("a")).isNull();
-		assertThat(waitingFor("a")).startsWith("b:1 cannot join this cluster while holding data of another cluster.")
-			.containsSubsequence("download a local backup", "empty data directories", "discards their data");
 	}
 
 }

@@ -2,25 +2,24 @@ package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
-import static io.submarine.cluster.internal.server.voters.SimulatedNetwork.require;
+import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /** One run of a server with a fixed server list. */
-final class SimulatedServer extends SimulatedNode {
+final class ServerListNode extends VoterNode {
 
 	final List<ServerAddress> listed;
 
-	private final SimulatedCluster cluster;
+	private final ServerListCluster cluster;
 
 	private boolean learnedRemoval;
 
@@ -30,8 +29,8 @@ final class SimulatedServer extends SimulatedNode {
 	 */
 	private boolean sawOwnCluster;
 
-	SimulatedServer(SimulatedCluster cluster, ServerAddress address, List<ServerAddress> listed) {
-		super(cluster, address, cluster.disk(address), listed, null);
+	ServerListNode(ServerListCluster cluster, ServerAddress address, List<ServerAddress> listed) {
+		super(cluster, address, cluster.disk(address), listed, null, null);
 		this.cluster = cluster;
 		this.listed = listed;
 	}
@@ -62,7 +61,7 @@ final class SimulatedServer extends SimulatedNode {
 
 	@Override
 	void checkElection() {
-		for (SimulatedServer other : this.cluster.running()) {
+		for (ServerListNode other : this.cluster.running()) {
 			boolean couldKnow = this.listed.contains(other.address) && this.createdNanos - other.createdNanos > 0
 					&& this.cluster.hasBeenReliableSince(this.createdNanos);
 			require(!couldKnow || !other.stored
@@ -137,28 +136,18 @@ final class SimulatedServer extends SimulatedNode {
 	}
 
 	@Override
-	public void lookUp(Consumer<List<ServerAddress>> found) {
-		throw new UnsupportedOperationException("Only an instance does that");
-	}
-
-	@Override
 	public void locate(Map<Integer, ServerAddress> addresses) {
-		throw new UnsupportedOperationException("Only an instance does that");
+		throw new UnsupportedOperationException("Not used with a server list");
 	}
 
 	@Override
 	public void cancelCopy(List<PeerId> newcomers) {
-		throw new UnsupportedOperationException("Only an instance does that");
+		throw new UnsupportedOperationException("Not used with a server list");
 	}
 
 	@Override
-	public void recover(List<Long> replaces) {
-		throw new UnsupportedOperationException("Only an instance does that");
-	}
-
-	@Override
-	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
-		throw new UnsupportedOperationException("Only an instance does that");
+	public void switchDataSet(long dataSet, @Nullable String reason) {
+		throw new UnsupportedOperationException("Not used with a server list");
 	}
 
 	@Override

@@ -1,10 +1,10 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
@@ -15,18 +15,21 @@ import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.database.TakeoverRules;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.DatabaseState.Application;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
-import io.submarine.cluster.internal.server.voters.InstanceState.Application;
+import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Arbiter} for database mode, in which the cluster row names the only data set
- * that may serve. The row may have changed since it was read, so safety does not depend
- * on these decisions alone. A voter also needs a lease, and a takeover checks its
- * conditions again.
+ * Decides which data set an instance runs with in database mode, and when it requests a
+ * takeover. The cluster row names the only data set that may serve. The row may have
+ * changed since it was read, so safety does not depend on these decisions alone. A voter
+ * also needs a lease, and a takeover checks its conditions again.
+ *
+ * @param step the step whose state these rules change and to which they add actions
  */
-record DatabaseArbiter(InstanceStep step) implements Arbiter {
+record DataSetRules(DatabaseStep step) {
 
 	/**
 	 * How long another voter must renew its lease while the leader cannot, before
@@ -40,11 +43,11 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 	}
 
 	/**
-	 * Discards the local data only after the new data set has a reachable leader and a
+	 * Requests a restart into the data set that has replaced the local one, if any, and
+	 * returns whether it did. The local data is discarded only after the new data set has a reachable leader and a
 	 * backup. Until then, the local log is needed if the winner of the takeover crashes.
 	 */
-	@Override
-	public boolean switchesDataSet(Round round) {
+	boolean switchesDataSet(Round round) {
 		Tables tables = status(round).tables();
 		ServerReport serving = servingLeader(round);
 		if (tables == null || serving == null || this.step.dataSet() == 0) {
@@ -58,7 +61,7 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 				|| (hasData && (backup == null || backup.dataSet() != serving.getDataSet()))) {
 			return false;
 		}
-		this.step.actions.add(new Action.SwitchDataSet(serving.getDataSet(), List.of(),
+		this.step.actions.add(new Action.SwitchDataSet(serving.getDataSet(),
 				hasData ? serving.getAddress() + " has taken over the cluster" : null));
 		return true;
 	}
@@ -81,8 +84,11 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 		return tables != null && this.step.dataSet() != 0 && tables.row().dataSet() == this.step.dataSet();
 	}
 
-	@Override
-	public Decision startNode(Round round) {
+	/**
+	 * Starts the Raft node if that is safe, after joining a data set if necessary.
+	 * Proceeds if the node is being started with the existing data set.
+	 */
+	Decision startNode(Round round) {
 		ServerReport serving = servingLeader(round);
 		if (this.step.dataSet() == 0 && this.step.lifecycle.application().isLeaving()) {
 			return Reason.SHUTTING_DOWN.with();
@@ -138,8 +144,11 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 		return status.renewed() || backup == null || backup.isAfter(status.log().position().next());
 	}
 
-	@Override
-	public Decision withoutLeader(Round round) {
+	/**
+	 * Requests a takeover if one is allowed, and returns what this instance is waiting
+	 * for.
+	 */
+	Decision withoutLeader(Round round) {
 		return Decision.all(List.of(checkAddress(round), checkDatabase(round).then(() -> awaitTakeover(round))));
 	}
 
@@ -206,8 +215,10 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 		return unreachable.isEmpty() ? Decision.proceed() : Reason.INSTANCES_UNREACHABLE.with(unreachable);
 	}
 
-	@Override
-	public Decision withLeader(Round round) {
+	/**
+	 * Checks an instance whose data set has a leader, which may be this instance.
+	 */
+	Decision withLeader(Round round) {
 		if (!isCurrent(round) || leadsOldCopy(round)) {
 			return withoutLeader(round);
 		}
@@ -248,19 +259,22 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 		}
 	}
 
-	@Override
-	public boolean holdsElections(Round round) {
+	/**
+	 * Returns whether the Raft node must not become a candidate because its data set has
+	 * been replaced.
+	 */
+	boolean holdsElections(Round round) {
 		return !isCurrent(round);
 	}
 
 	/**
-	 * Decides only after the application has stopped, because a standby may become ready
+	 * Returns whether this instance should exit although no leader has released it. That
+	 * is decided only after the application has stopped, because a standby may become ready
 	 * until then. The last voter waits only for a standby that is being promoted, since
 	 * the final backup preserves the data. A voter without a leader waits for an
 	 * election.
 	 */
-	@Override
-	public boolean mayStopWithoutHandover(Round round) {
+	boolean mayStopWithoutHandover(Round round) {
 		if (this.step.lifecycle.application() != Application.STOPPED) {
 			return false;
 		}
@@ -271,17 +285,17 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 			boolean promotes = !this.step.before.newcomers().isEmpty()
 					|| this.step.actions.stream().anyMatch(Action.ChangeVoters.class::isInstance);
 			boolean late = this.step.now.nanos()
-					- this.step.lifecycle.leavingNanos() >= this.step.settings.stopTimeout().toNanos();
+					- this.step.lifecycle.leavingNanos() >= PromotionSettings.HANDOVER_TIMEOUT.toNanos();
 			boolean informed = round.survey()
 				.answers()
 				.areComplete(
-						Objects.requireNonNullElse(this.step.known.named(), List.<ServerAddress>of())
+						Objects.requireNonNullElse(this.step.known.admitted(), List.<ServerAddress>of())
 							.stream()
 							.filter((other) -> !other.equals(this.step.run.address()))
 							.toList(),
 						round.survey().down(), this.step.lifecycle.leavingNanos(), this.step.now.nanos());
 			boolean copyIsLong = !this.step.before.newcomers().isEmpty()
-					&& this.step.now.nanos() - this.step.leadership.proposedNanos() > InstanceStep.SHORT_COPY_NANOS;
+					&& this.step.now.nanos() - this.step.leadership.proposedNanos() > DatabaseStep.SHORT_COPY_NANOS;
 			return this.step.voters().all().size() == 1
 					&& (round.own().getRenewsLease() || status(round).problem() != null)
 					&& (promotes ? late && copyIsLong : informed);
@@ -290,14 +304,10 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 				|| Objects.requireNonNull(status(round).tables()).row().releasedAt().exists());
 	}
 
-	@Override
-	public Predicate<ServerReport> listed(Round round) {
-		// The reports of instances that have not been admitted never reach the rules.
-		return (report) -> true;
-	}
-
-	@Override
-	public List<ServerAddress> unresponsive(Round round) {
+	/**
+	 * Returns the addresses of the admitted instances that are not responding.
+	 */
+	List<ServerAddress> unresponsive(Round round) {
 		return status(round).admitted()
 			.stream()
 			.map(InstanceRow::address)
@@ -306,26 +316,34 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 			.toList();
 	}
 
-	@Override
-	public long lookUpNanos(boolean stable) {
-		// A lookup only reads the result of the last poll.
-		return 0;
-	}
-
 	/**
-	 * Waits until all instances are ready, so that a release that fails to start leaves a
+	 * Returns whether the reports are enough to decide on a higher format level. The
+	 * leader waits until all instances are ready, so that a release that fails to start leaves a
 	 * backup that the previous release can read.
 	 */
-	@Override
-	public boolean mayRaiseFormatLevel(ServerReports.Answers answers, Map<ServerAddress, ServerReport> reports) {
-		List<ServerAddress> named = this.step.known.named();
-		return named != null && reports.keySet().containsAll(named)
+	boolean mayRaiseFormatLevel(Map<ServerAddress, ServerReport> reports) {
+		List<ServerAddress> admitted = this.step.known.admitted();
+		return admitted != null && reports.keySet().containsAll(admitted)
 				&& reports.values().stream().allMatch(ServerReport::getReady);
 	}
 
-	@Override
-	public Decision mayRecover(VoterStep.RecoveryRequest request) {
-		return Reason.RECOVERY_IS_AUTOMATIC.with();
+	/**
+	 * The input of one decision.
+	 *
+	 * @param reports the recent reports of all instances, including this instance
+	 * @param leader the report of the leader of the local data set, if there is one
+	 * @param led whether this instance is the leader of its data set or knows that leader
+	 */
+	record Round(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader, boolean led) {
+
+		Collection<ServerReport> all() {
+			return this.reports.values();
+		}
+
+		ServerReport own() {
+			return this.survey.answers().own();
+		}
+
 	}
 
 }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,12 +20,12 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.DataSet;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
-import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.DataSet;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
+import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import org.jspecify.annotations.Nullable;
 
-import static io.submarine.cluster.internal.server.voters.SimulatedNetwork.require;
+import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /**
  * One run of a server: the real {@link VoterDriver}, {@link VoterStep} and
@@ -36,7 +35,7 @@ import static io.submarine.cluster.internal.server.voters.SimulatedNetwork.requi
  * is known by its id but not by its data set, acts on the newest voters in its log,
  * changes them by joint consensus, and leads at its start if it is the only voter.
  */
-abstract class SimulatedNode implements VoterHost {
+abstract class VoterNode implements VoterHost {
 
 	private static final DiskMonitor DISK_SPACE = new DiskMonitor(Path.of("data"), 0, () -> 0,
 			(path) -> Long.MAX_VALUE);
@@ -58,22 +57,16 @@ abstract class SimulatedNode implements VoterHost {
 	/** A paused process takes no turn, and does not answer. */
 	boolean paused;
 
-	/** Whether the election timer of this node does not fire. */
-	boolean electsSlowly;
-
 	Duration timeoutExtension = Duration.ZERO;
 
 	List<ServerAddress> others = List.of();
 
 	@Nullable String waitingFor;
 
-	/** The addresses whose connections an attacker redirects, with the actual targets. */
-	Map<ServerAddress, ServerAddress> relays = Map.of();
+	/** The addresses to which a firewall drops the report requests of this server. */
+	List<ServerAddress> blocked = List.of();
 
-	/** The callbacks of the proposals that this leader has not committed yet. */
-	private final Map<Entry, Runnable> proposals = new HashMap<>();
-
-	private final SimulatedNetwork<?> network;
+	private final VoterNetwork<?> network;
 
 	final ServerReports reports;
 
@@ -94,7 +87,7 @@ abstract class SimulatedNode implements VoterHost {
 
 	private boolean leader;
 
-	private @Nullable SimulatedNode following;
+	private @Nullable VoterNode following;
 
 	private int commitIndex;
 
@@ -107,8 +100,8 @@ abstract class SimulatedNode implements VoterHost {
 	/** When this node was last the leader or received a message from one. */
 	private long leaderMillis;
 
-	SimulatedNode(SimulatedNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed,
-			@Nullable InstanceSettings settings) {
+	VoterNode(VoterNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed,
+			@Nullable PromotionSettings settings, @Nullable DatabaseDriver database) {
 		this.network = network;
 		this.address = address;
 		this.disk = disk;
@@ -121,7 +114,7 @@ abstract class SimulatedNode implements VoterHost {
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
 				new VoterDriver.Run(address, listed, false, false, Duration.ofSeconds(1), this.createdNanos, settings),
-				disk.identity, disk.knowsDataNanos != null, this, this.reports, this.loop::add, this.loop::add, network,
+				disk.identity, disk.knowsDataNanos != null, this, database, this.reports, this.loop::add, this.loop::add, network,
 				network.random);
 	}
 
@@ -152,7 +145,7 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	/** Whether the log of this leader gets to a follower that it reaches. */
-	boolean delivers(SimulatedNode follower) {
+	boolean delivers(VoterNode follower) {
 		return true;
 	}
 
@@ -161,23 +154,8 @@ abstract class SimulatedNode implements VoterHost {
 		return 0;
 	}
 
-	/** Returns for how long this server lets a holder trust a lock. */
-	long lockTrustMillis() {
-		return 0;
-	}
-
 	private ServerReport report(long startedMillis) {
-		ServerReport.Builder report = this.driver.report();
-		Disk kept = this.disk.movedAside;
-		if (kept != null && !this.stored) {
-			report.setRestoreDataSet(kept.identity.dataSet())
-				.setRestoreTerm(kept.lastLogId().getTerm())
-				.setRestoreIndex(kept.lastLogId().getIndex());
-		}
-		return report.setStartedMillis(startedMillis)
-			.setFormatLevel(formatLevel())
-			.setLockTrustMillis(lockTrustMillis())
-			.build();
+		return this.driver.report().setStartedMillis(startedMillis).setFormatLevel(formatLevel()).build();
 	}
 
 	void note(String event) {
@@ -196,13 +174,8 @@ abstract class SimulatedNode implements VoterHost {
 			return this.driver.recoveryRefusal(lost);
 		}
 		// The driver would wait for answers in real time.
-		long called = this.network.nanoTime();
-		if (this.disk.identity.instance()) {
-			this.driver.lookUp();
-			decide();
-		}
 		this.driver.askOthers();
-		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos), called);
+		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos));
 	}
 
 	/** Lets the timer, the loop and the Raft node work. */
@@ -259,12 +232,12 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	/** The running node with this id, if this server reaches it. */
-	private @Nullable SimulatedNode node(PeerId id) {
+	private @Nullable VoterNode node(PeerId id) {
 		if (id.getIdx() == this.peer.getIdx()) {
 			return isNodeRunning() ? this : null;
 		}
 		ServerAddress at = addressOf(id);
-		SimulatedNode other = (at != null && this.network.reaches(this.address, at)) ? this.network.servers.get(at)
+		VoterNode other = (at != null && this.network.reaches(this.address, at)) ? this.network.servers.get(at)
 				: null;
 		return (other != null && other.peer.getIdx() == id.getIdx() && other.isNodeRunning()) ? other : null;
 	}
@@ -274,7 +247,7 @@ abstract class SimulatedNode implements VoterHost {
 			this.following = null;
 			this.status = new Status(false, null, this.status.term());
 			Voters voters = this.disk.voters();
-			if (voters != null && !this.holdsElections && !this.electsSlowly && voters.all().contains(this.peer)
+			if (voters != null && !this.holdsElections && voters.all().contains(this.peer)
 					&& !this.network.mishap(2)) {
 				elect(voters);
 			}
@@ -286,13 +259,13 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	private boolean hasLeader() {
-		SimulatedNode last = this.following;
+		VoterNode last = this.following;
 		return last != null && last.leader && last.running && !last.paused && last.node(this.peer) == this
 				&& last.followers().contains(this.peer);
 	}
 
 	private void elect(Voters voters) {
-		List<SimulatedNode> granting = voters.all()
+		List<VoterNode> granting = voters.all()
 			.stream()
 			.map(this::node)
 			.filter((voter) -> voter != null && !voter.leader && !voter.hasLeader()
@@ -302,7 +275,7 @@ abstract class SimulatedNode implements VoterHost {
 			return;
 		}
 		long term = 1 + granting.stream().mapToLong((voter) -> voter.disk.term).max().orElseThrow();
-		for (SimulatedNode voter : granting) {
+		for (VoterNode voter : granting) {
 			require(voter.disk.log.size() >= voter.disk.owed, () -> voter + " votes before it has caught up");
 			voter.disk.term = term;
 		}
@@ -334,7 +307,7 @@ abstract class SimulatedNode implements VoterHost {
 		List<PeerId> alive = new ArrayList<>();
 		List<PeerId> matching = new ArrayList<>();
 		for (PeerId id : followers()) {
-			SimulatedNode follower = node(id);
+			VoterNode follower = node(id);
 			if (follower != null && follower.disk.term > this.disk.term) {
 				this.disk.term = follower.disk.term;
 				stepDown();
@@ -365,7 +338,7 @@ abstract class SimulatedNode implements VoterHost {
 		return append(voters, alive, matching);
 	}
 
-	private void copy(SimulatedNode from) {
+	private void copy(VoterNode from) {
 		require(this.disk.identity.dataSet() == from.disk.identity.dataSet(),
 				() -> this + " gets entries of another data set from " + from);
 		if (this.leader) {
@@ -384,14 +357,9 @@ abstract class SimulatedNode implements VoterHost {
 		DataSet dataSet = this.network.dataSet(this.disk);
 		for (Entry entry : this.disk.log.subList(dataSet.committed.size(), this.disk.log.size())) {
 			if (entry.voters == null) {
-				dataSet.revision = Math.max(dataSet.revision + 1, entry.minRevision);
 				acknowledge(entry, matching.size());
 			}
 			dataSet.committed.add(entry);
-			Runnable committed = this.proposals.remove(entry);
-			if (committed != null) {
-				this.loop.add(committed);
-			}
 		}
 		matching.forEach((id) -> Objects.requireNonNull(node(id)).apply(this.disk.log.size()));
 	}
@@ -499,7 +467,7 @@ abstract class SimulatedNode implements VoterHost {
 		// The others do not wait for an election timeout, and so are quicker than this
 		// node.
 		for (PeerId id : followers()) {
-			SimulatedNode next = node(id);
+			VoterNode next = node(id);
 			if (this.leader && next != null && next != this && (successor == null || successor.equals(next.address))
 					&& !next.holdsElections && next.disk.term <= this.disk.term) {
 				next.copy(this);
@@ -549,13 +517,7 @@ abstract class SimulatedNode implements VoterHost {
 	@Override
 	public Store store() {
 		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
-				(this.appliedWrite != null) ? this.network.storeBytes : 0,
-				(this.appliedWrite != null) ? this.network.dataSet(this.disk).revision : 0);
-	}
-
-	@Override
-	public @Nullable DatabaseDriver database() {
-		return null;
+				(this.appliedWrite != null) ? this.network.storeBytes : 0, 0);
 	}
 
 	@Override
@@ -591,15 +553,6 @@ abstract class SimulatedNode implements VoterHost {
 	@Override
 	public boolean isPortClosed(ServerAddress server) {
 		return false;
-	}
-
-	@Override
-	public void raiseRevision(long revision, Runnable committed) {
-		if (write()) {
-			Entry entry = this.disk.log.get(this.disk.log.size() - 1);
-			entry.minRevision = revision;
-			this.proposals.put(entry, committed);
-		}
 	}
 
 	@Override
