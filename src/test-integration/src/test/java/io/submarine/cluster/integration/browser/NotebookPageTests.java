@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.SampleServers;
 import io.submarine.cluster.integration.processes.TestFolder;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
+@LongFormOnly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NotebookPageTests {
 

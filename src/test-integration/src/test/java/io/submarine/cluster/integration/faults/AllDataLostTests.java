@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.ListeningServerMain;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.WitnessMain;
 import io.submarine.cluster.metadata.MetadataEntry;

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.lock.ClusterLock;

@@ -12,17 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
-import io.submarine.cluster.integration.processes.DatabaseInstanceMain;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.TcpProxy.State;
 import io.submarine.cluster.testing.PostgresServer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static io.submarine.cluster.integration.processes.DatabaseDeployment.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,44 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIf(value = "io.submarine.cluster.testing.PostgresServer#isInstalled",
 		disabledReason = "PostgreSQL is not installed")
-class DatabaseFailuresTests {
-
-	private static final List<String> LEASE = FaultForm.choose(List.of("submarine.cluster.database.lease=10s"),
-			List.of());
-
-	/** The default grace period of Kubernetes. */
-	private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
-
-	private static PostgresServer postgres;
-
-	@RegisterExtension
-	final DatabaseDeployment deployment = new DatabaseDeployment();
-
-	private final InstanceWorkload load = new InstanceWorkload();
-
-	private final String url = postgres.createDatabase();
-
-	private long eventNanos;
-
-	private long tokenBeforeEvent;
-
-	@BeforeAll
-	static void startPostgres() {
-		postgres = PostgresServer.start();
-	}
-
-	@AfterAll
-	static void stopPostgres() {
-		postgres.close();
-	}
-
-	@AfterEach
-	void stopLoad() throws InterruptedException {
-		this.load.stop();
-	}
+class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 
 	@Test
-	@LongFormOnly
 	void rollingUpdateAndScalingKeepEntriesAndLocks() throws IOException {
 		List<Instance> old = startCluster(3);
 		for (Instance instance : old) {
@@ -86,8 +46,7 @@ class DatabaseFailuresTests {
 		stop(servers.subList(0, 2));
 		this.deployment.awaitServers(1);
 		measurePause("scaling from three instances to one", 5);
-		assertLocksKept();
-		assertEntriesKeptWithoutReport();
+		assertUninterrupted();
 	}
 
 	@Test
@@ -278,46 +237,6 @@ class DatabaseFailuresTests {
 		assertEntriesKeptWithoutReport();
 	}
 
-	/**
-	 * Starts servers that each hold a lock, and returns them with the Raft leader first.
-	 */
-	private List<Instance> startCluster(int count) throws IOException {
-		this.load.startHistory();
-		start(count).forEach(Instance::awaitAvailable);
-		this.deployment.awaitServers(count).forEach(this.load::addLockHeldBy);
-		this.load.awaitProgress();
-		beginEvent();
-		return this.deployment.awaitServers(count);
-	}
-
-	private List<Instance> start(int count, String... properties) throws IOException {
-		List<String> all = new ArrayList<>(LEASE);
-		all.addAll(List.of(properties));
-		List<Instance> started = new ArrayList<>();
-		for (int i = 0; i < count; i++) {
-			started.add(this.deployment.start(this.url, all));
-		}
-		started.forEach(this.load::add);
-		return started;
-	}
-
-	private static void stop(List<Instance> instances) {
-		instances.forEach((instance) -> instance.process().beginToTerminate());
-		awaitExit(instances);
-	}
-
-	private static void awaitExit(List<Instance> instances) {
-		instances
-			.forEach((instance) -> assertThat(instance.process().awaitEnd(GRACE_PERIOD)).as("exit code of %s", instance)
-				.hasValue(143));
-	}
-
-	/** Pauses all instances first, so that none of them reacts to the other crashes. */
-	private static void kill(List<Instance> instances) {
-		instances.forEach((instance) -> instance.process().pause());
-		instances.forEach((instance) -> instance.process().kill());
-	}
-
 	private void interruptDatabase(State outage, Duration duration) throws InterruptedException {
 		this.deployment.running().forEach((instance) -> instance.database().set(outage));
 		Thread.sleep(duration.toMillis());
@@ -342,38 +261,6 @@ class DatabaseFailuresTests {
 		}
 	}
 
-	private void beginEvent() {
-		this.eventNanos = System.nanoTime();
-		this.tokenBeforeEvent = this.load.highestToken();
-	}
-
-	private void awaitNewLockHolders() {
-		this.load.awaitAllLocksAcquiredAfter(this.tokenBeforeEvent);
-	}
-
-	private Duration measurePause(String event, int limitSeconds) {
-		this.load.awaitProgress();
-		Duration pause = this.load.longestPause(this.eventNanos);
-		FaultForm.assertWithin(Duration.ofSeconds(limitSeconds), "pause of writes (" + event + ")", 0, pause.toNanos());
-		return pause;
-	}
-
-	private void assertLocksKept() throws IOException {
-		assertThat(this.deployment.logged(DatabaseInstanceMain.LOST)).isEmpty();
-	}
-
-	private void assertEntriesKept() {
-		Instance instance = this.deployment.running().get(0);
-		instance.awaitAvailable();
-		assertThat(this.load.takeLostWrites(instance)).as("lost writes").isEmpty();
-		this.load.checkHistory(instance);
-	}
-
-	private void assertEntriesKeptWithoutReport() {
-		assertEntriesKept();
-		assertThat(dataLossReports()).as("reports of possible data loss").isZero();
-	}
-
 	private void assertReportedLossOfAtMost(Duration window) {
 		assertThat(dataLossReports()).as("reports of possible data loss").isPositive();
 		List<Long> lost = this.load.takeLostWrites(this.deployment.running().get(0))
@@ -385,10 +272,6 @@ class DatabaseFailuresTests {
 		this.load.startHistory();
 		this.load.awaitProgress();
 		assertEntriesKept();
-	}
-
-	private long dataLossReports() {
-		return this.deployment.running().stream().mapToLong((server) -> Long.parseLong(server.call("losses"))).sum();
 	}
 
 }

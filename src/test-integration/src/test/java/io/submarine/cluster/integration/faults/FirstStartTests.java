@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.ServerFaults;
 import org.junit.jupiter.api.Test;
 

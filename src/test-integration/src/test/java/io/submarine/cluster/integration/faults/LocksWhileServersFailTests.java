@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;

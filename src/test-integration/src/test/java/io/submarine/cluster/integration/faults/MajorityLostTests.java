@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.Test;

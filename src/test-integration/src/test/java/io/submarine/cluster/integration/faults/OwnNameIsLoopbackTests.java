@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.ListeningServerMain;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.NetworkNamespaces;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import org.junit.jupiter.api.AfterEach;

@@ -9,6 +9,7 @@ import java.util.List;
 
 import io.submarine.cluster.integration.faults.PartitionMain.Scenario;
 import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.NetworkNamespaces;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import org.jspecify.annotations.Nullable;

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.TestFolder;

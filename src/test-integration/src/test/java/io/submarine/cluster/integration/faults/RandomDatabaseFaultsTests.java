@@ -18,6 +18,7 @@ import io.submarine.cluster.integration.faults.Fault.Trait;
 import io.submarine.cluster.integration.history.HistoryRecorder;
 import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PostgresServer;
 import org.junit.jupiter.api.AfterEach;

@@ -2,6 +2,7 @@ package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
 
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

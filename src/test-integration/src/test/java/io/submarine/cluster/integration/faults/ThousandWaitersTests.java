@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.faults.LockingProcess.Report;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.lock.ClusterLock;

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.util.FileSystemUtils;

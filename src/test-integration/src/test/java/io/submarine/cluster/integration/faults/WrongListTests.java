@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

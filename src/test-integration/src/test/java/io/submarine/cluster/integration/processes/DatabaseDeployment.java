@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.testing.FreePorts;
@@ -82,9 +83,19 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 	/** Starts an instance with a new address and an empty disk, and does not wait. */
 	public Instance start(String url, List<String> properties) throws IOException {
-		Instance instance = new Instance("instance-" + (this.instances.size() + 1), url, properties);
+		Instance instance = new Instance(nextName(), url, properties);
 		this.instances.add(instance);
 		return instance;
+	}
+
+	/** Like {@link #start}, but the new instance receives a copy of an existing disk. */
+	public Instance startWithCopyOfDisk(Instance original, String url, List<String> properties) throws IOException {
+		FileSystemUtils.copyRecursively(file(original.name), file(nextName()));
+		return start(url, properties);
+	}
+
+	private String nextName() {
+		return "instance-" + (this.instances.size() + 1);
 	}
 
 	public List<Instance> running() {
@@ -96,10 +107,15 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	 * available. Returns the servers, starting with the Raft leader.
 	 */
 	public List<Instance> awaitServers(int count) {
+		return awaitServers(count, this::running);
+	}
+
+	/** Queries only the given instances, because a call to a paused instance blocks. */
+	public static List<Instance> awaitServers(int count, Supplier<List<Instance>> candidates) {
 		return await(count + " servers").until(() -> {
 			List<Instance> servers = new ArrayList<>();
 			List<String> voters = List.of();
-			for (Instance instance : running()) {
+			for (Instance instance : candidates.get()) {
 				String status = instance.call("status");
 				if (status.startsWith("LEADER AVAILABLE")) {
 					servers.add(0, instance);
@@ -234,6 +250,11 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 		public void deleteDisk() throws IOException {
 			FileSystemUtils.deleteRecursively(file(this.name));
+		}
+
+		public void replaceDiskWithCopyOf(Instance original) throws IOException {
+			deleteDisk();
+			FileSystemUtils.copyRecursively(file(original.name), file(this.name));
 		}
 
 		/** Kills the instance permanently, and releases everything except its log. */

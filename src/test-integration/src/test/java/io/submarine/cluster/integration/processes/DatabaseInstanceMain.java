@@ -30,6 +30,7 @@ import io.submarine.cluster.metadata.Transaction;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -60,6 +61,9 @@ public class DatabaseInstanceMain {
 
 	/** Printed when the instance loses a lock, followed by the name of the lock. */
 	public static final String LOST = "instance lost the lock ";
+
+	/** Printed when a write fails, followed by the exception. */
+	public static final String WRITE_FAILED = "instance failed to write: ";
 
 	/** The only lock that its holders release voluntarily, which they do after 200 ms. */
 	public static final String BRIEF_LOCK = "brief";
@@ -96,6 +100,18 @@ public class DatabaseInstanceMain {
 		HikariDataSource dataSource = new HikariDataSource();
 		dataSource.setJdbcUrl(environment.getRequiredProperty("spring.datasource.url"));
 		return dataSource;
+	}
+
+	@Bean
+	@ConditionalOnBooleanProperty("never-ready")
+	ApplicationRunner endlessStartup() {
+		return (arguments) -> new CountDownLatch(1).await();
+	}
+
+	@Bean
+	@ConditionalOnBooleanProperty("write-during-startup")
+	ApplicationRunner firstWrite(Cluster cluster) {
+		return (arguments) -> cluster.metadata().put("startup", "written");
 	}
 
 	@Bean
@@ -172,11 +188,15 @@ public class DatabaseInstanceMain {
 					case "keys" -> keys(words.get(1));
 					case "locks" -> heldLocks(words.subList(1, words.size()));
 					case "status" -> status(this.cluster.view());
+					case "waiting" -> String.valueOf(this.server.getObject().voters().waitingFor());
 					case "losses" -> Long.toString(this.server.getObject().dataLossReports());
 					default -> throw new IllegalArgumentException("Unknown command " + words);
 				};
 			}
 			catch (ClusterException ex) {
+				if (!this.stopped && List.of("put", "create").contains(words.get(0))) {
+					System.out.println(WRITE_FAILED + ex);
+				}
 				return (ex instanceof NotAppliedException && words.get(0).equals("put")) ? NOT_APPLIED : FAILED;
 			}
 		}
