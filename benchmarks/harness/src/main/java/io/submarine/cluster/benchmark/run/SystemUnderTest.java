@@ -39,7 +39,6 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
 					base + "PlainClient", List.of("-Xmx4g"));
 			case "product" -> product(benchmarks, name);
-			case "dns" -> product(benchmarks, name, "-Dbenchmark.instances=true");
 			case "secret", "mtls" -> product(benchmarks, name, "-Dbenchmark.security=" + name);
 			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
 		};
@@ -65,13 +64,6 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 		String base = "io.submarine.cluster.benchmark.product.";
 		return new SystemUnderTest("product", benchmarks.resolve("product"), base + "ProductServer",
 				base + "MemberObserver", List.of());
-	}
-
-	/** The product in applications that look each other up in a hosts file. */
-	static SystemUnderTest productUnderAName(Path benchmarks, Path hosts) {
-		String main = "io.submarine.cluster.benchmark.product.NamedInstances";
-		return new SystemUnderTest("product", benchmarks.resolve("product"), main, main,
-				List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0"));
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.benchmark.product;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -10,7 +9,6 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.Message;
-import io.submarine.cluster.benchmark.ProcessorTime;
 import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.benchmark.server.ServerProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
@@ -18,7 +16,6 @@ import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.LinkSettings;
@@ -39,12 +36,8 @@ public final class ProductServer {
 	public static void main(String[] arguments) {
 		ServerAddress self = ServerAddress.parse(arguments[0]);
 		List<ServerAddress> peers = ProductClient.addresses(arguments[1]);
-		boolean instance = Boolean.getBoolean("benchmark.instances");
 		JRaftClusterServer server = new JRaftClusterServer(
-				ServerSettings
-					.builder(ProductClient.CLUSTER, self, instance ? List.of(self) : peers, Path.of(arguments[2]))
-					.instance(instance ? new InstanceSettings(new ServerAddress("instances", 1), peers.size(), "",
-							false, Duration.ZERO, Duration.ofSeconds(9), Duration.ZERO, () -> peers) : null)
+				ServerSettings.builder(ProductClient.CLUSTER, self, peers, Path.of(arguments[2]))
 					.writes(writes())
 					.build(),
 				new TransportSettings(limits(), LinkSettings.DEFAULT, Secured.transport().security(), distance()));
@@ -58,7 +51,7 @@ public final class ProductServer {
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("load", ClientProgram.load(new ProductTarget(client)), "local-reads",
 						(request) -> LocalReads.run(template, request), "heartbeats", new HeartbeatCounter(server),
-						"writes", (request) -> writesSoFar(server.view()), "processor-time", new ProcessorTime()));
+						"writes", (request) -> writesSoFar(server.view())));
 	}
 
 	/** All clients of a benchmark come from one address. */
