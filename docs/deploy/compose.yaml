@@ -1,26 +1,26 @@
-# Runs a cluster on one machine. The instances find each other through DNS. See docs/deploying.md in the Submarine
-# Cluster project.
+# Runs a cluster in database mode on one machine. The instances find each other through PostgreSQL, which also stores
+# backups. See docs/database.md in the Submarine Cluster project.
 #
-# Warning: "docker compose down" loses all data of the cluster.
+# The entries survive "docker compose down", but "docker compose down --volumes" deletes all data.
 #
-# To create the shared secret and start the cluster, run:
-#   echo "WORKBENCH_SECRET=$(openssl rand -base64 32)" > .env
+# To create the database password and start the cluster, run:
+#   echo "DATABASE_PASSWORD=$(openssl rand -hex 32)" > .env
 #   docker compose up -d
 services:
   workbench:
     image: submarine-workbench
     command:
-      # The service name resolves to all running containers. Do not enable submarine.cluster.ephemeral, because a
-      # stopped container disappears from DNS although it may return with the most recent data.
-      - --submarine.server.addr=dns:workbench
-      # How long a server that is shutting down waits for another instance to replace it. This restores Spring Boot's
-      # default, because the sample application configures a shorter timeout.
-      - --spring.lifecycle.timeout-per-shutdown-phase=30s
+      - --submarine.server.addr=database:workbench
     environment:
-      SUBMARINE_CLUSTER_SECURITY_SECRET: ${WORKBENCH_SECRET:?put a long random secret into the file .env}
+      SPRING_DATASOURCE_URL: jdbc:postgresql://database/workbench
+      SPRING_DATASOURCE_USERNAME: workbench
+      SPRING_DATASOURCE_PASSWORD: ${DATABASE_PASSWORD:?put a long random password into the file .env}
+    # Compose starts the database first and stops it last, so that the last server can store its final backup.
+    depends_on:
+      database: {condition: service_healthy}
     deploy:
-      # You can run any number of instances except zero. Up to three instances become servers, which store the data. You
-      # need three servers to tolerate the failure of one.
+      # You can run any number of instances, including zero. With three or more, the crash of one instance does not
+      # affect the locks of the other instances.
       replicas: 3
       resources:
         limits: {memory: 1g}
@@ -33,4 +33,21 @@ services:
       # interface, because anyone who can open the sample application can run programs in the container.
       - "127.0.0.1::8080"
     restart: unless-stopped
-    stop_grace_period: 60s
+    # Docker's default of ten seconds can interrupt the final backup.
+    stop_grace_period: 30s
+  database:
+    image: postgres:17
+    environment:
+      POSTGRES_DB: workbench
+      POSTGRES_USER: workbench
+      POSTGRES_PASSWORD: ${DATABASE_PASSWORD:?put a long random password into the file .env}
+    healthcheck:
+      # Uses TCP, because the temporary server that initializes the database already responds on the Unix socket.
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=workbench]
+      interval: 2s
+      retries: 30
+    volumes:
+      - database:/var/lib/postgresql/data
+    restart: unless-stopped
+volumes:
+  database:

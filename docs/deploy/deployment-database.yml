@@ -30,7 +30,7 @@ spec:
     matchLabels: {app: workbench}
   template:
     metadata:
-      labels: {app: workbench, cluster: workbench, web: workbench}
+      labels: {app: workbench, web: workbench}
     spec:
       # Optional. Spreads the pods of each release over different nodes, so that a node failure affects only one server.
       topologySpreadConstraints:

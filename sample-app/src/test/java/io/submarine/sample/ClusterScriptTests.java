@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests the script {@code cluster} with a Java command that only prints its arguments. An
- * instance that uses DNS discovery exits immediately, because it would never be ready.
+ * instance in database mode exits immediately, because it would never be ready.
  */
 class ClusterScriptTests {
 
@@ -27,7 +27,8 @@ class ClusterScriptTests {
 			#!/usr/bin/env bash
 			[ "$1" != -version ] || { echo 'version "17"'; exit; }
 			echo "$@"
-			[[ "$*" != *ephemeral=true* ]] || exit
+			[[ "$*" != *org.h2.tools.Server* ]] || echo 'TCP server running'
+			[[ "$*" != *addr=database:*data-dir=* ]] || exit
 			exec -a "java $*" sleep 60
 			""";
 
@@ -68,16 +69,12 @@ class ClusterScriptTests {
 		build("one");
 		start();
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
-		ProcessHandle interpreter = ProcessHandle
-			.of(Long.parseLong(Files.readAllLines(this.app.resolve(".cluster/interp.pid")).get(0)))
-			.orElseThrow();
+		ProcessHandle interpreter = process("interp");
 		assertThat(run(2, "roll")).contains("Run 'scale 3' first");
 		assertThat(run(2, "scale", "0")).contains("from 1 to 8");
-		assertThat(this.app.resolve(".cluster/hosts")).doesNotExist();
+		assertThat(this.app.resolve(".cluster/instances")).doesNotExist();
 		assertThat(interpreter.isAlive()).isTrue();
 
-		// On other systems, the script would first require additional loopback addresses.
-		install("uname", "#!/usr/bin/env bash\necho Linux\n");
 		assertThat(run(1, "scale", "1")).contains("It will be stopped", "Stopping interpreter", "The data is kept");
 		assertThat(interpreter.isAlive()).isFalse();
 		assertThat(listed).exists();
@@ -98,19 +95,29 @@ class ClusterScriptTests {
 	}
 
 	@Test
-	void interpreterFindsInstancesByTheirNameAndStopDeletesOnlyTheirData() throws Exception {
+	void databaseModeRunsALoopbackDatabaseThatStopDeletesWithTheInstances() throws Exception {
 		build("one");
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
 		Path instance = Files.createDirectories(this.app.resolve(".cluster/instance-1"));
-		Path hosts = Files.writeString(this.app.resolve(".cluster/hosts"), "127.0.0.11 workbench-cluster\n");
+		Path tables = Files.createDirectories(this.app.resolve(".cluster/database"));
+		Path numbers = Files.writeString(this.app.resolve(".cluster/instances"), "1\n");
 		start();
 		assertThat(this.app.resolve(".cluster/interp.log")).content()
-			.contains("-Djdk.net.hosts.file=" + hosts, "--submarine.server.addr=dns:workbench-cluster");
+			.contains("--submarine.server.addr=database:workbench", "--spring.datasource.url=jdbc:h2:tcp://127.0.0.1:");
+		assertThat(run(0, "logs", "db")).contains("-Dh2.bindAddress=127.0.0.1", "-baseDir " + tables);
+		ProcessHandle database = process("db");
 		assertThat(run(2, "grow")).contains("Use 'scale'");
-		run("stop");
+		assertThat(run(0, "stop")).containsSubsequence("Stopping interpreter", "Stopping database");
+		assertThat(database.isAlive()).isFalse();
+		assertThat(tables).doesNotExist();
 		assertThat(instance).doesNotExist();
-		assertThat(hosts).doesNotExist();
+		assertThat(numbers).doesNotExist();
 		assertThat(listed).exists();
+	}
+
+	private ProcessHandle process(String name) throws IOException {
+		String pid = Files.readAllLines(this.app.resolve(".cluster/" + name + ".pid")).get(0);
+		return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
 	}
 
 	private void install(String command, String script) throws IOException {

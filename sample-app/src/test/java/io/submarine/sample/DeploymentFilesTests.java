@@ -118,72 +118,20 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void nameOfTheDeploymentListsAllOfItsPodsAndNoOthers() throws IOException {
-		List<Map<String, Object>> documents = documents("deployment.yml");
-		assertThat(documents).extracting((document) -> document.get("kind"))
-			.containsExactly("Service", "Service", "PodDisruptionBudget", "Deployment");
-		Map<String, Object> service = documents.get(0);
-		Map<String, Object> deployment = documents.get(3);
-		assertThat(documents).allMatch((document) -> selects(document, deployment));
-		assertThat(at(service, "spec")).containsEntry("clusterIP", "None")
-			.containsEntry("publishNotReadyAddresses", true);
-		assertThat(at(at(service, "spec"), "selector")).as("pods from before the starter have these labels")
-			.doesNotContainKeys("app", "web");
-		assertThat(arguments(deployment)).contains(
-				"--submarine.server.addr=dns:%s.$(POD_NAMESPACE).svc".formatted(at(service, "metadata").get("name")),
-				"--submarine.cluster.zone=$(NODE_NAME)");
-		assertThat(list(container(deployment), "env")).extracting(
-				(variable) -> variable.get("name") + "=" + at(at(variable, "valueFrom"), "fieldRef").get("fieldPath"))
-			.containsExactly("POD_NAMESPACE=metadata.namespace", "NODE_NAME=spec.nodeName");
-	}
-
-	@Test
-	void deploymentHasTheImageSecretProbesAndRestrictionsOfTheStatefulSet() throws IOException {
-		List<Map<String, Object>> listed = documents("kubernetes.yml");
-		List<Map<String, Object>> named = documents("deployment.yml");
-		for (String key : List.of("image", "ports", "startupProbe", "livenessProbe", "readinessProbe", "lifecycle",
-				"securityContext", "volumeMounts")) {
-			assertThat(container(named.get(3))).containsEntry(key, container(listed.get(3)).get(key));
-		}
-		assertThat(named.subList(1, 3)).isEqualTo(listed.subList(1, 3));
-		assertThat(arguments(named.get(3))).containsAll(arguments(listed.get(3)).stream()
-			.filter((argument) -> !argument.matches(".*\\.(addr|self|role|bind-address)=.*"))
-			.toList());
-		Map<String, Object> pod = at(template(named.get(3)), "spec");
-		Map<String, Object> server = at(template(listed.get(3)), "spec");
-		assertThat(pod).containsEntry("securityContext", server.get("securityContext"));
-		assertThat(list(pod, "volumes")).containsAll(list(server, "volumes"))
-			.contains(Map.of("name", "data", "emptyDir", Map.of()));
-	}
-
-	@Test
-	void podsOfTheDeploymentAreSpreadAndHaveTimeToHandTheirVotesOn() throws IOException {
-		Map<String, Object> deployment = documents("deployment.yml").get(3);
-		Map<String, Object> pod = at(template(deployment), "spec");
-		assertThat(at(at(at(deployment, "spec"), "strategy"), "rollingUpdate")).containsEntry("maxUnavailable", 0);
-		assertThat(arguments(deployment)).contains("--spring.lifecycle.timeout-per-shutdown-phase=75s")
-			.noneMatch((argument) -> argument.contains("submarineCluster"));
-		int pause = (int) at(at(at(container(deployment), "lifecycle"), "preStop"), "sleep").get("seconds");
-		assertThat((int) pod.get("terminationGracePeriodSeconds")).isGreaterThan(pause + 75);
-		assertThat(list(pod, "topologySpreadConstraints").get(0)).containsEntry("topologyKey", "kubernetes.io/hostname")
-			.containsEntry("whenUnsatisfiable", "ScheduleAnyway");
-		assertThat(list(pod, "tolerations")).hasSize(2)
-			.allMatch((toleration) -> (int) toleration.get("tolerationSeconds") < 60);
-	}
-
-	@Test
-	void databaseDeploymentHasTheSameNamesAndNeedsOnlyADataSource() throws IOException {
-		List<Map<String, Object>> dns = documents("deployment.yml");
+	void databaseDeploymentMatchesTheStatefulSetAndNeedsOnlyADataSource() throws IOException {
+		List<Map<String, Object>> stateful = documents("kubernetes.yml");
 		List<Map<String, Object>> documents = documents("deployment-database.yml");
-		assertThat(documents).hasSize(2).first().isEqualTo(dns.get(1));
+		assertThat(documents).hasSize(2).first().isEqualTo(stateful.get(1));
 		Map<String, Object> deployment = documents.get(1);
 		assertThat(documents).allMatch((document) -> selects(document, deployment));
-		assertThat(at(deployment, "metadata")).isEqualTo(at(dns.get(3), "metadata"));
-		assertThat(at(template(deployment), "metadata")).isEqualTo(at(template(dns.get(3)), "metadata"));
+		assertThat(at(deployment, "metadata")).isEqualTo(at(stateful.get(3), "metadata"));
+		assertThat(at(template(deployment), "metadata")).isEqualTo(at(template(stateful.get(3)), "metadata"));
 		for (String key : List.of("name", "image", "ports", "readinessProbe", "securityContext")) {
-			assertThat(container(deployment)).containsEntry(key, container(dns.get(3)).get(key));
+			assertThat(container(deployment)).containsEntry(key, container(stateful.get(3)).get(key));
 		}
-		assertThat(at(template(deployment), "spec")).doesNotContainKeys("volumes", "terminationGracePeriodSeconds");
+		assertThat(at(template(deployment), "spec")).containsEntry("securityContext",
+				at(template(stateful.get(3)), "spec").get("securityContext"))
+			.doesNotContainKeys("volumes", "terminationGracePeriodSeconds");
 		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
 			.containsExactly("--submarine.server.addr=database:workbench");
 		assertThat(list(container(deployment), "env")).extracting((variable) -> {
@@ -201,23 +149,37 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void containersOfComposeShareANameButNoDiskAndMayReturn() throws IOException {
-		Map<String, Object> service = at(at(documents("compose.yaml").get(0), "services"), "workbench");
-		assertThat(service).containsEntry("image", container(documents("deployment.yml").get(3)).get("image"))
+	void composeInstancesShareADatabaseButNoDataDirectory() throws IOException {
+		Map<String, Object> services = at(documents("compose.yaml").get(0), "services");
+		Map<String, Object> service = at(services, "workbench");
+		assertThat(service).containsEntry("image", container(documents("kubernetes.yml").get(3)).get("image"))
+			.containsEntry("command", List.of("--submarine.server.addr=database:workbench"))
 			.containsEntry("volumes", List.of("/data"))
 			.containsEntry("ports", List.of("127.0.0.1::8080"))
-			.containsEntry("stop_grace_period", "60s")
 			.doesNotContainKey("container_name");
-		assertThat(service.get("command").toString()).contains("--submarine.server.addr=dns:workbench,")
-			.doesNotContain("ephemeral");
-		assertThat(at(service, "environment")).containsOnlyKeys("SUBMARINE_CLUSTER_SECURITY_SECRET");
+		Map<String, Object> database = at(at(services, "database"), "environment");
+		assertThat(at(service, "environment"))
+			.containsEntry("SPRING_DATASOURCE_URL", "jdbc:postgresql://database/" + database.get("POSTGRES_DB"))
+			.containsEntry("SPRING_DATASOURCE_USERNAME", database.get("POSTGRES_USER"))
+			.containsEntry("SPRING_DATASOURCE_PASSWORD", database.get("POSTGRES_PASSWORD"));
+	}
+
+	@Test
+	void composeDatabaseOutlivesTheInstancesAndPublishesNoPort() throws IOException {
+		Map<String, Object> compose = documents("compose.yaml").get(0);
+		assertThat(at(at(compose, "services"), "workbench")).containsEntry("stop_grace_period", "30s")
+			.containsEntry("depends_on", Map.of("database", Map.of("condition", "service_healthy")));
+		assertThat(at(at(compose, "services"), "database")).containsKey("healthcheck")
+			.containsEntry("volumes", List.of("database:/var/lib/postgresql/data"))
+			.doesNotContainKey("ports");
+		assertThat(at(compose, "volumes")).containsKey("database");
 	}
 
 	@Test
 	void propertiesThatAreSetExist() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
-		for (String file : List.of("deployment.yml", "deployment-database.yml", "compose.yaml", "kubernetes.yml",
+		for (String file : List.of("deployment-database.yml", "compose.yaml", "kubernetes.yml",
 				"kubernetes-clients.yml", "Dockerfile", "submarine-workbench.service")) {
 			PROPERTY.matcher(Files.readString(FILES.resolve(file)))
 				.results()

@@ -40,12 +40,6 @@ class InterpreterCommand {
 			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.",
 			"spring.datasource.");
 
-	/**
-	 * System properties that affect DNS resolution. They are passed on to the
-	 * interpreter, which might otherwise be unable to find the servers.
-	 */
-	private static final List<String> NAME_LOOK_UP = List.of("jdk.net.hosts.file", "sun.net.inetaddr.ttl");
-
 	private static final String JSON = "SPRING_APPLICATION_JSON";
 
 	private final InterpreterSettings settings;
@@ -86,7 +80,7 @@ class InterpreterCommand {
 	}
 
 	/**
-	 * Returns the server addresses to pass to the interpreter. With DNS discovery and in
+	 * Returns the server addresses to pass to the interpreter. In
 	 * database mode, this is the configured name instead of the current addresses,
 	 * because the set of servers changes over time.
 	 */
@@ -94,7 +88,7 @@ class InterpreterCommand {
 		List<String> configured = Binder.get(this.environment)
 			.bind(property, Bindable.listOf(String.class))
 			.orElseGet(List::of);
-		if (configured.size() == 1 && configured.get(0).strip().matches("(?i)(dns|database):.*")) {
+		if (configured.size() == 1 && configured.get(0).strip().matches("(?i)database:.*")) {
 			return configured.get(0);
 		}
 		return cluster.view().servers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));
@@ -112,9 +106,6 @@ class InterpreterCommand {
 						// not matter, because the code of notes runs in a separate
 						// process.
 						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-		NAME_LOOK_UP.stream()
-			.filter((name) -> System.getProperty(name) != null)
-			.forEach((name) -> command.add("-D%s=%s".formatted(name, System.getProperty(name))));
 		File source = new ApplicationHome(SampleApplication.class).getSource();
 		command.addAll((source != null && source.isFile()) ? List.of("-jar", source.getPath())
 				: List.of("-cp", System.getProperty("java.class.path"), SampleApplication.class.getName()));

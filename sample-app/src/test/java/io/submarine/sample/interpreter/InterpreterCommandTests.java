@@ -35,8 +35,8 @@ class InterpreterCommandTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "submarine.server.addr", "submarine.server.addr[0]" })
-	void interpreterGetsTheDnsNameInsteadOfThePresentVoters(String property) {
-		MockEnvironment environment = new MockEnvironment().withProperty(property, "dns:workbench:7070");
+	void interpreterReceivesTheDatabaseAddressInsteadOfTheCurrentServers(String property) {
+		MockEnvironment environment = new MockEnvironment().withProperty(property, "database:workbench");
 		InterpreterSettings settings = Binder.get(environment)
 			.bindOrCreate("sample.interpreter", InterpreterSettings.class);
 		Cluster cluster = mock(Cluster.class);
@@ -44,7 +44,7 @@ class InterpreterCommandTests {
 		List<String> command = new InterpreterCommand(settings, environment)
 			.of(cluster, new InterpreterStart("group", "10.0.0.1:7070", "start", 1))
 			.command();
-		assertThat(command).contains("--submarine.server.addr=dns:workbench:7070",
+		assertThat(command).contains("--submarine.server.addr=database:workbench",
 				"--spring.profiles.active=interpreter");
 	}
 
