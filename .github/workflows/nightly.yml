@@ -10,8 +10,19 @@ permissions:
 
 jobs:
   long-faults:
+    name: long-faults (${{ matrix.part }})
     runs-on: ubuntu-latest
     timeout-minutes: 360
+    # GitHub limits a job to six hours, which is less than the combined timeouts of the test modules.
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - part: processes
+            options: -pl src/test-integration -am -Dtest='io/submarine/cluster/integration/**/*Tests'
+          # Other modules depend on src/test-integration, so this part runs the short form of its tests.
+          - part: other
+            options: -Dfaults.long=false
     # .ci/run installs Debian's packages, as root. Tests of partitions and full disks need --privileged
     # for network namespaces and mounts, and --init reaps the processes that tests kill.
     container:
@@ -35,13 +46,16 @@ jobs:
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - run: .ci/run --install-only
-      - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults
+      - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults ${{ matrix.options }}
+      - name: Check that the process tests have run
+        run: grep -q '<testcase ' src/test-integration/target/surefire-reports/TEST-*.DatabaseFailuresTests.xml
       - run: .ci/try-it --all
+        if: matrix.part == 'other'
       - name: Keep reports and logs
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: reports
+          name: reports-${{ matrix.part }}
           retention-days: 14
           path: |
             **/target/surefire-reports
