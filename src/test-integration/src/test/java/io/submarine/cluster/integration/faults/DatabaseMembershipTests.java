@@ -152,12 +152,13 @@ class DatabaseMembershipTests extends DatabaseClusterUnderLoad {
 	void allInstancesCanShareOneCertificate(@TempDir Path directory) throws IOException {
 		Path store = directory.resolve("instances.p12");
 		List<String> keytool = List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-				"-genkeypair", "-keyalg", "EC", "-dname", "CN=instance", "-ext", "san=ip:127.0.0.1", "-keystore",
+				"-genkeypair", "-keyalg", "EC", "-dname", "CN=instance", "-ext", "san=dns:servers.test", "-keystore",
 				store.toString(), "-storepass", "password");
 		assertThat(OwnedProcess.start(keytool, directory, directory.resolve("keytool.log"))
 			.awaitEnd(ClusterProcesses.LIMIT)).hasValue(0);
 		String bundle = "spring.ssl.bundle.jks.cluster.";
 		String[] properties = { "submarine.cluster.security.mode=mtls", "submarine.cluster.security.ssl.bundle=cluster",
+				"submarine.cluster.security.ssl.server-names=servers.test",
 				bundle + "keystore.location=" + store.toUri(), bundle + "keystore.password=password",
 				bundle + "truststore.location=" + store.toUri(), bundle + "truststore.password=password" };
 		List<Instance> old = startCluster(2, properties);
