@@ -41,9 +41,6 @@ submarine:
     local-state:
       # The scheduled check is meant to run on every server, and the sample stores nothing in HTTP sessions.
       ignore: scheduled:serverListeners.checkRuns, http-sessions
-    metadata:
-      # Allows a single transaction to replace all 100 paragraphs of a note, which takes 100 deletes and 100 puts.
-      max-transaction-operations: 256
 
 sample:
   # Additional origins whose pages may call this server, such as https://notes.example. Set this if users reach the

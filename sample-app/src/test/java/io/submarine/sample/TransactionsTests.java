@@ -104,7 +104,7 @@ class TransactionsTests {
 			.mapToObj((i) -> "{\"get\":{\"key\":\"k%s\"}}".formatted(i))
 			.collect(Collectors.joining(","));
 		JsonNode problem = problem(this.server.post("/api/transactions", "{\"success\":[" + operations + "]}"), 413);
-		assertThat(problem.get("detail").asString()).contains("submarine.cluster.metadata.max-transaction-operations");
+		assertThat(problem.get("detail").asString()).contains("257 operations", "limit of 256");
 	}
 
 	@Test

@@ -36,8 +36,8 @@ class InterpreterCommand {
 	 * security settings and user passwords. They are passed in an environment variable,
 	 * because every user of the machine can read command-line arguments.
 	 */
-	private static final List<String> SHARED = List.of("submarine.cluster.security.", "workbench.cluster.security.",
-			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.",
+	private static final List<String> SHARED = List.of("submarine.cluster.security.",
+			"submarine.cluster.environment", "sample.access.", "spring.ssl.",
 			"spring.datasource.");
 
 	private static final String JSON = "SPRING_APPLICATION_JSON";

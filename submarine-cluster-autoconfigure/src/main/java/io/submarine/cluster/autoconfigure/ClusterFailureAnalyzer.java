@@ -63,8 +63,15 @@ final class ClusterFailureAnalyzer implements FailureAnalyzer {
 	}
 
 	private static String action(ServerStartException failure) {
-		return failure.cluster().equals(ClusterName.WORKBENCH.cluster())
-				? failure.action().replace("submarine.", "workbench.") : failure.action();
+		String action = failure.action();
+		if (failure.cluster().equals(ClusterName.WORKBENCH.cluster())) {
+			// The server always uses the property names of the submarine cluster.
+			action = action.replace(ClusterName.SUBMARINE.addressProperty(), ClusterName.WORKBENCH.addressProperty());
+			for (String name : WorkbenchClusterProperties.NAMES) {
+				action = action.replace(ClusterName.SUBMARINE.property(name), ClusterName.WORKBENCH.property(name));
+			}
+		}
+		return action;
 	}
 
 }

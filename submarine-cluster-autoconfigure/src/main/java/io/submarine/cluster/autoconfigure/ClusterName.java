@@ -1,17 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * The clusters that an instance can belong to, each with the names of its configuration
@@ -21,7 +11,7 @@ enum ClusterName {
 
 	SUBMARINE("submarine-server", "submarine.server.addr", ClusterProperties.PREFIX),
 
-	WORKBENCH("workbench-server", "workbench.server.addr", "workbench.cluster");
+	WORKBENCH("workbench-server", "workbench.server.addr", WorkbenchClusterProperties.PREFIX);
 
 	/**
 	 * Name of an internal property that marks a cluster as configured.
@@ -55,8 +45,13 @@ enum ClusterName {
 		return this.prefix;
 	}
 
+	/**
+	 * Returns the full name under which a property is set for this cluster. Most
+	 * properties are shared, so their names are the same for both clusters.
+	 */
 	String property(String name) {
-		return this.prefix + "." + name;
+		boolean separate = WorkbenchClusterProperties.NAMES.contains(name) || name.equals(ISOLATED);
+		return (separate ? this.prefix : ClusterProperties.PREFIX) + "." + name;
 	}
 
 	/**
@@ -78,61 +73,40 @@ enum ClusterName {
 	 * method because it is cheaper than binding all properties with {@link #bind}.
 	 */
 	boolean isEnabled(Environment environment) {
-		return binder(environment).bind(property("enabled"), Boolean.class).orElse(true);
+		return Binder.get(environment)
+			.bind(property("enabled"), Boolean.class)
+			.orElseGet(() -> this == SUBMARINE || SUBMARINE.isEnabled(environment));
 	}
 
 	ClusterProperties bind(Environment environment) {
 		new PropertyCheck(environment).rejectMistakes(this);
-		return binder(environment).bindOrCreate(this.prefix, ClusterProperties.class);
+		ClusterProperties shared = Binder.get(environment)
+			.bindOrCreate(ClusterProperties.PREFIX, ClusterProperties.class);
+		return (this == WORKBENCH) ? bindWorkbench(environment, shared) : shared;
 	}
 
-	/**
-	 * Returns a binder for this cluster's properties. The workbench cluster inherits the
-	 * properties that it does not set from the submarine cluster, with three exceptions.
-	 * It never inherits {@code restore-from} or the port in {@code bind-address}, and it
-	 * does not inherit {@code self} if that address is only valid in the submarine
-	 * cluster.
-	 */
-	private Binder binder(Environment environment) {
-		List<ConfigurationPropertySource> sources = new ArrayList<>();
-		ConfigurationPropertySources.get(environment).forEach(sources::add);
-		if (this == WORKBENCH) {
-			String self = Binder.get(environment).bind(SUBMARINE.property("self"), String.class).orElse("");
-			boolean foreign = SUBMARINE.isWanted(environment) && !isListed(environment, self);
-			List<ConfigurationPropertySource> inherited = sources.stream()
-				.map((source) -> inherited(source, foreign))
-				.toList();
-			sources.add(new MapConfigurationPropertySource(bindHostOfSubmarine(environment)));
-			sources.addAll(inherited);
+	private ClusterProperties bindWorkbench(Environment environment, ClusterProperties shared) {
+		String self = shared.self();
+		String bind = shared.bindAddress();
+		if (SUBMARINE.isWanted(environment)) {
+			// The servers of the two clusters cannot use the same port.
+			if (self != null && !isListed(environment, self)) {
+				self = null;
+			}
+			if (bind != null && ServerAddresses.hasPort(bind)) {
+				bind = bind.strip().replaceAll("^\\[|]?:\\d+$", "");
+			}
 		}
-		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
-	}
-
-	/**
-	 * Returns the bind address that the workbench cluster inherits if the submarine
-	 * cluster's bind address has a port. Two servers cannot listen on the same port.
-	 */
-	private static Map<String, Object> bindHostOfSubmarine(Environment environment) {
-		String bind = Binder.get(environment).bind(SUBMARINE.property("bind-address"), String.class).orElse("");
-		return (ServerAddresses.hasPort(bind) && SUBMARINE.isWanted(environment))
-				? Map.of(WORKBENCH.property("bind-address"), bind.strip().replaceAll("^\\[|]?:\\d+$", "")) : Map.of();
-	}
-
-	private static ConfigurationPropertySource inherited(ConfigurationPropertySource source, boolean withoutSelf) {
-		ConfigurationPropertyName own = ConfigurationPropertyName.of(WORKBENCH.prefix);
-		ConfigurationPropertyName other = ConfigurationPropertyName.of(SUBMARINE.prefix);
-		return (name) -> (!own.isAncestorOf(name) || name.equals(own.append("restore-from"))
-				|| (withoutSelf && name.equals(own.append("self")))) ? null
-						: source.getConfigurationProperty(other.append(name.subName(own.getNumberOfElements())));
+		return WorkbenchClusterProperties.of(environment).applyTo(shared, self, bind);
 	}
 
 	private boolean isListed(Environment environment, String self) {
 		if (ServerAddresses.databaseName(environment, this.addressProperty) != null) {
 			// In database mode, inherit 'self' only if it has no port. The instance
 			// has the same host in both clusters, but a different port.
-			return StringUtils.hasText(self) && !ServerAddresses.hasPort(self);
+			return !ServerAddresses.hasPort(self);
 		}
-		return StringUtils.hasText(self) && ServerAddresses.read(environment, this.addressProperty)
+		return ServerAddresses.read(environment, this.addressProperty)
 			.contains(ServerAddresses.parse(SUBMARINE.property("self"), self));
 	}
 

@@ -13,7 +13,8 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties for a cluster. Advanced settings that have no property are in
+ * Configuration properties for a cluster. The integrations declare their properties in
+ * separate records. Advanced settings that have no property are in
  * {@link ClusterOptions}.
  *
  * @param enabled Whether this instance takes part in the cluster.
@@ -71,29 +72,22 @@ import org.springframework.util.unit.DataSize;
  * within the running application, unless the other servers cannot work without its disk.
  * Defaults to 5 seconds or seven times the election timeout, whichever is longer.
  * @param heartbeatInterval Interval at which this instance sends heartbeats to the
- * cluster.
+ * cluster. Defaults to one third of the heartbeat timeout.
  * @param heartbeatTimeout Time without a heartbeat after which the cluster removes a
- * member and releases its locks. Should be at least three times the heartbeat interval.
- * @param caches Names of the local Spring caches to invalidate across the cluster. When
- * an instance updates or evicts an entry in one of these caches, the entry is evicted on
- * all other instances.
+ * member and releases its locks. If you set the heartbeat interval, the timeout should be
+ * at least three times as long.
  * @param database Settings for database mode.
  * @param member Identity and address with which a client registers as a member.
- * @param springCloud Integration with Spring Cloud service discovery.
  * @param feed Retention limits of the change feed.
  * @param server Resource limits of a server.
  * @param events Settings for cluster events.
  * @param topics Settings for topics, which deliver messages without storing them.
- * @param stomp Settings for sharing Spring's simple STOMP broker between instances.
  * @param jobs Settings for scheduled jobs that run on only one instance.
- * @param client Settings for the connection from this instance to the cluster.
  * @param metadata Limits of the key-value store.
  * @param retryQueue Settings for the retry queue, which holds submitted changes until
  * they are committed.
- * @param web Settings that HTTP sessions, STOMP messages and rate limits have in common.
- * @param sessions Settings for HTTP sessions.
- * @param rateLimits Settings for rate limits with Bucket4j.
- * @param localState Settings for the report of state that is local to each instance.
+ * @param sessions Size limits for HTTP sessions.
+ * @param rateLimits Size limit for the buckets of rate limits.
  * @param security Authentication between instances.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
@@ -103,13 +97,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
 		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
 		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
-		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches,
-		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue SpringCloud springCloud,
-		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics,
-		@DefaultValue Stomp stomp, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
-		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits, @DefaultValue LocalState localState,
+		@Nullable Duration stallTimeout, @Nullable Duration heartbeatInterval,
+		@DefaultValue("9s") Duration heartbeatTimeout,
+		@DefaultValue Database database, @DefaultValue Member member,
+		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Jobs jobs,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
 		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
@@ -118,6 +111,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		self = StringUtils.hasText(self) ? self : null;
 		zone = StringUtils.hasText(zone) ? zone : null;
 		environment = StringUtils.hasText(environment) ? environment : null;
+	}
+
+	Duration effectiveHeartbeatInterval() {
+		return (this.heartbeatInterval != null) ? this.heartbeatInterval : this.heartbeatTimeout.dividedBy(3);
 	}
 
 	enum Role {
@@ -173,27 +170,6 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Integration with Spring Cloud service discovery.
-	 *
-	 * @param enabled Whether to expose cluster members as Spring Cloud service instances
-	 * when Spring Cloud is on the class path.
-	 * @param shutdownDelay Time for which an instance keeps serving requests during
-	 * shutdown after it has deregistered from the cluster. The delay gives callers time
-	 * to stop sending requests to the instance.
-	 */
-	record SpringCloud(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
-
-		SpringCloud {
-			if (shutdownDelay.isNegative()) {
-				throw new ClusterStartException(
-						"%s.spring-cloud.shutdown-delay is %s, but must not be negative.".formatted(PREFIX, shutdownDelay),
-						"Set the property to a positive duration, or to 0 to shut down without a delay.");
-			}
-		}
-
-	}
-
-	/**
 	 * Retention limits of the change feed, from which watches and event listeners catch
 	 * up after they were disconnected. The values configured on the Raft leader apply to
 	 * the whole cluster.
@@ -218,8 +194,6 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param maxConnectionsPerAddress Maximum number of connections that a server accepts
 	 * from a single IP address. Instances behind the same NAT gateway share this limit.
 	 * Connections from other servers are not counted.
-	 * @param maxPendingWrites Maximum number of pending writes on the Raft leader. When
-	 * the limit is reached, the leader rejects further writes.
 	 * @param maxPendingWriteSize Maximum total size of the pending writes on the Raft
 	 * leader. Defaults to one sixteenth of the leader's maximum heap size, up to 64MB.
 	 * @param snapshotLogSize Size of the Raft log at which a server writes a snapshot
@@ -227,7 +201,7 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * snapshot is larger, that size is used instead.
 	 */
 	record Server(@DefaultValue("8192") int maxConnections, @DefaultValue("256") int maxConnectionsPerAddress,
-			@DefaultValue("10000") int maxPendingWrites, @Nullable DataSize maxPendingWriteSize,
+			@Nullable DataSize maxPendingWriteSize,
 			@DefaultValue("64MB") DataSize snapshotLogSize) {
 
 	}
@@ -262,17 +236,6 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Settings for the STOMP bridge.
-	 *
-	 * @param enabled Whether to forward the messages of Spring's simple STOMP broker to
-	 * the other instances of the application.
-	 * @param closeOnGap Whether to close the STOMP connections that may have missed
-	 * messages, so that browsers reconnect and reload their state.
-	 */
-	record Stomp(@DefaultValue("true") boolean enabled, @DefaultValue("true") boolean closeOnGap) {
-	}
-
-	/**
 	 * Settings for scheduled jobs that run on only one instance.
 	 *
 	 * @param maxDelay Maximum delay with which a cron job catches up on a scheduled run
@@ -299,16 +262,6 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Settings for the connection from this instance to the cluster.
-	 *
-	 * @param maxPending Maximum number of writes that each instance can have in flight.
-	 * The value configured on the Raft leader is an upper limit for all instances.
-	 */
-	record Client(@DefaultValue("1024") int maxPending) {
-
-	}
-
-	/**
 	 * Limits of the key-value store. The values configured on the Raft leader apply to
 	 * the whole cluster.
 	 *
@@ -317,14 +270,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param maxStoreSize Maximum amount of memory that all entries in the key-value
 	 * store can use together. Defaults to one quarter of the smallest maximum heap size
 	 * among the servers, up to 256MB.
-	 * @param maxTransactionOperations Maximum number of operations in a transaction. The
-	 * same limit applies separately to the number of conditions.
 	 * @param maxLeases Maximum number of leases in the cluster. Each member registration
 	 * and each client session uses one lease, and an instance that uses locks needs one
 	 * more.
 	 */
 	record Metadata(@DefaultValue("64KB") DataSize maxValueSize, @Nullable DataSize maxStoreSize,
-			@DefaultValue("128") int maxTransactionOperations, @DefaultValue("100000") int maxLeases) {
+			@DefaultValue("100000") int maxLeases) {
 
 	}
 
@@ -332,31 +283,17 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * Settings for the retry queue, which holds submitted changes until they are
 	 * committed.
 	 *
-	 * @param maxSubmissions Maximum number of submitted changes that can wait in the
-	 * retry queue to be committed.
 	 * @param maxSize Maximum total size of the submitted changes that can wait in the
 	 * retry queue to be committed. Defaults to one sixteenth of the maximum heap size, up
 	 * to 16MB.
 	 */
-	record RetryQueue(@DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
+	record RetryQueue(@Nullable DataSize maxSize) {
 
 	}
 
 	/**
-	 * Settings that HTTP sessions, STOMP messages and rate limits have in common.
+	 * Size limits for HTTP sessions.
 	 *
-	 * @param namespace Name that separates the HTTP sessions, STOMP destinations and rate
-	 * limits of applications that share a cluster. Defaults to the application name.
-	 */
-	record Web(@Nullable String namespace) {
-
-	}
-
-	/**
-	 * Settings for HTTP sessions.
-	 *
-	 * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is
-	 * on the class path.
 	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
 	 * When the limit is reached, sessions are evicted. Defaults to half of the maximum
 	 * store size, and is additional to it. The value configured on the Raft leader
@@ -365,45 +302,25 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
 	 * half of the maximum store size, and is additional to it. The value configured on
 	 * the Raft leader applies to the whole cluster.
-	 * @param maxStaleness Maximum time without contact with a Raft leader during which
-	 * sessions are read from a server's local data. A partitioned instance can accept a
-	 * revoked login for this long. Set to 0 to disable local reads.
 	 * @param finalBackupMaxSize Maximum total size of the sessions that are saved in the
 	 * database when the last instance stops in database mode. If the sessions are larger,
 	 * some are omitted. Set to 0 to never store sessions in the database.
 	 */
-	record Sessions(@DefaultValue("true") boolean enabled, @Nullable DataSize maxSize,
-			@Nullable DataSize anonymousMaxSize, @DefaultValue("30s") Duration maxStaleness,
+	record Sessions(@Nullable DataSize maxSize,
+			@Nullable DataSize anonymousMaxSize,
 			@DefaultValue("16MB") DataSize finalBackupMaxSize) {
 
 	}
 
 	/**
-	 * Settings for rate limits with Bucket4j.
+	 * Size limit for the buckets of rate limits.
 	 *
-	 * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
-	 * class path.
 	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached,
 	 * buckets are evicted and only their consumption is retained. Defaults to one eighth
 	 * of the maximum store size, and is additional to it. The value configured on the
 	 * Raft leader applies to the whole cluster.
-	 * @param timeout Maximum time for which a call to a bucket waits for the cluster
-	 * before it uses a local bucket.
 	 */
-	record RateLimits(@DefaultValue("true") boolean enabled, @Nullable DataSize maxSize,
-			@DefaultValue("2s") Duration timeout) {
-
-	}
-
-	/**
-	 * Settings for the report of state that is local to each instance.
-	 *
-	 * @param enabled Whether to report the state that is local to each instance when a
-	 * second instance of the application joins the cluster.
-	 * @param ignore IDs of the findings to omit from the report, such as 'scheduled' for
-	 * all local scheduled methods or 'cache:countries' for one cache.
-	 */
-	record LocalState(@DefaultValue("true") boolean enabled, @DefaultValue List<String> ignore) {
+	record RateLimits(@Nullable DataSize maxSize) {
 
 	}
 

@@ -1,7 +1,5 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Locale;
 
@@ -24,27 +22,15 @@ import org.springframework.core.env.Environment;
 final class ClusterPropertiesConfiguration {
 
 	@Bean("submarine.clusterProperties")
-	@ConditionalOnCluster(ClusterName.SUBMARINE)
+	@ConditionalOnCluster({ ClusterName.SUBMARINE, ClusterName.WORKBENCH })
 	ClusterProperties clusterProperties(Environment environment) {
 		return ClusterName.SUBMARINE.bind(environment);
 	}
 
 	@Bean("submarine.workbenchClusterProperties")
 	@ConditionalOnCluster(ClusterName.WORKBENCH)
-	@WorkbenchPrefix
-	ClusterProperties workbenchClusterProperties(Environment environment) {
-		return ClusterName.WORKBENCH.bind(environment);
-	}
-
-	/**
-	 * Applies {@code @ConfigurationProperties} as a meta-annotation. The configuration
-	 * processor does not see it there, so IDEs do not list every property a second time
-	 * under the workbench prefix.
-	 */
-	@Retention(RetentionPolicy.RUNTIME)
-	@ConfigurationProperties("workbench.cluster")
-	@interface WorkbenchPrefix {
-
+	WorkbenchClusterProperties workbenchClusterProperties(Environment environment) {
+		return WorkbenchClusterProperties.of(environment);
 	}
 
 	/**
@@ -84,7 +70,7 @@ final class ClusterPropertiesConfiguration {
 		SanitizingFunction secretSanitizer() {
 			return (data) -> data.getKey()
 				.toLowerCase(Locale.ROOT)
-				.matches("(submarine|workbench)[._]cluster[._]security[._]secret([\\[_]\\d+[]_]?)?")
+				.matches("submarine[._]cluster[._]security[._]secret([\\[_]\\d+[]_]?)?")
 						? data.withSanitizedValue() : data;
 		}
 

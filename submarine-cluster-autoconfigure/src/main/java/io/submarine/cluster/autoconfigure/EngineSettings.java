@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -39,6 +40,8 @@ import org.springframework.util.unit.DataSize;
 final class EngineSettings {
 
 	private static final DataSize MAX_VALUE_SIZE = DataSize.ofMegabytes(1);
+
+	private static final int VALUES_PER_MESSAGE = 128;
 
 	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
 
@@ -124,7 +127,7 @@ final class EngineSettings {
 	private ClientSettings client(String memberName) {
 		return checked(() -> new ClientSettings(this.role.cluster(), memberName, this.parts.seeds(),
 				this.properties.operationTimeout(),
-				ClientSettings.SESSION_TTL, this.properties.client().maxPending(), ClientSettings.STATUS_INTERVAL,
+				ClientSettings.SESSION_TTL, DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
 	}
@@ -132,14 +135,14 @@ final class EngineSettings {
 	private RetryQueueSettings retryQueue() {
 		DataSize size = this.properties.retryQueue().maxSize();
 		return new RetryQueueSettings(
-				(int) positive("retry-queue.max-submissions", this.properties.retryQueue().maxSubmissions()),
+				RetryQueueSettings.DEFAULT.maxSubmissions(),
 				(size != null) ? positive("retry-queue.max-size", size.toBytes())
 						: RetryQueueSettings.DEFAULT.maxBytes(),
 				RetryQueueSettings.DEFAULT.drainTimeout());
 	}
 
 	private HeartbeatSettings heartbeats() {
-		return checked(() -> new HeartbeatSettings(this.properties.heartbeatInterval(),
+		return checked(() -> new HeartbeatSettings(this.properties.effectiveHeartbeatInterval(),
 				this.properties.heartbeatTimeout(), this.properties.operationTimeout()));
 	}
 
@@ -147,7 +150,7 @@ final class EngineSettings {
 	 * Creates the sampler for this instance's resource usage. The caller must close it.
 	 */
 	private UsageSampler usage(@Nullable Path directory) {
-		return new UsageSampler(this.properties.heartbeatInterval(), UsageSampler.WINDOW, directory);
+		return new UsageSampler(this.properties.effectiveHeartbeatInterval(), UsageSampler.WINDOW, directory);
 	}
 
 	private TransportSettings transport() {
@@ -206,8 +209,7 @@ final class EngineSettings {
 		return Limits.newBuilder()
 			.setMaxValueBytes(positive("metadata.max-value-size", metadata.maxValueSize().toBytes()))
 			.setMaxStoreBytes(positiveIfSet("metadata.max-store-size", metadata.maxStoreSize()))
-			.setMaxTransactionOperations(
-					(int) positive("metadata.max-transaction-operations", metadata.maxTransactionOperations()))
+			.setMaxTransactionOperations(DefaultLimits.limits().getMaxTransactionOperations())
 			.setMaxLeases((int) positive("metadata.max-leases", metadata.maxLeases()))
 			.setFeedMaxItems(positive("feed.max-items", this.properties.feed().maxItems()))
 			.setFeedMaxBytes(positiveIfSet("feed.max-size", this.properties.feed().maxSize()))
@@ -215,30 +217,29 @@ final class EngineSettings {
 			.setAnonymousSessionsBytes(
 					positiveIfSet("sessions.anonymous-max-size", this.properties.sessions().anonymousMaxSize()))
 			.setRateLimitsBytes(positiveIfSet("rate-limits.max-size", this.properties.rateLimits().maxSize()))
-			.setMaxSessionWindow((int) positive("client.max-pending", this.properties.client().maxPending()))
+			.setMaxSessionWindow(DefaultLimits.limits().getMaxSessionWindow())
 			.build();
 	}
 
 	private GroupCommit.Limits writes() {
 		DataSize pending = this.properties.server().maxPendingWriteSize();
 		return new GroupCommit.Limits(
-				(int) positive("server.max-pending-writes", this.properties.server().maxPendingWrites()),
+				GroupCommit.Limits.DEFAULT.maxPending(),
 				(pending != null) ? positive("server.max-pending-write-size", pending.toBytes())
 						: GroupCommit.Limits.DEFAULT.maxPendingBytes(),
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), GroupCommit.Limits.DEFAULT.maxInFlight());
 	}
 
 	/**
-	 * Returns the maximum size of a network message. The limit leaves room for the
-	 * largest permitted transaction, up to 64 MB. It is never lower than the default,
+	 * Returns the maximum size of a network message. The limit leaves room for 
+	 * {@link #VALUES_PER_MESSAGE} values of the maximum size, up to 64 MB. It is never lower than the default,
 	 * which a full batch of smaller writes needs.
 	 */
 	private int messageBytes() {
-		long largestTransaction = this.properties.metadata().maxValueSize().toBytes()
-				* this.properties.metadata().maxTransactionOperations();
+		long values = this.properties.metadata().maxValueSize().toBytes() * VALUES_PER_MESSAGE;
 		long room = DataSize.ofMegabytes(1).toBytes();
 		return (int) Math.max(PortLimits.DEFAULT.messageBytes(),
-				Math.min(largestTransaction + room, DataSize.ofMegabytes(64).toBytes()));
+				Math.min(values + room, DataSize.ofMegabytes(64).toBytes()));
 	}
 
 	private long positiveIfSet(String setting, @Nullable DataSize value) {
@@ -262,7 +263,7 @@ final class EngineSettings {
 					"The configuration of cluster %s is invalid: %s".formatted(this.name.cluster(), ex.getMessage()),
 					("Correct the property under %s. If the value was set by a ClusterCustomizer bean, "
 							+ "correct that bean.")
-						.formatted(this.name.prefix()),
+						.formatted(ClusterProperties.PREFIX),
 					ex);
 		}
 	}

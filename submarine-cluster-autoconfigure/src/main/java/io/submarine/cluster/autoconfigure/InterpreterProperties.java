@@ -10,24 +10,18 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Aliases for the {@code submarine.cluster.member.*} properties, using the names from
- * Apache Submarine.
+ * Alias for {@code submarine.cluster.member.id}, using the name from Apache Submarine.
  *
  * @param groupId Alias for 'submarine.cluster.member.id', for compatibility with Apache
  * Submarine.
- * @param host Alias for 'submarine.cluster.member.host', for compatibility with Apache
- * Submarine.
- * @param port Alias for 'submarine.cluster.member.port', for compatibility with Apache
- * Submarine.
  */
 @ConfigurationProperties(InterpreterProperties.PREFIX)
-record InterpreterProperties(@Nullable String groupId, @Nullable String host, @Nullable Integer port) {
+record InterpreterProperties(@Nullable String groupId) {
 
 	static final String PREFIX = "submarine.interpreter";
 
 	InterpreterProperties {
 		groupId = StringUtils.hasText(groupId) ? groupId : null;
-		host = StringUtils.hasText(host) ? host : null;
 	}
 
 	static InterpreterProperties of(Environment environment) {
@@ -35,21 +29,20 @@ record InterpreterProperties(@Nullable String groupId, @Nullable String host, @N
 	}
 
 	/**
-	 * Merges the values of the aliases into the given member properties. Startup fails if
-	 * a property and its alias have different values.
+	 * Merges the alias into the given member properties. Startup fails if the member ID
+	 * and its alias have different values.
 	 */
-	Member addTo(Member member, ClusterName cluster) {
-		return new Member(either(cluster.property("member.id"), member.id(), "group-id", this.groupId),
-				either(cluster.property("member.host"), member.host(), "host", this.host),
-				either(cluster.property("member.port"), member.port(), "port", this.port));
-	}
-
-	private static <T> @Nullable T either(String property, @Nullable T value, String otherName, @Nullable T other) {
-		if (value != null && other != null && !value.equals(other)) {
-			throw new ClusterStartException("%s is '%s', but its alias %s.%s has the conflicting value '%s'."
-				.formatted(property, value, PREFIX, otherName, other), "Set only one of the two properties.");
+	Member addTo(Member member) {
+		if (this.groupId == null) {
+			return member;
 		}
-		return (value != null) ? value : other;
+		if (member.id() != null && !member.id().equals(this.groupId)) {
+			throw new ClusterStartException(
+					"%s.member.id is '%s', but its alias %s.group-id has the conflicting value '%s'."
+						.formatted(ClusterProperties.PREFIX, member.id(), PREFIX, this.groupId),
+					"Set only one of the two properties.");
+		}
+		return new Member(this.groupId, member.host(), member.port());
 	}
 
 	/**

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -19,7 +18,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class IsolatedCluster {
 
-	private static final List<String> CLEARED = List.of("self", "restore-from", "security.secret",
+	private static final List<String> CLEARED = List.of("security.secret",
 			"security.secret-file", "security.ssl.bundle", "security.ssl.server-names");
 
 	/**
@@ -42,18 +41,20 @@ final class IsolatedCluster {
 	MapPropertySource properties(ConfigurableEnvironment environment) {
 		Map<String, Object> properties = new HashMap<>();
 		List<String> names = new ArrayList<>();
-		Stream.of("group-id", "host", "port").forEach((name) -> names.add(InterpreterProperties.PREFIX + "." + name));
+		names.add(InterpreterProperties.PREFIX + ".group-id");
+		NAMES.forEach((name) -> names.add(ClusterProperties.PREFIX + "." + name));
+		CLEARED.forEach((name) -> properties.put(ClusterProperties.PREFIX + "." + name, ""));
+		properties.put(ClusterProperties.PREFIX + ".security.mode", "auto");
 		for (ClusterName cluster : ClusterName.values()) {
 			if (cluster.isListed(environment)) {
 				properties.put(cluster.property(ClusterName.ISOLATED), true);
 			}
 			properties.put(cluster.addressProperty(), "");
 			properties.put(cluster.property("role"), "auto");
-			properties.put(cluster.property("security.mode"), "auto");
 			properties.put(cluster.property("bind-address"), "127.0.0.1");
 			properties.put(cluster.property("data-dir"), this.directory.toString());
-			CLEARED.forEach((name) -> properties.put(cluster.property(name), ""));
-			NAMES.forEach((name) -> names.add(cluster.property(name)));
+			properties.put(cluster.property("self"), "");
+			properties.put(cluster.property("restore-from"), "");
 		}
 		PropertyCheck check = new PropertyCheck(environment);
 		names.stream().filter((name) -> check.unresolved(name) != null).forEach((name) -> properties.put(name, ""));

@@ -57,13 +57,12 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		this.clientName = clientName;
 		this.server = server;
 		this.environment = environment;
-		this.member = InterpreterProperties.of(environment).addTo(member, name);
+		this.member = InterpreterProperties.of(environment).addTo(member);
 		this.start = InterpreterProperties.Start.of(environment);
 		this.customizers = customizers;
 		checkId((member.id() != null) ? name.property("member.id") : InterpreterProperties.PREFIX + ".group-id",
 				this.member.id());
-		checkHost((member.host() != null) ? name.property("member.host") : InterpreterProperties.PREFIX + ".host",
-				this.member.host());
+		checkHost(name.property("member.host"), member.host());
 	}
 
 	private static void checkHost(String property, @Nullable String host) {

@@ -14,12 +14,21 @@ import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.properties.HttpSessionProperties;
+import io.submarine.cluster.internal.properties.LocalStateProperties;
+import io.submarine.cluster.internal.properties.RateLimitProperties;
+import io.submarine.cluster.internal.properties.SharedCacheProperties;
+import io.submarine.cluster.internal.properties.SpringCloudProperties;
+import io.submarine.cluster.internal.properties.StompProperties;
+import io.submarine.cluster.internal.properties.WebNamespaceProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -31,24 +40,34 @@ import org.springframework.util.StringUtils;
 
 /**
  * Detects two configuration mistakes that Spring Boot silently accepts. An unresolved
- * placeholder is bound as literal text, and a misspelled property name leaves the default
+ * placeholder is bound as literal text, and a misspelled or unknown property name leaves the default
  * value in effect.
  */
 final class PropertyCheck {
 
 	private static final Logger log = Loggers.get(PropertyCheck.class);
 
-	private static final List<String> PREFIXES = List.of("submarine.server.", "submarine.cluster.",
-			"submarine.interpreter.", "workbench.server.", "workbench.cluster.");
+	/**
+	 * Prefixes under which every unknown name fails startup.
+	 */
+	private static final List<String> RESERVED_PREFIXES = List.of("submarine.cluster.", "submarine.interpreter.",
+			"workbench.cluster.");
+
+	/**
+	 * Prefixes under which an unknown name only causes a warning, unless it looks
+	 * misspelled. Apache Submarine has its own settings there, such as
+	 * {@code submarine.server.port}.
+	 */
+	private static final List<String> SHARED_PREFIXES = List.of("submarine.server.", "workbench.server.");
 
 	/**
 	 * Names of the properties that users can set.
 	 */
 	private static final List<String> DOCUMENTED = Stream
-		.concat(Stream.of(ClusterName.values())
-			.flatMap((name) -> Stream.concat(Stream.of(name.addressProperty()),
-					names(name.prefix(), ClusterProperties.class))),
-				names(InterpreterProperties.PREFIX, InterpreterProperties.class))
+		.concat(Stream.of(ClusterName.values()).map(ClusterName::addressProperty), Stream
+		.<Class<?>>of(ClusterProperties.class, WorkbenchClusterProperties.class, InterpreterProperties.class,
+				HttpSessionProperties.class, LocalStateProperties.class, RateLimitProperties.class, SharedCacheProperties.class, SpringCloudProperties.class, StompProperties.class, WebNamespaceProperties.class)
+		.flatMap((type) -> names(type.getAnnotation(ConfigurationProperties.class).value(), type)))
 		.toList();
 
 	/**
@@ -66,7 +85,7 @@ final class PropertyCheck {
 	 * namespace. They can look like our properties, depending on the name of the Service.
 	 */
 	private static final Pattern SERVICE_VARIABLE = Pattern
-		.compile(".+\\.(service\\.(host|port.*)|port([.\\[]\\d.*)?)");
+		.compile(".+\\.(service\\.(host|port.*)|port[.\\[]\\d.*)");
 
 	/**
 	 * Matches a Kubernetes variable reference such as {@code $(NAME)}. Kubernetes leaves
@@ -93,19 +112,17 @@ final class PropertyCheck {
 	}
 
 	/**
-	 * Fails startup if a property name appears to be misspelled, or if a property that
+	 * Fails startup if a property name is unknown or appears to be misspelled, or if a property that
 	 * the given cluster uses contains an unresolved placeholder.
 	 */
 	void rejectMistakes(ClusterName cluster) {
 		for (String name : unknownNames()) {
-			String meant = meant(name);
-			if (meant != null) {
+			String action = actionFor(name);
+			if (action != null) {
 				throw new ClusterStartException(
 						"The property %s does not exist and would have no effect. Its name may be misspelled."
 							.formatted(name),
-						("If you meant %s, correct the name. Otherwise, remove the property or move it to a "
-								+ "different prefix.")
-							.formatted(meant));
+						action);
 			}
 		}
 		for (String property : KNOWN) {
@@ -121,6 +138,28 @@ final class PropertyCheck {
 							.formatted(property));
 			}
 		}
+	}
+
+	/**
+	 * Returns how to correct an unknown name, or {@code null} if the name may belong to
+	 * the application and must not fail startup.
+	 */
+	private @Nullable String actionFor(String unknown) {
+		String meant = meant(unknown);
+		if (meant != null) {
+			return "If you meant %s, correct the name. Otherwise, remove the property or move it to a different prefix."
+				.formatted(meant);
+		}
+		if (unknown.startsWith(WorkbenchClusterProperties.PREFIX + ".")) {
+			return ("Only the following properties exist under %s: %s. Set all other properties under %s, where "
+					+ "they apply to both clusters.")
+				.formatted(WorkbenchClusterProperties.PREFIX, String.join(", ", WorkbenchClusterProperties.NAMES),
+						ClusterProperties.PREFIX);
+		}
+		return RESERVED_PREFIXES.stream().anyMatch(unknown::startsWith)
+				? "Look up the correct name in the library's list of properties (docs/properties.md). Otherwise, "
+						+ "remove the property or move it to a different prefix."
+				: null;
 	}
 
 	void warnOfUnknownNames() {
@@ -189,8 +228,8 @@ final class PropertyCheck {
 			if (source instanceof IterableConfigurationPropertySource names) {
 				boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
 				names.stream()
+					.filter((name) -> !(variables && isServiceVariable(source, name)))
 					.map(ConfigurationPropertyName::toString)
-					.filter((name) -> !(variables && SERVICE_VARIABLE.matcher(name).matches()))
 					.map((name) -> name.replaceFirst("(\\[\\d+]|\\.\\d+)$", ""))
 					.filter((name) -> resemblesOurs(name) && !isKnown(name, variables) && !isEmptyGroup(name))
 					.forEach(unknown::add);
@@ -207,6 +246,18 @@ final class PropertyCheck {
 				.forEach((used) -> unknown.removeIf((name) -> letters(name).equals(letters(used.group(1)))));
 		}
 		return unknown;
+	}
+
+	/**
+	 * Returns whether Kubernetes has defined the variable for a Service. A name that ends
+	 * with {@code _PORT} is ambiguous, but Kubernetes sets it to a URL instead of a number.
+	 */
+	private static boolean isServiceVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+		if (SERVICE_VARIABLE.matcher(name.toString()).matches()) {
+			return true;
+		}
+		ConfigurationProperty port = name.toString().endsWith(".port") ? source.getConfigurationProperty(name) : null;
+		return port != null && port.getValue().toString().contains("://");
 	}
 
 	private static boolean resemblesOurs(String name) {
@@ -243,7 +294,7 @@ final class PropertyCheck {
 	}
 
 	private static boolean hasOurPrefix(String name) {
-		return PREFIXES.stream().anyMatch(name::startsWith);
+		return Stream.concat(RESERVED_PREFIXES.stream(), SHARED_PREFIXES.stream()).anyMatch(name::startsWith);
 	}
 
 	/**

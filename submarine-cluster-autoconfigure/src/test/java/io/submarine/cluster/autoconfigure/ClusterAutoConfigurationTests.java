@@ -407,11 +407,10 @@ class ClusterAutoConfigurationTests {
 	@Test
 	void workbenchClusterTakesWhatItLeavesOutFromTheOther() {
 		withBothClusters()
-			.withPropertyValues("submarine.cluster.operation-timeout=7s", "submarine.cluster.metadata.max-leases=777",
-					"workbench.cluster.operation-timeout=9s")
+			.withPropertyValues("submarine.cluster.operation-timeout=7s", "submarine.cluster.metadata.max-leases=777")
 			.run((context) -> {
 				ClusterProperties workbench = ClusterName.WORKBENCH.bind(context.getEnvironment());
-				assertThat(workbench.operationTimeout()).isEqualTo(Duration.ofSeconds(9));
+				assertThat(workbench.operationTimeout()).isEqualTo(Duration.ofSeconds(7));
 				assertThat(workbench.metadata().maxLeases()).isEqualTo(777);
 				assertThat(ClusterName.SUBMARINE.bind(context.getEnvironment()).operationTimeout())
 					.isEqualTo(Duration.ofSeconds(7));

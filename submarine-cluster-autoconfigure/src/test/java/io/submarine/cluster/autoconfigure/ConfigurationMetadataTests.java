@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.StringUtils;
@@ -91,25 +95,34 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
+	void startupCheckAcceptsEveryDocumentedProperty() {
+		MockEnvironment environment = new MockEnvironment();
+		properties.forEach((property) -> environment.setProperty(property.get("name").asString(), "1"));
+		new PropertyCheck(environment).rejectMistakes(ClusterName.SUBMARINE);
+	}
+
+	@Test
 	void noPropertyIsThereTwice() {
 		assertThat(properties.stream().map((property) -> property.get("name").asString())).doesNotHaveDuplicates();
 	}
 
 	@Test
 	void shownDefaultsAreThoseInForce() throws Exception {
-		ClusterProperties inForce = ClusterName.SUBMARINE.bind(new MockEnvironment());
 		ApplicationConversionService conversion = new ApplicationConversionService();
 		for (JsonNode property : properties) {
 			String name = property.get("name").asString();
 			if (name.startsWith(ClusterProperties.PREFIX + ".")) {
-				Object actual = value(inForce, name.substring(ClusterProperties.PREFIX.length() + 1));
+				Class<?> type = Class.forName(property.get("sourceType").asString()).getNestHost();
+				String prefix = type.getAnnotation(ConfigurationProperties.class).value();
+				Object actual = value(new Binder(new MapConfigurationPropertySource()).bindOrCreate(prefix, type),
+						name.substring(prefix.length() + 1));
 				JsonNode shown = property.get("defaultValue");
 				Object expected = (shown != null && actual != null)
 						? conversion.convert(shown.asString(), actual.getClass()) : null;
 				if (shown != null) {
 					assertThat(actual).as(name).isNotNull();
 				}
-				assertThat(List.of().equals(actual) ? null : actual).as(name).isEqualTo(expected);
+				assertThat((actual instanceof Collection<?> values && values.isEmpty()) ? null : actual).as(name).isEqualTo(expected);
 			}
 		}
 	}

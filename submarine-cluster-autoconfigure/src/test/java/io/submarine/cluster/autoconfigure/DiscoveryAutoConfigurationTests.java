@@ -106,11 +106,11 @@ class DiscoveryAutoConfigurationTests {
 		String[] web = (properties + ",local.server.port=8081").split(", *");
 		server(port).withPropertyValues(web).run((server) -> {
 			assertThat(awaitSelf(server).uri()).isEqualTo(uri);
-			client(port, web).withPropertyValues("submarine.interpreter.port=9000").run((client) -> {
+			client(port, web).withPropertyValues("submarine.cluster.member.port=9000").run((client) -> {
 				assertThat(awaitSelf(client).port()).isEqualTo(9000);
 				assertThat(awaitSelf(client).uri()).isEqualTo(uri);
 			});
-			client(port, "submarine.interpreter.port=9000")
+			client(port, "submarine.cluster.member.port=9000")
 				.run((client) -> assertThat(awaitSelf(client).uri()).isNull());
 		});
 	}
@@ -120,7 +120,7 @@ class DiscoveryAutoConfigurationTests {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
 			ClusterMembers directory = server.getBean(ClusterMembers.class);
-			client(port, "submarine.interpreter.group-id=python-1", "submarine.interpreter.port=9000").run((client) -> {
+			client(port, "submarine.interpreter.group-id=python-1", "submarine.cluster.member.port=9000").run((client) -> {
 				ClusterMember python = directory.await("python-1", TIMEOUT).orElseThrow();
 				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
 				assertThat(python.host()).isEqualTo("127.0.0.1");

@@ -9,18 +9,18 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class MemberPropertiesTests {
 
-	private final InterpreterProperties interpreter = new InterpreterProperties("python-1", null, 80);
+	private final InterpreterProperties interpreter = new InterpreterProperties("python-1");
 
 	@Test
 	void eitherNameSetsAValue() {
-		assertThat(this.interpreter.addTo(new Member(null, "10.0.0.9", 80), ClusterName.SUBMARINE))
+		assertThat(this.interpreter.addTo(new Member(null, "10.0.0.9", 80)))
 			.isEqualTo(new Member("python-1", "10.0.0.9", 80));
 	}
 
 	@Test
 	void twoValuesForOnePropertyAreRefused() {
 		assertThatExceptionOfType(ClusterStartException.class)
-			.isThrownBy(() -> this.interpreter.addTo(new Member("worker", null, null), ClusterName.SUBMARINE))
+			.isThrownBy(() -> this.interpreter.addTo(new Member("worker", null, null)))
 			.withMessageContainingAll("submarine.cluster.member.id is 'worker'", "submarine.interpreter.group-id");
 	}
 

@@ -37,7 +37,7 @@ final class PropertiesPage {
 			.distinct()
 			.sorted()
 			.forEach((group) -> page.section("`" + group + "*`", (name) -> name.startsWith(group)));
-		page.section("Aliases for Apache Submarine", (name) -> name.startsWith("submarine.interpreter."));
+		page.section("Alias for Apache Submarine", (name) -> name.startsWith("submarine.interpreter."));
 		page.section("Actuator", (name) -> name.startsWith("management."));
 		page.text
 			.append("""
@@ -45,11 +45,10 @@ final class PropertiesPage {
 					## Properties of a second cluster
 
 					An application can also belong to a [second cluster](submarine.md#two-clusters-in-one-process), which is named `workbench-server`.
-					To configure that cluster, use the prefix `workbench.cluster.` instead of `submarine.cluster.`.
+					It shares all properties under `submarine.cluster.` with the first cluster, except that you can set the following properties separately:
 
-					If you do not set a property for the second cluster, it inherits the value from the first cluster, with two exceptions.
-					It never inherits `restore-from`, and it does not inherit `self` if that address is valid only in the first cluster.
 					""");
+		page.items((name) -> name.startsWith("workbench.cluster."));
 		return page.text.toString();
 	}
 
@@ -59,6 +58,10 @@ final class PropertiesPage {
 
 	private void section(String title, Predicate<String> wanted) {
 		this.text.append("\n## %s\n\n".formatted(title));
+		items(wanted);
+	}
+
+	private void items(Predicate<String> wanted) {
 		this.properties.stream()
 			.filter((property) -> wanted.test(property.get("name").asString()))
 			.sorted(Comparator.comparing((property) -> property.get("name").asString()))

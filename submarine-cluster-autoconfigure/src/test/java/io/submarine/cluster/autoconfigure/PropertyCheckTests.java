@@ -1,6 +1,9 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -10,9 +13,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -78,6 +85,54 @@ class PropertyCheckTests {
 			.satisfies((ex) -> assertThat(ex.action()).startsWith("If you meant " + meant + ", "));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "submarine.cluster.voters", "submarine.cluster.discovery.enabled",
+			"submarine.cluster.discovery.shutdown-delay", "submarine.cluster.ephemeral",
+			"submarine.cluster.bootstrap-delay", "submarine.cluster.retry-queue.journal",
+			"submarine.cluster.retry-queue.max-submissions", "submarine.cluster.server.max-pending-writes",
+			"submarine.cluster.client.max-pending", "submarine.cluster.metadata.max-transaction-operations",
+			"submarine.interpreter.host", "submarine.interpreter.port" })
+	void removedOrRenamedPropertyFailsStartup(String property) {
+		assertRejectedInEveryForm(property);
+		assertRejectedInEveryForm(property.replace("submarine.cluster.", "workbench.cluster."));
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
+			.withPropertyValues(property + "=1")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining(property + " does not exist"));
+	}
+
+	@Test
+	void sharedPropertiesAreRejectedUnderTheWorkbenchPrefix() throws IOException {
+		try (InputStream metadata = ClusterProperties.class
+			.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
+			assertThat(JsonMapper.shared().readTree(metadata).get("properties").findValuesAsString("name"))
+				.filteredOn((name) -> name
+					.matches("submarine\\.cluster\\.(?!(enabled|role|self|bind-address|data-dir|restore-from)$).+"))
+				.hasSizeGreaterThan(40)
+				.allSatisfy((name) -> assertRejectedInEveryForm(name.replace("submarine.", "workbench.")));
+		}
+		this.environment.setProperty("workbench.cluster.operation-timeout", "9s");
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
+			.satisfies((ex) -> assertThat(ex.action()).contains("restore-from", "under submarine.cluster"));
+	}
+
+	private static void assertRejectedInEveryForm(String property) {
+		assertRejected(property, new MapPropertySource("file", Map.of(property, "1")));
+		for (String name : List.of(property.replace("-", ""), property.replace('-', '.'))) {
+			assertRejected(name, new SystemEnvironmentPropertySource("systemEnvironment",
+					Map.of(name.replace('.', '_').toUpperCase(Locale.ROOT), "1")));
+		}
+	}
+
+	private static void assertRejected(String name, MapPropertySource source) {
+		MockEnvironment environment = new MockEnvironment();
+		environment.getPropertySources().addFirst(source);
+		assertThatExceptionOfType(ClusterStartException.class).as("%s", source.getSource())
+			.isThrownBy(() -> ClusterName.SUBMARINE.bind(environment))
+			.withMessageContaining(name + " does not exist");
+	}
+
 	@Test
 	void misspeltVariableIsRefusedUnlessAPropertyRefersToIt() {
 		variables(Map.of("SUBMARINE_SERVER_ADDRESS", "a"));
@@ -90,9 +145,9 @@ class PropertyCheckTests {
 	}
 
 	@Test
-	void otherNamesUnderOurPrefixesGetOneWarning(CapturedOutput log) {
+	void unknownNamesUnderTheServerPrefixesGetOneWarning(CapturedOutput log) {
 		this.environment.withProperty("submarine.server.port", "1")
-			.withProperty("submarine.cluster.colour", "blue")
+			.withProperty("workbench.server.colour", "blue")
 			.withProperty("workbench.login.secret", "of the application")
 			.withProperty("submarine.cluster.dataDir", "data")
 			.withProperty("submarine.cluster.security", "");
@@ -104,12 +159,14 @@ class PropertyCheckTests {
 
 		assertThat(log.getOut().lines().filter((line) -> line.contains("on the cluster: "))).singleElement()
 			.asString()
-			.endsWith("on the cluster: submarine.cluster.colour, submarine.server.port");
+			.endsWith("on the cluster: submarine.server.port, workbench.server.colour");
 	}
 
 	@Test
 	void variablesOfKubernetesServicesGetNoWarning(CapturedOutput log) {
-		Stream.of("PORT", "SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_WEB", "PORT_6060_TCP", "PORT_6060_TCP_ADDR")
+		variables(Map.of("SUBMARINE_SERVER_PORT", "tcp://10.0.0.1:6060", "WORKBENCH_CLUSTER_PORT",
+				"tcp://10.0.0.2:6060", "SUBMARINE_INTERPRETER_PORT", "tcp://10.0.0.3:80"));
+		Stream.of("SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_WEB", "PORT_6060_TCP", "PORT_6060_TCP_ADDR")
 			.forEach((name) -> variables(Map.of("SUBMARINE_SERVER_" + name, "a", "WORKBENCH_CLUSTER_" + name, "a")));
 
 		bind();

@@ -226,7 +226,7 @@ class StartFailuresTests {
 					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | Cannot set up shared-secret authentication for cluster submarine-server | Configure
 					submarine.cluster.security.secret=${MY_CLUSTER_SECRET} | The value of submarine.cluster.security.secret contains the unresolved placeholder | Define
 					submarine.server.address=a | The property submarine.server.address does not exist | If you meant submarine.server.addr
-					submarine.cluster.client.max-pending=0 | The configuration of cluster submarine-server is invalid: | Correct the property
+					submarine.cluster.metadata.max-leases=0 | The configuration of cluster submarine-server is invalid: | Correct the property
 					""")
 	void propertyThatMakesNoSense(String property, String description, String action) {
 		FailureAnalysis analysis = fail(property);

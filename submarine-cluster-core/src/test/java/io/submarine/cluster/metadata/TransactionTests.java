@@ -138,11 +138,11 @@ class TransactionTests {
 	@Test
 	void tooManyOperationsAreRefusedByTheCluster() {
 		Transaction large = Transaction.create();
-		for (int i = 0; i <= 128; i++) {
+		for (int i = 0; i <= 256; i++) {
 			large.thenPut("b/" + i, i);
 		}
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.metadata.commit(large))
-			.withMessageContaining("submarine.cluster.metadata.max-transaction-operations");
+			.withMessageContaining("limit of 256");
 	}
 
 	@Test

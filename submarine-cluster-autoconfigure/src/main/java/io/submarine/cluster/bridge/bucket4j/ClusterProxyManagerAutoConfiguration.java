@@ -1,7 +1,5 @@
 package io.submarine.cluster.bridge.bucket4j;
 
-import java.time.Duration;
-
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
@@ -9,10 +7,11 @@ import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.properties.RateLimitProperties;
+import io.submarine.cluster.internal.properties.WebNamespaceProperties;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,11 +19,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * Auto-configuration for {@link ClusterProxyManager}. The class in the condition does not
@@ -36,23 +33,16 @@ import org.springframework.util.StringUtils;
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnMissingBean({ ProxyManager.class, AsyncProxyManager.class })
 @ConditionalOnBooleanProperty(name = "submarine.cluster.rate-limits.enabled", matchIfMissing = true)
+@EnableConfigurationProperties({ RateLimitProperties.class, WebNamespaceProperties.class })
 final class ClusterProxyManagerAutoConfiguration {
 
-	private static final String TIMEOUT = "submarine.cluster.rate-limits.timeout";
-
 	@Bean("submarine.proxyManager")
-	DefaultClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterNode> nodes, Environment environment) {
-		Duration timeout = Binder.get(environment).bind(TIMEOUT, Duration.class).orElseGet(() -> Duration.ofSeconds(2));
-		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {
-			throw new ClusterStartException(
-					"%s is %s ms, but must be between 10 ms and 1 hour.".formatted(TIMEOUT, timeout.toMillis()),
-					"Specify a duration with a unit, such as '2s'.");
-		}
-		String namespace = environment.getProperty("submarine.cluster.web.namespace", "");
+	DefaultClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterNode> nodes, RateLimitProperties properties,
+			WebNamespaceProperties web) {
 		ClientSideConfig config = ClientSideConfig.getDefault();
 		SharedBuckets shared = ClusterParts.findServices(cluster, nodes)
 			.map((services) -> new SharedBuckets(services.transientEntries(),
-					StringUtils.hasText(namespace) ? namespace : services.applicationName(), timeout, config))
+					web.namespaceOr(services.applicationName()), properties.timeout(), config))
 			.orElse(null);
 		return new DefaultClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
 	}

@@ -1,7 +1,6 @@
 package io.submarine.cluster.bridge.cache;
 
 import java.util.Objects;
-import java.util.Set;
 
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -9,6 +8,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.node.ClusterParts.Services;
+import io.submarine.cluster.internal.properties.SharedCacheProperties;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -16,8 +16,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.util.LambdaSafe;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -34,26 +33,21 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
 @ConditionalOnBean(Cluster.class)
 @Conditional(SharedCacheAutoConfiguration.CachesAreListed.class)
+@EnableConfigurationProperties(SharedCacheProperties.class)
 final class SharedCacheAutoConfiguration {
 
 	@Bean("submarine.cacheEvictions")
 	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster,
 			ObjectProvider<ClusterNode> nodes) {
-		return new CacheEvictions(names(environment),
+		return new CacheEvictions(SharedCacheProperties.of(environment).caches(),
 				() -> ClusterParts.findServices(cluster.getObject(), nodes).map(Services::events));
-	}
-
-	private static Set<String> names(Environment environment) {
-		return Binder.get(environment)
-			.bind("submarine.cluster.caches", Bindable.setOf(String.class))
-			.orElseGet(Set::of);
 	}
 
 	static final class CachesAreListed implements Condition {
 
 		@Override
 		public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-			return !names(context.getEnvironment()).isEmpty();
+			return !SharedCacheProperties.of(context.getEnvironment()).caches().isEmpty();
 		}
 
 	}

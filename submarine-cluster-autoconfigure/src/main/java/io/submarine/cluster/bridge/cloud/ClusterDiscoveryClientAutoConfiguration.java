@@ -1,8 +1,7 @@
 package io.submarine.cluster.bridge.cloud;
 
-import java.time.Duration;
-
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.properties.SpringCloudProperties;
 import reactor.core.publisher.Flux;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -11,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
@@ -26,6 +25,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
 @ConditionalOnBooleanProperty(name = "submarine.cluster.spring-cloud.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(SpringCloudProperties.class)
 final class ClusterDiscoveryClientAutoConfiguration {
 
 	@Bean("submarine.discoveryClient")
@@ -39,11 +39,9 @@ final class ClusterDiscoveryClientAutoConfiguration {
 	static final class RegistrationConfiguration {
 
 		@Bean("submarine.serviceRegistration")
-		ServiceRegistration serviceRegistration(Cluster cluster, Environment environment) {
-			return new ServiceRegistration(cluster, environment,
-					Binder.get(environment)
-						.bind("submarine.cluster.spring-cloud.shutdown-delay", Duration.class)
-						.orElseGet(() -> Duration.ofSeconds(1)));
+		ServiceRegistration serviceRegistration(Cluster cluster, Environment environment,
+				SpringCloudProperties properties) {
+			return new ServiceRegistration(cluster, environment, properties.shutdownDelay());
 		}
 
 		@Bean("submarine.serviceReadiness")

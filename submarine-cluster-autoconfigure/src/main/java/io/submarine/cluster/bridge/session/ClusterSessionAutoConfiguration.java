@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.node.ClusterParts.Services;
+import io.submarine.cluster.internal.properties.HttpSessionProperties;
+import io.submarine.cluster.internal.properties.WebNamespaceProperties;
 import jakarta.servlet.DispatcherType;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -25,6 +27,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.DurationStyle;
@@ -52,7 +55,6 @@ import org.springframework.session.config.annotation.web.http.SpringHttpSessionC
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 import org.springframework.web.server.session.WebSessionManager;
 
 /**
@@ -69,6 +71,7 @@ import org.springframework.web.server.session.WebSessionManager;
 @ConditionalOnWebApplication
 @ConditionalOnBean(ClusterNode.class)
 @ConditionalOnBooleanProperty(name = "submarine.cluster.sessions.enabled", matchIfMissing = true)
+@EnableConfigurationProperties({ HttpSessionProperties.class, WebNamespaceProperties.class })
 final class ClusterSessionAutoConfiguration {
 
 	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
@@ -77,12 +80,10 @@ final class ClusterSessionAutoConfiguration {
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
-		String namespace = context.getEnvironment().getProperty("submarine.cluster.web.namespace", "");
 		return new SessionStore(services.transientEntries(), services.topics(), new SessionStore.Settings(
-				StringUtils.hasText(namespace) ? namespace : services.applicationName(),
+				context.getBean(WebNamespaceProperties.class).namespaceOr(services.applicationName()),
 				timeout(context, binder, serverTimeoutProperty),
-				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class)
-					.orElseGet(() -> Duration.ofSeconds(30)),
+				context.getBean(HttpSessionProperties.class).maxStaleness(),
 				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
 				new AttributeSerializer(format(context)), options(context, binder)), Clock.SYSTEM);
 	}

@@ -8,6 +8,8 @@ import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.node.ClusterParts.Services;
+import io.submarine.cluster.internal.properties.StompProperties;
+import io.submarine.cluster.internal.properties.WebNamespaceProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -16,15 +18,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
 import org.springframework.messaging.simp.user.UserDestinationResolver;
-import org.springframework.util.StringUtils;
 import org.springframework.web.socket.messaging.SessionConnectEvent;
 
 /**
@@ -34,6 +34,7 @@ import org.springframework.web.socket.messaging.SessionConnectEvent;
 @ConditionalOnClass({ SimpleBrokerMessageHandler.class, SessionConnectEvent.class })
 @ConditionalOnBean(value = Cluster.class, name = "brokerChannel")
 @ConditionalOnBooleanProperty(name = "submarine.cluster.stomp.enabled", matchIfMissing = true)
+@EnableConfigurationProperties({ StompProperties.class, WebNamespaceProperties.class })
 final class StompBridgeAutoConfiguration {
 
 	private static final Logger logger = Loggers.get(StompBridge.class);
@@ -47,7 +48,8 @@ final class StompBridgeAutoConfiguration {
 	@Lazy(false)
 	@Nullable StompBridge stompBridge(Cluster cluster, ObjectProvider<ClusterNode> nodes,
 			ObjectProvider<AbstractBrokerMessageHandler> handlers, ObjectProvider<UserDestinationMessageHandler> users,
-			StompConnections connections, StompSessionIds sessionIds, Environment environment) {
+			StompConnections connections, StompSessionIds sessionIds, StompProperties properties,
+			WebNamespaceProperties web) {
 		List<AbstractBrokerMessageHandler> brokers = handlers.stream().toList();
 		Services services = ClusterParts.findServices(cluster, nodes).orElse(null);
 		if (services == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
@@ -59,15 +61,11 @@ final class StompBridgeAutoConfiguration {
 					+ "this warning.");
 			return null;
 		}
-		String configured = environment.getProperty("submarine.cluster.web.namespace", "");
-		String namespace = StringUtils.hasText(configured) ? configured : services.applicationName();
+		String namespace = web.namespaceOr(services.applicationName());
 		SimpleBrokerMessageHandler broker = (SimpleBrokerMessageHandler) brokers.get(0);
 		UserDestinationResolver resolver = users.getObject().getUserDestinationResolver();
-		boolean closeOnGap = Binder.get(environment)
-			.bind("submarine.cluster.stomp.close-on-gap", Boolean.class)
-			.orElseGet(() -> true);
 		StompBridge bridge = new StompBridge(services.topics(), namespace, broker, resolver, connections,
-				new StompGaps(broker, resolver, connections, closeOnGap, Scheduler.SYSTEM));
+				new StompGaps(broker, resolver, connections, properties.closeOnGap(), Scheduler.SYSTEM));
 		sessionIds.start(services.topics(), namespace);
 		bridge.start();
 		logger.info(

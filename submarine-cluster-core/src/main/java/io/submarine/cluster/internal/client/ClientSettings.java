@@ -45,12 +45,6 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	public static final Duration SESSION_TTL = Duration.ofSeconds(30);
 
 	/**
-	 * The name of the property that sets {@link #maxPending()}, for use in error
-	 * messages.
-	 */
-	static final String MAX_PENDING_PROPERTY = "submarine.cluster.client.max-pending";
-
-	/**
 	 * Validates the settings.
 	 * @throws IllegalArgumentException if a value is out of range
 	 */
@@ -60,7 +54,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 		requirePositive("sessionTtl", sessionTtl);
 		requirePositive("statusInterval", statusInterval);
 		requirePositive("maxBackOff", maxBackOff);
-		requireBetween(MAX_PENDING_PROPERTY, maxPending, 1, 65_536);
+		requireBetween("maxPending", maxPending, 1, 65_536);
 		requireBetween("watchThreads", callbackThreads, 1, 1_024);
 	}
 

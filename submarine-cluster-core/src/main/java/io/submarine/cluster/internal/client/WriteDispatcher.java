@@ -113,8 +113,8 @@ final class WriteDispatcher {
 		if (late == null) {
 			return CompletableFuture.failedFuture(new OutcomeUnknownException(
 					("Request %s can no longer be resubmitted because it was made by another instance, its session "
-							+ "has ended, or newer writes have displaced it (%s). Its outcome remains unknown.")
-						.formatted(id, ClientSettings.MAX_PENDING_PROPERTY),
+							+ "has ended, or newer writes have displaced it. Its outcome remains unknown.")
+						.formatted(id),
 					null, null));
 		}
 		return late.reply().hasFailure()

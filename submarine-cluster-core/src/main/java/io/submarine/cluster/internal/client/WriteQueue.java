@@ -123,8 +123,8 @@ final class WriteQueue {
 		}
 		if (this.pending >= this.size) {
 			throw new NotAppliedException(Reason.QUEUE_FULL,
-					"%s was not applied: this instance already has %s writes in flight, and the limit is %s (%s)"
-						.formatted(write.what, this.pending, this.size, ClientSettings.MAX_PENDING_PROPERTY),
+					"%s was not applied: this instance already has %s writes in flight, and the limit is %s"
+						.formatted(write.what, this.pending, this.size),
 					null);
 		}
 		if (this.pending > 0 && this.pendingBytes + write.command.getSerializedSize() > this.maxBytes) {

@@ -11,11 +11,7 @@ public final class FailureText {
 
 	private static final String MAX_STORE = "submarine.cluster.metadata.max-store-size";
 
-	private static final String MAX_OPERATIONS = "submarine.cluster.metadata.max-transaction-operations";
-
 	private static final String MAX_LEASES = "submarine.cluster.metadata.max-leases";
-
-	private static final String MAX_PENDING = "submarine.cluster.client.max-pending";
 
 	private FailureText() {
 	}
@@ -92,8 +88,8 @@ public final class FailureText {
 					.formatted(actual, bound);
 			case TRANSACTION_SIZE ->
 				"the transaction is %s bytes long, which exceeds the limit of %s bytes".formatted(actual, bound);
-			case TRANSACTION_PARTS -> "the transaction contains %s %ss, which exceeds the limit of %s (%s)"
-				.formatted(actual, part(failure), bound, MAX_OPERATIONS);
+			case TRANSACTION_PARTS -> "the transaction contains %s %ss, which exceeds the limit of %s"
+				.formatted(actual, part(failure), bound);
 			case READ_SIZE -> "the entries read by the transaction total %s bytes, which exceeds the limit of %s bytes"
 				.formatted(actual, bound);
 			case STORE_SIZE -> ("the key-value store would use %s bytes of memory, which exceeds the limit of %s bytes "
@@ -149,8 +145,8 @@ public final class FailureText {
 					+ "overwrite newer writes. You can safely repeat the write";
 			case WINDOW_FULL ->
 				("the session already stores the results of %s unacknowledged writes, and the cluster's "
-						+ "limit is %s (%s)")
-					.formatted(failure.getActual(), failure.getBound(), MAX_PENDING);
+						+ "limit is %s")
+					.formatted(failure.getActual(), failure.getBound());
 			case TARGET_NOT_FOUND -> "the target '%s' is not a member of the cluster".formatted(subject);
 			case UNSUPPORTED ->
 				"the server does not support this type of %s, which was created by a newer release".formatted(subject);

@@ -13,7 +13,7 @@ public final class DefaultLimits {
 	private static final Limits LIMITS = Limits.newBuilder()
 		.setMaxValueBytes(64L << 10)
 		.setMaxStoreBytes(256L << 20)
-		.setMaxTransactionOperations(128)
+		.setMaxTransactionOperations(256)
 		.setFeedMaxItems(100_000)
 		.setFeedMaxBytes(64L << 20)
 		.setMaxLeases(100_000)

@@ -23,7 +23,7 @@ class ClientSettingsTests {
 	@Test
 	void messageNamesTheRange() {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().maxPending(0).build())
-			.withMessage("'submarine.cluster.client.max-pending' must be between 1 and 65536, but is 0");
+			.withMessage("'maxPending' must be between 1 and 65536, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().callbackThreads(0).build())
 			.withMessageContaining("'watchThreads' must be between 1 and 1024, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().sessionTtl(Duration.ZERO).build())

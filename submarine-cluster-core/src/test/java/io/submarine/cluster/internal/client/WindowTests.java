@@ -53,8 +53,7 @@ class WindowTests {
 			pending.add(Calls.put(this.client, "k" + i, Duration.ofSeconds(1)));
 		}
 		assertThat(Calls.failure(Calls.put(this.client, "more", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
-			.hasMessage("put 'more' was not applied: this instance already has 8 writes in flight, and the limit is 8 "
-					+ "(submarine.cluster.client.max-pending)");
+			.hasMessage("put 'more' was not applied: this instance already has 8 writes in flight, and the limit is 8");
 		pending.forEach((put) -> assertThat(Calls.failure(put)).isInstanceOf(OutcomeUnknownException.class));
 		this.silent.set(false);
 		Calls.put(this.client, "after");
@@ -130,7 +129,7 @@ class WindowTests {
 				Calls.put(greedy, "k" + i);
 			}
 			assertThat(Calls.failure(Calls.put(greedy, "more", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
-				.hasMessageContaining("submarine.cluster.client.max-pending");
+				.hasMessageContaining("the cluster's limit is " + SIZE);
 			greedy.stop();
 			assertThat(Calls.failure(held)).isInstanceOf(OutcomeUnknownException.class);
 		}

@@ -111,7 +111,7 @@ class ReplicaViewTests {
 		ReplicaView.Limits limits = view().limits();
 		assertThat(limits.maxValueBytes()).isEqualTo(DefaultLimits.limits().getMaxValueBytes());
 		assertThat(limits.feedMaxItems()).isEqualTo(DefaultLimits.limits().getFeedMaxItems());
-		assertThat(limits.maxTransactionOperations()).isEqualTo(128);
+		assertThat(limits.maxTransactionOperations()).isEqualTo(256);
 	}
 
 }

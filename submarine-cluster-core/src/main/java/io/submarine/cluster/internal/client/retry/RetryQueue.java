@@ -78,9 +78,8 @@ public final class RetryQueue {
 			.dropOldestResult(submission); dropped != null; dropped = this.queue.dropOldestResult(submission)) {
 			dropped.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
 					("%s was not applied: newer submissions for the same key have replaced it, and the number "
-							+ "of replaced submissions that are waiting for a result exceeds the limit of %s (%s)")
-						.formatted(submission.what, this.settings.maxSubmissions(),
-								RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY),
+							+ "of replaced submissions that are waiting for a result exceeds the limit of %s")
+						.formatted(submission.what, this.settings.maxSubmissions()),
 					null));
 		}
 		commitSoon();

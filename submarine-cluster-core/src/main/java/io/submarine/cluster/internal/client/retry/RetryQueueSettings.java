@@ -18,8 +18,6 @@ public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration dra
 	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000,
 			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5));
 
-	static final String MAX_SUBMISSIONS_PROPERTY = "submarine.cluster.retry-queue.max-submissions";
-
 	static final String MAX_BYTES_PROPERTY = "submarine.cluster.retry-queue.max-size";
 
 	/**

@@ -123,8 +123,8 @@ final class SubmissionQueue {
 		long waitingBytes = this.bytes - ((older != null) ? older.bytes() : 0);
 		String full = null;
 		if (older == null && this.depth >= this.settings.maxSubmissions()) {
-			full = "the retry queue already holds %s submissions, and the limit is %s (%s)".formatted(this.depth,
-					this.settings.maxSubmissions(), RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY);
+			full = "the retry queue already holds %s submissions, and the limit is %s".formatted(this.depth,
+					this.settings.maxSubmissions());
 		}
 		else if (waitingBytes + submission.bytes() > this.settings.maxBytes()) {
 			full = ("the retry queue already holds %s bytes, and adding this submission of %s bytes would "

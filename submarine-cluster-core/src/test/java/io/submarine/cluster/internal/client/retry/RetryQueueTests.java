@@ -148,7 +148,7 @@ class RetryQueueTests {
 		results.subList(0, 6)
 			.forEach((dropped) -> assertThat(failure(dropped)).satisfies(notApplied(Reason.QUEUE_FULL))
 				.hasMessageContaining("put 'a' was not applied: newer submissions for the same key have replaced it")
-				.hasMessageContaining("limit of 3 (submarine.cluster.retry-queue.max-submissions)"));
+				.hasMessageContaining("limit of 3"));
 		this.cluster.apply();
 		this.cluster.apply();
 		assertThat(results.subList(6, 10)).extracting(CompletableFuture::join).containsOnly(2L);
@@ -290,13 +290,13 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void fullQueueRejectsAndNamesLimitAndProperty() {
+	void fullQueueRejectsAndNamesTheLimit() {
 		this.queue = queue(new RetryQueueSettings(2, 100_000, Duration.ZERO));
 		occupy();
 		put("a", "1");
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "1"))
 			.withMessageContaining("put 'b' was not applied")
-			.withMessageContaining("limit is 2 (submarine.cluster.retry-queue.max-submissions)");
+			.withMessageContaining("limit is 2");
 		put("a", "2");
 		assertThat(this.queue.view().depth()).isEqualTo(2);
 		assertThat(this.queue.view().rejected()).isEqualTo(1);

@@ -1,0 +1,32 @@
+package io.submarine.cluster.internal.properties;
+
+import java.time.Duration;
+
+import io.submarine.cluster.ClusterStartException;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Settings for rate limits with Bucket4j. The size limit under the same prefix is part of
+ * {@code ClusterProperties}, because the servers enforce it.
+ *
+ * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
+ * class path.
+ * @param timeout Maximum time for which a call to a bucket waits for the cluster
+ * before it uses a local bucket.
+ */
+@ConfigurationProperties("submarine.cluster.rate-limits")
+public record RateLimitProperties(@DefaultValue("true") boolean enabled,
+		@DefaultValue("2s") Duration timeout) {
+
+	public RateLimitProperties {
+		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {
+			throw new ClusterStartException(
+					"submarine.cluster.rate-limits.timeout is %s ms, but must be between 10 ms and 1 hour."
+						.formatted(timeout.toMillis()),
+					"Specify a duration with a unit, such as '2s'.");
+		}
+	}
+
+}

@@ -1,0 +1,30 @@
+package io.submarine.cluster.internal.properties;
+
+import java.util.Set;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
+
+/**
+ * Settings for cache invalidation across instances.
+ *
+ * @param caches Names of the local Spring caches to invalidate across the cluster. When
+ * an instance updates or evicts an entry in one of these caches, the entry is evicted on
+ * all other instances.
+ */
+@ConfigurationProperties(SharedCacheProperties.PREFIX)
+public record SharedCacheProperties(@DefaultValue Set<String> caches) {
+
+	static final String PREFIX = "submarine.cluster";
+
+	/**
+	 * Binds the properties for conditions and post-processors, which run before ordinary
+	 * beans can be created.
+	 */
+	public static SharedCacheProperties of(Environment environment) {
+		return Binder.get(environment).bindOrCreate(PREFIX, SharedCacheProperties.class);
+	}
+
+}
