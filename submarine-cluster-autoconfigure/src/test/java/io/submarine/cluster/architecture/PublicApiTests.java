@@ -138,7 +138,7 @@ class PublicApiTests {
 			.contains("LeaderChangedEvent", "MemberEvent", "LeadershipEvent");
 		assertThat(candidates.stream().filter(PublicApi::hides)).isEmpty();
 		assertThat(LIBRARY.stream().filter(PublicApi::hides))
-			.noneMatch((type) -> type.isAssignableTo(ApplicationEvent.class));
+			.noneMatch((type) -> ApplicationEvent.class.isAssignableFrom(type.reflect()));
 	}
 
 	private static Stream<JavaClass> possibleEvents(JavaCodeUnit method, Set<JavaCodeUnit> visited) {
@@ -155,7 +155,7 @@ class PublicApiTests {
 	@Test
 	void internalExceptionsExtendAPublicExceptionOrStayInTheLibrary() {
 		assertThat(LIBRARY.stream()
-			.filter((type) -> PublicApi.hides(type) && type.isAssignableTo(Throwable.class))
+			.filter((type) -> PublicApi.hides(type) && Throwable.class.isAssignableFrom(type.reflect()))
 			.filter((type) -> type.getAllRawSuperclasses().stream().noneMatch(PublicApi::contains))
 			.map(JavaClass::getSimpleName)).containsExactlyInAnyOrderElementsOf(CONTAINED_EXCEPTIONS.keySet());
 	}
@@ -168,7 +168,7 @@ class PublicApiTests {
 			.flatMap((apiPackage) -> apiPackage.getClasses().stream())
 			.flatMap((type) -> type.getConstructorCallsFromSelf().stream())
 			.filter((call) -> call.getTargetOwner().getName().startsWith(PublicApi.PREFIX + "internal.")
-					&& call.getTargetOwner().isAssignableTo(Throwable.class))).isEmpty();
+					&& Throwable.class.isAssignableFrom(call.getTargetOwner().reflect()))).isEmpty();
 	}
 
 	@Test

@@ -41,7 +41,6 @@ import java.lang.annotation.Target;
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
-
 public @interface ClusterEventListener {
 
 	/**

@@ -14,14 +14,14 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.health.autoconfigure.contributor.CompositeHealthContributorConfiguration;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for {@link ClusterHealthIndicator}. If the instance belongs to two
+ * Auto-configuration for the cluster's health indicator. If the instance belongs to two
  * clusters, the {@code submarineCluster} health contributor is a composite with one
  * indicator for each cluster.
  */
@@ -29,20 +29,18 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnEnabledHealthIndicator("submarine-cluster")
-public final class ClusterHealthContributorAutoConfiguration
-		extends CompositeHealthContributorConfiguration<ClusterHealthIndicator, ClusterParts> {
+public final class ClusterHealthContributorAutoConfiguration {
 
 	ClusterHealthContributorAutoConfiguration() {
-		super(ClusterHealthIndicator::new);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(name = { "submarineClusterHealthIndicator", "submarineClusterHealthContributor" })
 	HealthContributor submarineClusterHealthContributor(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterNode> nodes) {
-		Map<String, ClusterParts> byName = new LinkedHashMap<>();
-		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), ClusterParts.of(cluster, nodes)));
-		return createContributor(byName);
+		Map<String, HealthContributor> byName = new LinkedHashMap<>();
+		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), new ClusterHealthIndicator(ClusterParts.of(cluster, nodes))));
+		return (byName.size() == 1) ? byName.values().iterator().next() : CompositeHealthContributor.fromMap(byName);
 	}
 
 }
