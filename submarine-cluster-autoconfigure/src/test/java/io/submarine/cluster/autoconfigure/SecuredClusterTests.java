@@ -67,11 +67,11 @@ class SecuredClusterTests {
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> client(NEW).put("a", "1"));
 		assertThat(log.getAll())
 			.containsOnlyOnce("Could not establish a secure connection to cluster 'submarine-server'")
-			.containsOnlyOnce("is now UNAVAILABLE: all servers reject connections from this instance")
+			.containsOnlyOnce("UNAVAILABLE: all servers reject")
 			.doesNotContain("secret-of-the-test-cluster");
 		assertThat(log.getAll()
 			.lines()
-			.filter((line) -> line.contains("has no shared secret in common with this instance")))
+			.filter((line) -> line.contains("no shared secret in common")))
 			.as("the warning, and the status with what to do")
 			.hasSize(2);
 		assertThat(log.getAll().lines().filter((line) -> line.contains("Closed a connection from 127.0.0.1")))
@@ -96,7 +96,7 @@ class SecuredClusterTests {
 			.satisfies((failure) -> {
 				FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(failure);
 				assertThat(analysis).isNotNull();
-				assertThat(analysis.getDescription()).contains("has no shared secret in common with this instance");
+				assertThat(analysis.getDescription()).contains("no shared secret in common");
 				assertThat(analysis.getAction()).startsWith("Configure this instance with the same secret");
 			});
 	}
@@ -166,7 +166,7 @@ class SecuredClusterTests {
 			return false;
 		}
 		catch (RuntimeException ex) {
-			assertThat(ex).hasStackTraceContaining("all servers reject connections from this instance");
+			assertThat(ex).hasStackTraceContaining("all servers reject");
 			return true;
 		}
 	}

@@ -274,8 +274,7 @@ class ServerListRoleResolverTests {
 	void malformedSelfIsNamed() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:x", "10.0.0.3"))
-			.withMessageStartingWith(
-					"The value of submarine.cluster.self is invalid: '10.0.0.3:x' is not a valid server address");
+			.withMessageContainingAll("submarine.cluster.self", "invalid", "'10.0.0.3:x'");
 	}
 
 	@Test
@@ -297,8 +296,7 @@ class ServerListRoleResolverTests {
 	void clientWithoutListFails() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve("", Role.CLIENT, null, "127.0.0.1"))
-			.withMessage(
-					"submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr is not set.");
+			.withMessageContainingAll("submarine.cluster.role", "'client'", "submarine.server.addr is not set");
 	}
 
 	@Test

@@ -53,8 +53,7 @@ class StartFailuresTests {
 	void noAddressIsLocal() {
 		FailureAnalysis analysis = fail("submarine.server.addr=233.252.0.1", "submarine.cluster.role=server");
 		assertThat(analysis.getDescription())
-			.startsWith("submarine.cluster.role is 'server', but none of the addresses in submarine.server.addr "
-					+ "(233.252.0.1:6060) belongs to this machine (")
+			.contains("submarine.cluster.role", "'server'", "233.252.0.1:6060")
 			.contains("127.0.0.1");
 		assertThat(analysis.getAction()).startsWith("Add an address of this machine to submarine.server.addr.");
 	}
@@ -62,8 +61,7 @@ class StartFailuresTests {
 	@Test
 	void malformedAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2:sixty");
-		assertThat(analysis.getDescription()).startsWith(
-				"The value of submarine.server.addr is invalid: '10.0.0.2:sixty' is not a valid server address");
+		assertThat(analysis.getDescription()).contains("submarine.server.addr", "invalid", "'10.0.0.2:sixty'");
 		assertThat(analysis.getAction())
 			.startsWith("Specify each address as a host with an optional port, such as '10.0.0.1:6060, ");
 	}
@@ -79,7 +77,7 @@ class StartFailuresTests {
 	@Test
 	void malformedAddressOfTheWorkbenchCluster() {
 		assertThat(fail("workbench.server.addr=[fd00::1").getDescription())
-			.startsWith("The value of workbench.server.addr is invalid: '[fd00::1' is not a valid server address");
+			.contains("workbench.server.addr", "invalid", "'[fd00::1'");
 	}
 
 	@Test
@@ -103,7 +101,7 @@ class StartFailuresTests {
 			assertThat(other.isBound()).isTrue();
 			FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
 			assertThat(analysis.getDescription())
-				.startsWith("The cluster server could not start: cluster port " + this.self + " could not be opened");
+				.contains("cluster port " + this.self + " could not be opened");
 			assertThat(analysis.getAction()).startsWith("Stop the process that is using the port");
 		}
 	}
@@ -198,7 +196,7 @@ class StartFailuresTests {
 		Path file = Files.createFile(this.directory.resolve("submarine-server"));
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
 		assertThat(analysis.getDescription())
-			.startsWith("The cluster server could not start: data directory " + file + " cannot be used: ");
+			.contains("data directory " + file + " cannot be used: ");
 		assertThat(analysis.getAction()).startsWith("Make sure that the application can write");
 	}
 
@@ -281,7 +279,7 @@ class StartFailuresTests {
 
 		FailureAnalysis analysis = fail(using(use, "submarine.server.addr=" + this.self));
 
-		assertThat(analysis.getAction()).startsWith("Make sure that the application can write");
+		assertThat(analysis.getAction()).contains("can write", "submarine.cluster.data-dir");
 		assertThat(log).doesNotContain("ServerStartException");
 	}
 

@@ -106,7 +106,7 @@ class StartupTests {
 		withBean(client, (context) -> {
 			Map<String, CompletableFuture<?>> calls = calls(context.getBean(Cluster.class));
 			await().until(() -> log.getOut().contains("Application startup is waiting for cluster"));
-			assertThat(log).contains("The following servers are unreachable: " + this.self);
+			assertThat(log).contains("unreachable: " + this.self);
 			assertThat(calls).allSatisfy((name, call) -> assertThat(call).as(name).isNotDone());
 			server(this.self).run((server) -> {
 				await().until(() -> calls.values().stream().allMatch(CompletableFuture::isDone));

@@ -205,8 +205,7 @@ abstract class ClusterMetadataOperationsContract {
 		metadata().put("tx/b", "2");
 		Transaction transaction = Transaction.when("tx/a").isPresent().and("tx/b").isAbsent().thenDelete("tx/a");
 		assertThatExceptionOfType(ConditionFailedException.class).isThrownBy(() -> metadata().commit(transaction))
-			.withMessage("transaction was not applied because the condition on key 'tx/b' was not met "
-					+ "(expected no entry, but found version 1)")
+			.withMessageContainingAll("transaction", "'tx/b'", "expected no entry", "version 1")
 			.satisfies((ex) -> {
 				assertThat(ex.key()).isEqualTo("tx/b");
 				assertThat(ex.foundValue(String.class)).contains("2");

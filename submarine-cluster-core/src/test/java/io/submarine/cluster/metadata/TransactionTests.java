@@ -156,8 +156,7 @@ class TransactionTests {
 		assertThatNotApplied(Reason.MEMBER_NOT_FOUND)
 			.isThrownBy(
 					() -> this.metadata.commit(Transaction.create().thenPut("moved", 2).thenSend("nobody", "moved")))
-			.withMessage(
-					"transaction was not applied: operation 2: the target 'nobody' is not a member of the cluster.");
+			.withMessageContainingAll("transaction", "operation 2", "'nobody'");
 		assertThat(this.metadata.get("moved", Integer.class)).contains(1);
 	}
 

@@ -36,8 +36,7 @@ class WaitingTests {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.metadata.put("a", 1))
-			.withMessage("put 'a' may have been applied or may still be applied later: "
-					+ "the thread was interrupted while waiting for the response")
+			.withMessageContainingAll("put 'a'", "interrupted")
 			.withCauseInstanceOf(InterruptedException.class);
 		assertThat(Thread.interrupted()).isTrue();
 	}

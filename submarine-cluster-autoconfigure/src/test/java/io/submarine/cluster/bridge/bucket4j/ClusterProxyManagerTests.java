@@ -277,7 +277,7 @@ class ClusterProxyManagerTests {
 		flood(this.manager, limit(5), 150);
 		assertThat(IntStream.range(0, 40).mapToLong((i) -> take(this.manager, "new" + i % 2, limit(5), 1)).sum())
 			.isEqualTo(10);
-		assertThat(log).containsOnlyOnce("has more keys than the cluster can track");
+		assertThat(log).containsOnlyOnce("submarine.cluster.rate-limits.max-size");
 	}
 
 	private void useQuota(int bytes) {

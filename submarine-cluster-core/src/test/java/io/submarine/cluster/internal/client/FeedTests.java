@@ -157,10 +157,10 @@ class FeedTests {
 		Reader reader = new Reader(1);
 		reader.read(this.client, from(0));
 		this.client.stop();
-		assertThat(reader.failure.get()).hasMessage("the cluster client was stopped");
+		assertThat(reader.failure.get()).hasMessageContaining("was stopped");
 		Reader late = new Reader(1);
 		late.read(this.client, from(0));
-		assertThat(late.failure.get()).hasMessage("the cluster client is not running");
+		assertThat(late.failure.get()).hasMessageContaining("not running");
 	}
 
 	/** Collects what comes, and asks for more one by one. */

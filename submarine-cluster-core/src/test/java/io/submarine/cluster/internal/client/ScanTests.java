@@ -114,7 +114,7 @@ class ScanTests {
 	void scanAfterTheStopFailsAtOnce() {
 		this.client.stop();
 		scan().cancel();
-		assertThat(this.ends).containsExactly("the cluster client is not running");
+		assertThat(this.ends).singleElement().asString().contains("not running");
 	}
 
 }

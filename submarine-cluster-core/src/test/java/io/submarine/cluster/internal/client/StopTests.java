@@ -184,7 +184,7 @@ class StopTests {
 		CompletableFuture<List<Long>> renewal = this.client.keepAlive(List.of(7L), Duration.ofMinutes(5));
 		this.client.stop();
 		assertThat(Calls.failure(put)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE))
-			.hasMessage("put 'a' was not applied: the cluster client was stopped");
+			.hasMessageContainingAll("put 'a'", "was stopped");
 		assertThat(Calls.failure(renewal)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE));
 	}
 

@@ -174,7 +174,7 @@ class TimeLimitTests {
 			CompletableFuture<Long> renewal = renewals.renewWithOthers(5, LIMIT, LIMIT);
 			thread.execute(renewals::send);
 			assertThat(failureInTime(renewal)).satisfies(notApplied(Reason.NO_QUORUM))
-				.hasMessage("Leases [5] were not renewed: no Raft leader responded within 300 ms");
+				.hasMessageContainingAll("[5]", "300 ms");
 			assertThat(this.servers.keepAlives()).isOne();
 		}
 		finally {

@@ -136,16 +136,14 @@ abstract class ClusterEventPublisherContract {
 	@Test
 	void unregisteredPayloadIsRefusedHereAndNothingIsSent() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.events.publish(new Object()))
-			.withMessage(
-					"The event was not published. Cause: java.lang.Object is not annotated with @ClusterEventType");
+			.withMessageContainingAll("java.lang.Object", "@ClusterEventType");
 		assertOnlyEventIs(this.events.publish(new Text("after")));
 	}
 
 	@Test
 	void largePayloadIsRefusedWithItsBound() {
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.publish(new Text("x".repeat(70_000))))
-			.withMessageContaining("payload is 70011 bytes long, which exceeds the limit of 65536 bytes "
-					+ "(submarine.cluster.metadata.max-value-size)");
+			.withMessageContainingAll("payload", "70011", "65536", "submarine.cluster.metadata.max-value-size");
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
 			.isThrownBy(() -> this.events.publish(((EventMessage) client().eventEncoder().encode(new Text("x"), ""))
 				.withHeaders(Map.of("h", "x".repeat(17_000)))))

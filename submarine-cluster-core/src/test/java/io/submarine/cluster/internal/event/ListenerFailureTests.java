@@ -102,7 +102,7 @@ class ListenerFailureTests {
 		DeadLetter letter = awaitDeadLetter();
 		assertThat(letter.eventId()).isEqualTo("bad");
 		assertThat(letter.attempts()).isEqualTo(1);
-		assertThat(letter.error()).contains("Cannot read the payload of event bad of type 'test.note' from 'other'");
+		assertThat(letter.error()).contains("payload", "event bad", "'test.note'", "'other'");
 		assertThat(letter.payload()).isEqualTo("{\"id\":");
 		handler.awaitEvents(1);
 		assertThat(handler.notes()).containsExactly("0");

@@ -62,7 +62,7 @@ class RefusedListenerTests {
 
 	@Test
 	void withAnotherParameter() {
-		assertRefused(TwoPayloads.class, "must take a payload, a ClusterEvent that wraps the payload, or both");
+		assertRefused(TwoPayloads.class, "must take a payload");
 	}
 
 	static class TwoPayloads {

@@ -49,6 +49,8 @@ import static org.mockito.Mockito.mock;
 @ExtendWith(OutputCaptureExtension.class)
 class JobLoopFailureTests {
 
+	private static final String STALL_WARNING = "cannot start its scheduled jobs";
+
 	private static final Duration LIMIT = Duration.ofSeconds(30);
 
 	private final StateMachineClient cluster = new StateMachineClient();
@@ -141,7 +143,7 @@ class JobLoopFailureTests {
 			stalled.checks.take().run();
 			return stalled.checks.isEmpty();
 		});
-		assertThat(output).contains("cannot start its scheduled jobs", "has not responded for 15 s");
+		assertThat(output).contains(STALL_WARNING, "has not responded for 15 s");
 		healthy.awaitRuns(2);
 		this.unblocked.complete(null);
 		await().until(() -> stalled.jobs.overdue("job").isZero());
@@ -200,7 +202,7 @@ class JobLoopFailureTests {
 			CompletableFuture.runAsync(check, instance.jobs.loop).join();
 			assertThat(instance.checks).as("the next check").hasSize(1);
 		}
-		assertThat(output).doesNotContain("cannot start its scheduled jobs");
+		assertThat(output).doesNotContain(STALL_WARNING);
 	}
 
 	/**

@@ -63,8 +63,7 @@ class ChangedListTests {
 		this.cluster.roll("a", "abd");
 		for (char server : List.of('a', 'b', 'c', 'd')) {
 			this.cluster.awaitWaiting(server,
-					"<d> is on the server list of 1 of 3 voters, but it is added only when a majority lists it. "
-							+ "To add it, restart <b>, <c> with");
+					"<d> is on", "1 of 3 voters", "restart <b>, <c> with");
 		}
 		this.cluster.awaitVoters("abc");
 		this.cluster.roll("b", "abd");

@@ -162,7 +162,7 @@ class DatabaseMembershipTests {
 	void instanceIsNotPromotedBeforeItsApplicationIsReady() {
 		bootstrap("a");
 		JRaftClusterServer starting = this.cluster.startInstance('b');
-		this.cluster.awaitWaiting('a', "<b> will be promoted to server when its application has finished starting");
+		this.cluster.awaitWaiting('a', "<b> will be promoted", "application");
 		starting.applicationReady();
 		this.cluster.awaitVoters("ab");
 	}

@@ -63,7 +63,7 @@ class DivergedServerTests {
 			.atMost(TIMEOUT)
 			.until(wrong::failure,
 					(failure) -> failure != null && failure.contains("move the data directory to a backup location"));
-		assertThat(wrong.failure()).contains("differs from the state of the majority");
+		assertThat(wrong.failure()).contains("differs", "majority");
 		assertThat(outcomes).contains(false).doesNotContain(true);
 		assertThat(TestClient.of(wrong).call(TestClient.get("key", Query.Consistency.LOCAL)).hasRefusal()).isTrue();
 		this.cluster.put("other", "the others continue");

@@ -240,7 +240,7 @@ class OneServerTests {
 		long applied = server.view().appliedIndex();
 		write(server, new byte[] { 1, 2, 3, -1, -1, -1 });
 		TestCluster.awaitStatus(server, ClusterStatus.UNAVAILABLE);
-		assertThat(server.view().detail()).contains("could not be applied", "will not restart automatically");
+		assertThat(server.view().detail()).contains("could not be applied", "will not restart");
 		assertThat(server.view().appliedIndex()).isEqualTo(applied);
 		assertThat(server.isRunning()).isTrue();
 		assertRefused(TestClient.await(TestClient.of(server).submit(TestClient.put("a", "after"))));

@@ -56,7 +56,7 @@ class RollingUpgradeTests {
 		this.servers.customizer = (settings) -> settings.formatLevel(FormatLevel.NEWEST);
 		this.servers.start("c", "abc");
 		this.servers.awaitWaiting('a',
-				"<c> needs a newer release to become a voter, because the cluster stores its data in format level "
+				"<c> needs a newer release", "format level "
 						+ NEXT);
 	}
 

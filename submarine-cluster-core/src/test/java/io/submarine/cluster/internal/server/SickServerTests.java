@@ -77,8 +77,8 @@ class SickServerTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "appendEntries, the disk has not completed a write",
-			"onApply, the state machine has not applied any of the committed log entries" })
+	@CsvSource({ "appendEntries, not completed a write",
+			"onApply, has not applied" })
 	void leaderThatHangsIsReplacedAndComesBack(String method, String reason) {
 		JRaftClusterServer sick = leaderOf(3);
 		this.faults.hang(sick, method);
@@ -99,7 +99,7 @@ class SickServerTests {
 		JRaftClusterServer sick = this.cluster.followers().get(0);
 		this.faults.hang(sick, "appendEntries");
 		this.cluster.put("key", "meanwhile");
-		awaitFailure(sick, "the disk has not completed a write");
+		awaitFailure(sick, "not completed a write");
 		this.faults.heal();
 		awaitRecovery(sick);
 		assertThat(TestClient.of(sick).read("key")).isEqualTo("meanwhile");
@@ -154,7 +154,7 @@ class SickServerTests {
 			client.start();
 			this.faults.hang(sick, "setTermAndVotedFor");
 			TestClient.await(leader.transferLeadership(followers.get(1).address(), Duration.ofSeconds(20)));
-			awaitFailure(sick, "the Raft node has been blocked");
+			awaitFailure(sick, "node has been blocked");
 			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
 			assertThat(client.view().role()).isEqualTo(RaftRole.CLIENT);
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(client);

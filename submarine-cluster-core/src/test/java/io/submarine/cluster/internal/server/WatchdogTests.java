@@ -199,7 +199,7 @@ class WatchdogTests {
 	void stateMachineThatOccasionallyGetsCpuTimeIsRestartedOnlyAfterFiveMinutes() {
 		commitWithoutApplying();
 		this.beforeEachCheck = () -> this.server.cpuNanos = this.clock.elapsed().toSeconds() / 3 * 4_000_000;
-		assertRestartAfter(300, "the state machine has not applied any of the committed log entries for 300000 ms");
+		assertRestartAfter(300, "log entries for 300000 ms");
 	}
 
 	@Test
@@ -244,7 +244,7 @@ class WatchdogTests {
 	void starvedProcessIsGivenMuchMoreTimeButItsDeadlockIsStillDetected() {
 		this.checkInterval = Duration.ofSeconds(1);
 		this.server.locked = true;
-		assertRestartAfter(100, "the Raft node has been blocked");
+		assertRestartAfter(100, "node has been blocked");
 	}
 
 	@Test

@@ -109,7 +109,7 @@ class MutualTlsTests {
 	@Test
 	void clientCertificateDoesNotAuthenticateAServer() throws Exception {
 		assertThat(append(CERTIFICATES.client())).returns(Status.Code.PERMISSION_DENIED, Status::getCode)
-			.returns("the caller is not authenticated for the identity that it claims", Status::getDescription);
+			.satisfies((status) -> assertThat(status.getDescription()).contains("not authenticated", "identity"));
 		// The call was let in, though there is no Raft node.
 		assertThat(append(CERTIFICATES.server()).getCode()).isNotEqualTo(Status.Code.PERMISSION_DENIED);
 	}

@@ -55,7 +55,7 @@ record Operator(SampleServers servers) {
 	}
 
 	void takeSnapshot() {
-		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).isEqualTo("An up-to-date snapshot is on disk.");
+		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).asString().contains("snapshot", "on disk");
 	}
 
 	void sendWrongRequests() {

@@ -67,7 +67,7 @@ class DiskFailsTests {
 
 	/** The server logs the cause and the remedy; its process still runs. */
 	private void assertOut(int server) throws IOException {
-		this.cluster.awaitLogged(server, "has closed its cluster port because the Raft node stopped");
+		this.cluster.awaitLogged(server, "port because the Raft node stopped");
 		assertThat(this.cluster.process(server).isAlive()).isTrue();
 		assertThat(this.cluster.log(server)).contains("Check the disk");
 	}

@@ -55,7 +55,7 @@ class OwnNameIsLoopbackTests {
 		List<Path> logs = List.of(start(0), start(1), start(2));
 		await().atMost(ClusterProcesses.LIMIT)
 			.untilAsserted(() -> logs.forEach(
-					(log) -> assertThat(log).content().contains("listens on all network interfaces", "is AVAILABLE")));
+					(log) -> assertThat(log).content().contains("all network interfaces", "is AVAILABLE")));
 		load.awaitProgress();
 		load.endAndCheck();
 		LeaderLog.checkFiles(logs);

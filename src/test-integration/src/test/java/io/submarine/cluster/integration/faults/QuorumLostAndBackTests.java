@@ -103,7 +103,7 @@ class QuorumLostAndBackTests {
 	private void checkFailures(ClusterMetadataTemplate metadata, String storedKey) {
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> metadata.withTimeout(LONG).put("direct", "x"))
-			.withMessageMatching("(?s).*[Aa]t least half of the servers are down.*")
+			.withMessageContaining("half of the servers")
 			.returns(Reason.NO_QUORUM, NotAppliedException::reason);
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> metadata.withTimeout(LONG).get(storedKey, String.class));

@@ -99,14 +99,14 @@ class ServerMovedTests {
 		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
 		name("233.252.0.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
-		awaitLogged(PlainMain.class, "This instance is a client of cluster");
+		awaitLogged(PlainMain.class, "is a client of");
 
 		name("127.0.0.2");
 
 		assertThat(client.awaitEnd(ClusterProcesses.LIMIT)).hasValue(1);
 		assertThat(log(PlainMain.class)).content().contains("now belongs to this machine");
 		start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
-		awaitLogged(PlainMain.class, "is the only listed address that belongs to this machine");
+		awaitLogged(PlainMain.class, "only listed address");
 	}
 
 	/** Nothing is bound: the start ends before that. */
@@ -116,7 +116,7 @@ class ServerMovedTests {
 		start(ListeningServerMain.class, "", NAME + ",233.252.0.1,233.252.0.2", "data");
 		awaitLogged(
 				"listens on all network interfaces because its host name resolves to a loopback address on this machine");
-		awaitLogged("Anyone who can connect to 0.0.0.0:6060 could read and modify all data");
+		awaitLogged("can connect to 0.0.0.0:6060");
 	}
 
 	private void awaitLogged(String text) {

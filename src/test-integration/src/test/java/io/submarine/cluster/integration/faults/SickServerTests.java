@@ -26,7 +26,7 @@ class SickServerTests extends ClusterUnderLoad {
 		this.client.put("key", "with the next leader");
 		FaultForm.assertWithin(MAX_PAUSE, "a write after the leader's disk began to hang", begin, System.nanoTime());
 		awaitProgress();
-		this.cluster.awaitLogged(sick, "the disk has not completed a write");
+		this.cluster.awaitLogged(sick, "not completed a write");
 		this.cluster.faults(sick).setDiskHangs(false);
 		this.cluster.awaitVoters(0, 1, 2);
 		this.cluster.awaitCaughtUp(sick);

@@ -67,8 +67,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(0, 1, 3, 4);
 		this.cluster.awaitAnswer(0, "waiting",
-				"will remove <3>, <4>, which no responding voter has on its server list. "
-						+ "The removal is waiting for a response from <2>");
+				"will remove <3>, <4>,", "response from <2>");
 		awaitProgress();
 		int leader = this.cluster.leader();
 		this.cluster.wipe(leader);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
@@ -456,13 +457,14 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	}
 
 	/**
-	 * Repeats a request until its answer contains a text.
+	 * Repeats a request until its response contains all the given parts.
 	 * @param server the number of the server
 	 * @param request as for {@link #ask}
-	 * @param text the text
+	 * @param parts the expected parts
 	 */
-	public void awaitAnswer(int server, String request, String text) {
-		await(text).atMost(LIMIT).until(() -> ask(server, request), (answer) -> answer.contains(text));
+	public void awaitAnswer(int server, String request, String... parts) {
+		await(String.join(" ... ", parts)).atMost(LIMIT)
+			.until(() -> ask(server, request), (answer) -> Stream.of(parts).allMatch(answer::contains));
 	}
 
 	/**
