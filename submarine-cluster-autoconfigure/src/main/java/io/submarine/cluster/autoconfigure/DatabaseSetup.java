@@ -88,7 +88,7 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 		// A server or standby initially knows only its own address.
 		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(context.getClassLoader())),
 				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
-				poller.settings().lease().plus(poller.settings().lockTime()), (server) -> configure(server, poller));
+				poller.settings().lease().plus(poller.settings().lockTime()), this::configure);
 	}
 
 	@Override
@@ -119,14 +119,14 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 				? ChronoUnit.FOREVER.getDuration() : this.properties.heartbeatTimeout().multipliedBy(2);
 	}
 
-	private void configure(ServerSettings.Builder server, RegistryPoller poller) {
+	private void configure(ServerSettings.Builder server) {
 		Path backup = this.properties.restoreFrom();
 		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
 			throw new IllegalArgumentException(
 					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
-		server.database(poller, new PromotionSettings(this.properties.serverCount(),
+		server.promotion(new PromotionSettings(this.properties.serverCount(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
 	}
 

@@ -19,6 +19,12 @@ public interface Scheduler {
 	Clock clock();
 
 	/**
+	 * Blocks the calling thread between two attempts of an operation. May return early,
+	 * and does so if the thread is interrupted.
+	 */
+	void park(Duration duration);
+
+	/**
 	 * Creates a random number generator for jitter and load distribution. The generator
 	 * is not cryptographically secure.
 	 */

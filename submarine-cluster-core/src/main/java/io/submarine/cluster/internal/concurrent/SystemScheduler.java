@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 import org.slf4j.Logger;
@@ -18,6 +19,11 @@ final class SystemScheduler implements Scheduler {
 	@Override
 	public Clock clock() {
 		return Clock.SYSTEM;
+	}
+
+	@Override
+	public void park(Duration duration) {
+		LockSupport.parkNanos(duration.toNanos());
 	}
 
 	@Override

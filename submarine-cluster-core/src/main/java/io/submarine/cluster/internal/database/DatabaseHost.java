@@ -32,7 +32,7 @@ public interface DatabaseHost {
 
 	/**
 	 * Stops the server, runs the task, and starts the server again. Does nothing if the
-	 * server is not running.
+	 * server is not running, or is already restarting or stopping.
 	 */
 	void whileStopped(Consumer<StoppedServer> task);
 

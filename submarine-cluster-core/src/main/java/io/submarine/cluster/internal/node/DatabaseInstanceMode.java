@@ -40,7 +40,7 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 
 	@Override
 	public JRaftClusterServer newServer(ServerSettings settings, TransportSettings transport) {
-		return new JRaftClusterServer(settings, transport);
+		return new JRaftClusterServer(settings, transport, this.poller);
 	}
 
 	@Override

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseLease;
+import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the {@link StatusTracker} access to the Raft node and to the state of the disks.
  */
-record RuntimeStatusHost(RaftNode node, ServerReports reports, @Nullable DatabaseLease lease,
+record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerMode mode,
 		LongSupplier dataSet) implements StatusTracker.Host {
 
 	@Override
@@ -29,7 +29,7 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, @Nullable Databas
 	@Override
 	public boolean lacksLease() {
 		// The tracker asks while the runtime is being created, when it has no data set.
-		return this.lease != null && !(this.node.isStarted() && this.lease.isHeld(this.dataSet.getAsLong()));
+		return !this.mode.mayServe(this.node.isStarted() ? this.dataSet.getAsLong() : 0);
 	}
 
 	@Override
@@ -39,7 +39,7 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, @Nullable Databas
 
 	@Override
 	public long leaseLostMillis() {
-		return (this.lease != null) ? this.lease.lostMillis() : 0;
+		return this.mode.pausedMillis();
 	}
 
 	@Override

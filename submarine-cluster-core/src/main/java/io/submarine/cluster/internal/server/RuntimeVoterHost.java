@@ -12,7 +12,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
@@ -82,8 +81,7 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public LogId lastLogId() {
-		return (this.server.node.isStarted() || this.server.settings.instance() == null) ? this.server.node.lastLogId()
-				: new LogId(this.server.directory.lastIndex(), this.server.directory.lastTerm());
+		return this.server.lastLogId();
 	}
 
 	@Override
@@ -227,35 +225,12 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public void reportDataLoss(String message) {
-		logger.error("The server of cluster '{}' at {} {}.", this.server.settings.cluster(), this.server.address,
-				message);
-		this.server.restarts.dataLossReported();
+		this.server.factory.reportDataLoss(message);
 	}
 
 	@Override
 	public void switchDataSet(long dataSet, @Nullable String reason) {
-		DatabaseDriver database = this.server.restarts.database();
-		boolean unknown = reason != null && database != null
-				&& database.isUnknownToDatabase(this.server.voters.dataSet());
-		if (reason != null && database != null && !unknown) {
-			// The winner of the takeover knows whether writes may be lost, and reports
-			// that.
-			logger.warn("The server of cluster '{}' at {} is archiving its local data and joining again because {}.",
-					this.server.settings.cluster(), this.server.address, reason);
-		}
-		else if (reason != null) {
-			reportDataLoss(
-					("is discarding its local data and joining another cluster because %s. Writes that exist only in "
-							+ "the discarded data are lost, unless you restore the archive (before-...) in %s")
-						.formatted(reason, this.server.directory.root()));
-			this.server.restarts.dataDiscarded();
-		}
-		this.server.restarts.restart(this.server, (directory) -> {
-			directory.switchDataSet(dataSet, List.of(), reason != null);
-			if (database != null) {
-				directory.pruneArchives(unknown);
-			}
-		});
+		this.server.factory.lifecycle.switchDataSet(this.server, dataSet, reason);
 	}
 
 	@Override

@@ -4,7 +4,6 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -37,6 +36,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.write.PendingCommand;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -84,15 +84,15 @@ class ServerCalls implements ClusterService {
 			Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT, Command.OperationCase.CONFIGURE,
 			Command.OperationCase.OPERATION_NOT_SET);
 
-	final AtomicReference<@Nullable ServerRuntime> running;
+	final ServerLifecycle<ServerRuntime> lifecycle;
 
-	ServerCalls(AtomicReference<@Nullable ServerRuntime> running) {
-		this.running = running;
+	ServerCalls(ServerLifecycle<ServerRuntime> lifecycle) {
+		this.lifecycle = lifecycle;
 	}
 
 	@Override
 	public void call(CallRequest request, ReplyReceiver receiver) {
-		ServerRuntime server = this.running.get();
+		ServerRuntime server = this.lifecycle.runtime();
 		if (server == null) {
 			refuse(request, NOT_RUNNING, receiver);
 			return;
@@ -278,7 +278,7 @@ class ServerCalls implements ClusterService {
 		// server knows and waits for in a recovery.
 		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();
 		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
-		if (server.settings.instance() != null) {
+		if (server.databaseMode) {
 			reply.setName(DatabaseSettings.NAME.toString());
 		}
 		view.servers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
@@ -287,7 +287,7 @@ class ServerCalls implements ClusterService {
 
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
-		ServerRuntime server = this.running.get();
+		ServerRuntime server = this.lifecycle.runtime();
 		Refusal refusal = (server != null) ? refusal(server, request.getDataSet()) : null;
 		if (server == null || refusal != null) {
 			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
@@ -298,7 +298,7 @@ class ServerCalls implements ClusterService {
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		ServerRuntime server = this.running.get();
+		ServerRuntime server = this.lifecycle.runtime();
 		Refusal refusal = (server != null) ? refusal(server, request.getDataSet()) : null;
 		if (server == null || refusal != null) {
 			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
@@ -328,7 +328,7 @@ class ServerCalls implements ClusterService {
 
 	@Override
 	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
-		ServerRuntime server = this.running.get();
+		ServerRuntime server = this.lifecycle.runtime();
 		if (server == null) {
 			return refuse(NOT_RUNNING, receiver);
 		}
@@ -365,8 +365,8 @@ class ServerCalls implements ClusterService {
 
 		private final JRaftClusterServer server;
 
-		Local(JRaftClusterServer server, AtomicReference<@Nullable ServerRuntime> running) {
-			super(running);
+		Local(JRaftClusterServer server, ServerLifecycle<ServerRuntime> lifecycle) {
+			super(lifecycle);
 			this.server = server;
 		}
 
@@ -402,25 +402,25 @@ class ServerCalls implements ClusterService {
 
 		@Override
 		public @Nullable Refusal localReadRefusal() {
-			ServerRuntime present = this.running.get();
+			ServerRuntime present = this.lifecycle.runtime();
 			return (present != null) ? present.status.now().localReadRefusal() : NOT_RUNNING;
 		}
 
 		@Override
 		public @Nullable Entry localGet(String key) {
-			ServerRuntime present = this.running.get();
+			ServerRuntime present = this.lifecycle.runtime();
 			return (present != null) ? present.replica.state().get(key) : null;
 		}
 
 		@Override
 		public long localRevision() {
-			ServerRuntime present = this.running.get();
+			ServerRuntime present = this.lifecycle.runtime();
 			return (present != null) ? present.replica.state().revision() : 0;
 		}
 
 		@Override
 		public long stalenessMillis() {
-			ServerRuntime present = this.running.get();
+			ServerRuntime present = this.lifecycle.runtime();
 			return (present != null) ? present.status.stalenessMillis() : Long.MAX_VALUE;
 		}
 

@@ -19,9 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -36,11 +34,16 @@ import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.Ticker;
-import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.RegistryPoller;
-import io.submarine.cluster.internal.protocol.ClusterService;
+import io.submarine.cluster.internal.database.DatabaseHost;
+import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
+import io.submarine.cluster.internal.server.lifecycle.ManagedRuntime;
+import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
+import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.lifecycle.ServerMode;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
@@ -85,7 +88,7 @@ import org.slf4j.Logger;
  * directory, and wires the components together. The Raft node is started afterward and
  * drives the {@link RaftStateMachine}.
  */
-final class ServerRuntime implements Supervisor.Server {
+final class ServerRuntime implements ManagedRuntime {
 
 	private static final Logger logger = Loggers.get(ServerRuntime.class);
 
@@ -152,7 +155,9 @@ final class ServerRuntime implements Supervisor.Server {
 
 	private final LockTrustFile lockTrust;
 
-	final Restarts restarts;
+	final RuntimeFactory factory;
+
+	final boolean databaseMode;
 
 	final SnapshotFiles snapshotFiles;
 
@@ -198,16 +203,17 @@ final class ServerRuntime implements Supervisor.Server {
 	 */
 	private final LogId restoredEnd;
 
-	private final long restoredDataSet;
-
 	private final RaftStateMachine stateMachine;
 
-	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService service,
-			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
-			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Restarts restarts, Deque<Runnable> open) {
+	private ServerRuntime(RuntimeFactory factory, ClusterView before, @Nullable String recovering,
+			Deque<Runnable> open) {
+		ServerSettings settings = factory.settings;
+		TransportSettings transport = factory.transport;
+		ServerMode mode = factory.lifecycle.mode();
 		this.settings = settings;
-		this.restarts = restarts;
-		this.instrumentation = instrumentation;
+		this.factory = factory;
+		this.databaseMode = mode instanceof DatabaseServerMode;
+		this.instrumentation = factory.instrumentation;
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
@@ -217,7 +223,7 @@ final class ServerRuntime implements Supervisor.Server {
 		this.raft = new RaftTransport(this.port);
 		this.raft.extendTimeouts(this.ticker.timeoutExtension());
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
-		this.port.serve(service);
+		this.port.serve(new ServerCalls(factory.lifecycle));
 		// Lock the directory before opening the port. The address may have been read from
 		// the directory, so a directory that is in use would be reported as a busy port.
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
@@ -227,13 +233,13 @@ final class ServerRuntime implements Supervisor.Server {
 		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
 		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
-				settings.instance() != null, this.address, this.snapshotFiles);
+				this.databaseMode, this.address, this.snapshotFiles);
 		EnvironmentFile.write(settings.dataDirectory(), transport.environment());
 
 		this.lockTrust = new LockTrustFile(settings.dataDirectory());
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
-				() -> this.replica.state().snapshotBytes(), freeSpace);
+				() -> this.replica.state().snapshotBytes(), factory.freeSpace);
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
 				Clock.SYSTEM);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
@@ -242,14 +248,12 @@ final class ServerRuntime implements Supervisor.Server {
 		this.reader = new StateReader(this.replica, this::dataSet, this.node, retry, this.threads.readers,
 				this.threads.streams, settings.electionTimeout(), Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
-				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
+				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
-		RegistryPoller database = settings.database();
-		this.statusHost = new RuntimeStatusHost(this.node, this.reports, (database != null) ? database.lease() : null,
-				this::dataSet);
+		this.statusHost = new RuntimeStatusHost(this.node, this.reports, mode, this::dataSet);
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.statusHost, Clock.SYSTEM,
-				listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
+				factory.listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
@@ -257,31 +261,26 @@ final class ServerRuntime implements Supervisor.Server {
 		this.maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
-		open.push(this.liveness::close);
 		this.relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, this.threads.streams);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background, Clock.SYSTEM);
 		disk.watchLog(this.snapshots::isLogFull);
-		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, instrumentation);
+		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, this.instrumentation);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
-		OldDirectory.Replaced kept = (identity.instance() && database == null && !this.directory.hasData())
-				? OldDirectory.replaced(settings.dataDirectory(), identity) : null;
-		this.restoredDataSet = (kept != null) ? kept.dataSet() : 0;
-		this.restoredEnd = (kept != null) ? kept.end()
-				: (old != null && !identity.instance() && Files.isDirectory(old) && !this.directory.hasData())
+		this.restoredEnd = (old != null && !this.databaseMode && Files.isDirectory(old) && !this.directory.hasData())
 						? OldDirectory.end(old, settings.cluster()) : new LogId();
 		// If port 0 is configured, the stored identity contains the port that was
 		// assigned at the first startup, so use that address as the server list.
 		boolean freePort = settings.self().port() == 0;
 		VoterDriver.Run run = new VoterDriver.Run(this.address,
 				freePort ? List.of(identity.server()) : settings.peers().stream().sorted().toList(), freePort,
-				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime(), settings.instance());
+				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime(), settings.promotion());
 		// Passing 'this' is safe here. The following components only store the reference
 		// and do not use it before start().
 		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
-				new RuntimeVoterHost(this), restarts.database(), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
+				new RuntimeVoterHost(this), mode.database(), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
 				new Random());
 		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
@@ -309,29 +308,22 @@ final class ServerRuntime implements Supervisor.Server {
 	/**
 	 * Creates and starts a runtime. If the startup fails, all resources that were already
 	 * opened are closed.
-	 * @param service the handler for clients that connect to the cluster port
-	 * @param listeners called with the previous and the new view on each status change
 	 * @param before the last view that the listeners received
 	 * @param recovering the reason why the instance acts as a client until this server
 	 * has caught up, or {@code null} if this is not a restart after a failure
-	 * @param freeSpace returns the free bytes at a path
-	 * @param restarts called when this server has to restart with a new identity
 	 */
-	static ServerRuntime start(ServerSettings settings, TransportSettings transport, ClusterService service,
-			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
-			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Restarts restarts) {
+	static ServerRuntime start(RuntimeFactory factory, ClusterView before, @Nullable String recovering) {
 		RaftEnvironment.prepare();
 		Deque<Runnable> open = new ArrayDeque<>();
 		try {
-			ServerRuntime server = new ServerRuntime(settings, transport, service, listeners, before, recovering,
-					instrumentation, freeSpace, restarts, open);
+			ServerRuntime server = new ServerRuntime(factory, before, recovering, open);
 			server.start();
 			return server;
 		}
 		catch (RuntimeException | Error ex) {
 			closeAll(open);
 			if (ex instanceof ServerStartException refusal) {
-				refusal.setCluster(settings.cluster());
+				refusal.setCluster(factory.settings.cluster());
 			}
 			throw ex;
 		}
@@ -506,24 +498,15 @@ final class ServerRuntime implements Supervisor.Server {
 	 * backup or, without a backup, an empty state.
 	 */
 	ClusterState firstState() {
-		if (this.restoredDataSet != 0) {
-			// This instance was chosen for the recovery because of its archived files,
-			// which have since been deleted. Fail, so that another instance is chosen
-			// after the restart.
-			throw new IllegalStateException(
-					("the cluster was not recovered because the archived data files (before-...) in %s have "
-							+ "been deleted. Another instance may still have data")
-						.formatted(this.settings.dataDirectory()));
-		}
 		String cluster = this.settings.cluster();
 		Path file = this.settings.restoreFrom();
 		if (file == null) {
 			return ClusterState.empty(cluster, DefaultLimits.limits());
 		}
-		// With DNS discovery, the instances do not compare their directories. The
+		// In database mode, the instances do not compare their directories. The
 		// operator chooses one directory and passes it to all of them, like a backup.
 		ClusterState backup = Files.isDirectory(file)
-				? OldDirectory.state(file, cluster, this.settings.instance() != null)
+				? OldDirectory.state(file, cluster, this.databaseMode)
 				: this.snapshotFiles.readBackup(file);
 		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", cluster, file,
 				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
@@ -568,7 +551,7 @@ final class ServerRuntime implements Supervisor.Server {
 		if (now.client()) {
 			this.relay.disconnect(ServerCalls.NO_RELAY);
 		}
-		boolean isStandby = now.client() && this.settings.instance() != null && !this.voters.hasVote();
+		boolean isStandby = now.client() && this.databaseMode && !this.voters.hasVote();
 		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
 		return settled ? Long.MAX_VALUE : 0;
@@ -580,6 +563,32 @@ final class ServerRuntime implements Supervisor.Server {
 	 */
 	void fail(String reason) {
 		this.failure.report(reason, null, false);
+	}
+
+	/**
+	 * Returns the end of the Raft log. In database mode, a takeover needs that position
+	 * before the Raft node has started.
+	 */
+	LogId lastLogId() {
+		return (this.node.isStarted() || !this.databaseMode) ? this.node.lastLogId()
+				: new LogId(this.directory.lastIndex(), this.directory.lastTerm());
+	}
+
+	@Override
+	public VoterDriver voters() {
+		return this.voters;
+	}
+
+	@Override
+	public boolean isLeading() {
+		return this.status.now().leading();
+	}
+
+	@Override
+	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
+		ServerStatus now = this.status.now();
+		return !now.leading() ? null : this.replica
+			.withIndex((state, index) -> new DatabaseHost.Snapshot(new LogPosition(dataSet(), now.term(), index), state));
 	}
 
 	@Override
@@ -644,6 +653,17 @@ final class ServerRuntime implements Supervisor.Server {
 			this.port.close();
 		}
 		this.status.stopping();
+		this.factory.stoppedIn(this.status.now().term());
+	}
+
+	@Override
+	public ServerFiles openFiles(boolean keepState) {
+		// The directory cannot be locked unless the Raft node has really stopped.
+		DataDirectory locked = DataDirectory.open(this.settings.dataDirectory(), 0);
+		if (!keepState) {
+			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
+		}
+		return new StoppedRuntime(this, locked, keepState);
 	}
 
 	/**
@@ -772,38 +792,6 @@ final class ServerRuntime implements Supervisor.Server {
 				return;
 			}
 		}
-	}
-
-	/**
-	 * Callbacks for restarting the server with a new identity. The methods never block.
-	 */
-	interface Restarts {
-
-		/**
-		 * Asynchronously stops the given runtime, applies the change to the data
-		 * directory, and starts a new runtime. The change is skipped if the given runtime
-		 * has already stopped or failed.
-		 */
-		void restart(ServerRuntime run, Consumer<DataDirectory> change);
-
-		/**
-		 * Records for metrics that the server is discarding its local data to join
-		 * another cluster.
-		 */
-		void dataDiscarded();
-
-		/**
-		 * Records for metrics that the server has reported an actual or imminent data
-		 * loss.
-		 */
-		void dataLossReported();
-
-		/**
-		 * Returns the driver that performs takeovers, or {@code null} unless database
-		 * mode is used.
-		 */
-		@Nullable DatabaseDriver database();
-
 	}
 
 }

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.TopicLog;
@@ -52,9 +51,8 @@ import org.jspecify.annotations.Nullable;
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
  * room for a snapshot, or 0 to disable the check
  * @param restoreFrom the backup that this server restores if it bootstraps the cluster
- * @param instance the settings for database mode, or {@code null} if a server list is
+ * @param promotion the settings for database mode, or {@code null} if a server list is
  * used. In database mode, {@code peers} contains only this server
- * @param database the poller of the database, or {@code null} if a server list is used
  * @param nodeOptions a customizer that is applied to JRaft's options after all other
  * settings
  */
@@ -63,7 +61,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
 		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
 		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
-		@Nullable PromotionSettings instance, @Nullable RegistryPoller database, Consumer<NodeOptions> nodeOptions) {
+		@Nullable PromotionSettings promotion, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -125,15 +123,6 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 	}
 
 	/**
-	 * Returns how long the instances may need to bootstrap a cluster in database mode,
-	 * or zero if a server list is used.
-	 */
-	public Duration bootstrapWait() {
-		return (this.instance != null)
-				? this.instance.heartbeatTimeout().multipliedBy(2) : Duration.ZERO;
-	}
-
-	/**
 	 * Returns a builder that is initialized with the given required settings.
 	 */
 	public static Builder builder(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory) {
@@ -187,9 +176,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private @Nullable Path restoreFrom;
 
-		private @Nullable PromotionSettings instance;
-
-		private @Nullable RegistryPoller database;
+		private @Nullable PromotionSettings promotion;
 
 		private Consumer<NodeOptions> nodeOptions = (options) -> {
 		};
@@ -341,12 +328,10 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		}
 
 		/**
-		 * Enables database mode with the given settings. By default, the server list is
-		 * used.
+		 * Sets the rules for promoting standbys, which database mode requires.
 		 */
-		public Builder database(RegistryPoller database, PromotionSettings instance) {
-			this.database = database;
-			this.instance = instance;
+		public Builder promotion(@Nullable PromotionSettings promotion) {
+			this.promotion = promotion;
 			return this;
 		}
 
@@ -372,7 +357,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
 					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes,
-					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.database, this.nodeOptions);
+					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.promotion, this.nodeOptions);
 		}
 
 	}

@@ -63,7 +63,7 @@ final class StatusTracker {
 
 	/**
 	 * The peer ID of the leader that this server follows. It is kept separately because,
-	 * with DNS discovery, a server may follow a leader before it knows the leader's
+	 * in database mode, a server may follow a leader before it knows the leader's
 	 * address.
 	 */
 	private @Nullable PeerId followed;

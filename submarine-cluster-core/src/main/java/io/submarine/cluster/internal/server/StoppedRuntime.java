@@ -1,20 +1,22 @@
 package io.submarine.cluster.internal.server;
 
-import io.submarine.cluster.internal.database.DatabaseHost;
+import java.util.List;
+
 import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.StoredLog;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
 
 /**
- * Gives database mode access to the files of a {@link ServerRuntime} that has stopped.
+ * Gives the lifecycle access to the files of a {@link ServerRuntime} that has stopped.
  *
  * @param wasLeader whether the server was the leader when it started to reject calls
  */
 record StoppedRuntime(ServerRuntime server, DataDirectory directory,
-		boolean wasLeader) implements DatabaseHost.StoppedServer {
+		boolean wasLeader) implements ServerFiles {
 
 	@Override
 	public LocalLog log() {
@@ -44,6 +46,26 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory,
 	public void install(ClusterState state, boolean keepArchive) {
 		this.directory.takeOver(state);
 		this.directory.pruneArchives(keepArchive);
+	}
+
+	@Override
+	public void switchDataSet(long dataSet, boolean discardData) {
+		this.directory.switchDataSet(dataSet, List.of(), discardData);
+	}
+
+	@Override
+	public void pruneArchives(boolean keepNewest) {
+		this.directory.pruneArchives(keepNewest);
+	}
+
+	@Override
+	public void recover(List<Long> replaces) {
+		this.directory.recover(replaces, this.server::firstState);
+	}
+
+	@Override
+	public void close() {
+		this.directory.close();
 	}
 
 }

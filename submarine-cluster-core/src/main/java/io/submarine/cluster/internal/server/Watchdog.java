@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ final class Watchdog {
 	/**
 	 * The interval at which {@link #check} must be called.
 	 */
-	static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+	static final long PERIOD_NANOS = Supervisor.STALL_CHECK_NANOS;
 
 	/**
 	 * The number of stall timeouts for which slow work may continue without visible

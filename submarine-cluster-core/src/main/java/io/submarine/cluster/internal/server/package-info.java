@@ -1,11 +1,12 @@
 /**
  * Implements the Raft server. Start reading at
- * {@link io.submarine.cluster.internal.server.JRaftClusterServer}, which starts and stops
- * a {@code ServerRuntime}. The runtime wires the components together. {@code ServerCalls}
+ * {@link io.submarine.cluster.internal.server.JRaftClusterServer}, which delegates to the
+ * current {@code ServerRuntime}. The runtime wires the components together. {@code ServerCalls}
  * handles client requests, {@code RaftStateMachine} applies the Raft log and reacts to
  * leader changes, and {@code StatusTracker} decides which requests the server rejects.
  * The other components are in subpackages:
  * <ul>
+ * <li>{@code lifecycle} starts, stops and restarts the runtime.</li>
  * <li>{@code write} turns writes into Raft log entries.</li>
  * <li>{@code read} implements linearizable reads, scans and the change feed.</li>
  * <li>{@code liveness} handles lease expiration, heartbeats and the state of

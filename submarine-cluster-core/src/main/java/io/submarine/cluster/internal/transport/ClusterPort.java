@@ -5,6 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +62,8 @@ public final class ClusterPort implements AutoCloseable {
 	private final EventLoops acceptor = new EventLoops(1);
 
 	private final List<ServerServiceDefinition> services = new CopyOnWriteArrayList<>();
+
+	private final Set<GrpcConnection> outgoing = ConcurrentHashMap.newKeySet();
 
 	private final List<Runnable> closing = new CopyOnWriteArrayList<>();
 
@@ -144,12 +148,20 @@ public final class ClusterPort implements AutoCloseable {
 	 * @param self this server's own address, which is sent to the other server as the
 	 * caller's name
 	 * @param server the address of the other server
-	 * @return the connection, which the caller must close before closing this port
+	 * @return the connection, which is closed with this port at the latest. If the port is
+	 * already closed, all calls on the connection fail
 	 */
-	public Connection connect(ServerAddress self, ServerAddress server) {
-		return new GrpcConnection(server, new Identity(this.cluster, self.toString(), false), this.loops.next(),
-				this.settings, (closed) -> {
-				});
+	public synchronized Connection connect(ServerAddress self, ServerAddress server) {
+		GrpcConnection connection = new GrpcConnection(server, new Identity(this.cluster, self.toString(), false), this.loops.next(),
+				this.settings, this.outgoing::remove);
+		if (this.closed) {
+			connection.close();
+		}
+		else {
+			this.outgoing.add(connection);
+			connection.open();
+		}
+		return connection;
 	}
 
 	/**
@@ -255,6 +267,8 @@ public final class ClusterPort implements AutoCloseable {
 		// error may have aborted an earlier call. Every step is idempotent.
 		this.closed = true;
 		this.closing.forEach(Runnable::run);
+		// gRPC logs an error if a channel outlives its event loop.
+		this.outgoing.forEach(GrpcConnection::close);
 		if (this.server != null) {
 			this.server.shutdownNow();
 			try {

@@ -59,6 +59,12 @@ final class GrpcConnection implements Connection {
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
 		});
 		this.callStream = new CallStream(address, this.channel, settings.links().maximumPendingBytes());
+	}
+
+	/**
+	 * Starts connecting. Until then, the connection has no socket on its event loop.
+	 */
+	void open() {
 		this.channel.open(this.callStream);
 	}
 

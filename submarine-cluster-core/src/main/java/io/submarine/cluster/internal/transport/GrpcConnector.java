@@ -49,6 +49,7 @@ public final class GrpcConnector implements Connector {
 		GrpcConnection connection = new GrpcConnection(address, this.self, this.loops.next(), this.settings,
 				this.connections::remove);
 		this.connections.add(connection);
+		connection.open();
 		return connection;
 	}
 

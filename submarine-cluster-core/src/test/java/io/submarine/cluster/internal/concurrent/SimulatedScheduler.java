@@ -126,6 +126,11 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 	}
 
 	@Override
+	public void park(Duration duration) {
+		advance(duration);
+	}
+
+	@Override
 	public RandomGenerator newRandom() {
 		return this.timeline.random.split();
 	}

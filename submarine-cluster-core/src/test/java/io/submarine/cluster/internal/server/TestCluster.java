@@ -178,8 +178,10 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	private JRaftClusterServer launch(char name, ServerSettings.Builder settings) {
-		JRaftClusterServer server = newServer(settings.build(), withLinks(name, TransportSettings.DEFAULT),
-				DiskMonitor::freeSpace);
+		return launch(name, newServer(settings.build(), withLinks(name, TransportSettings.DEFAULT), DiskMonitor::freeSpace));
+	}
+
+	private JRaftClusterServer launch(char name, JRaftClusterServer server) {
 		server.start();
 		this.servers.put(name, server);
 		return server;
@@ -241,8 +243,8 @@ public final class TestCluster implements AutoCloseable {
 				new DatabaseSettings(NAME, self, "host-" + name, this.lease, Duration.ofSeconds(2)), registry,
 				this.routes);
 		this.pollers.put(name, poller);
-		return launch(name, settings(name, self, List.of(self))
-			.database(poller, new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3))));
+		return launch(name, new JRaftClusterServer(settings(name, self, List.of(self))
+			.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3))).build(), withLinks(name, TransportSettings.DEFAULT), poller));
 	}
 
 	/** Shuts down instances in database mode gracefully and simultaneously. */
@@ -292,7 +294,7 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	ServerRuntime runtime(char name) {
-		return ((ServerCalls) server(name).local()).running.get();
+		return ((ServerCalls) server(name).local()).lifecycle.runtime();
 	}
 
 	ClusterState state(char name) {

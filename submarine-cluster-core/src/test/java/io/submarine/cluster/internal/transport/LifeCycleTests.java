@@ -6,9 +6,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,21 @@ class LifeCycleTests {
 		port.close();
 		port.close();
 		assertThatIllegalStateException().isThrownBy(port::start).withMessageContaining("closed");
+	}
+
+	@Test
+	void closedPortLeavesNoOutgoingConnectionOpen() {
+		ServerAddress leader = Loopback.address(this.loopback.port(ScriptedService.answering()));
+		ClusterPort port = this.loopback.port(ScriptedService.answering());
+		ServerAddress self = Loopback.address(port);
+		Connection before = port.connect(self, leader);
+		Loopback.ask(before);
+		port.close();
+		for (Connection connection : List.of(before, port.connect(self, leader))) {
+			Inbox inbox = new Inbox();
+			connection.call(Loopback.request(1), inbox);
+			assertThat(inbox.failures).singleElement().asString().contains("closed by this instance");
+		}
 	}
 
 	@Test

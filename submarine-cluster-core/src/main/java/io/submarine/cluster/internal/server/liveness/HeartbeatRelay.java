@@ -60,10 +60,9 @@ final class HeartbeatRelay {
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * The connection to the leader. It is used by the thread that calls {@link #tick},
-	 * and closed by another thread at shutdown.
+	 * The connection to the leader. The cluster port closes it at shutdown.
 	 */
-	private volatile @Nullable Connection connection;
+	private @Nullable Connection connection;
 
 	/**
 	 * The value of {@link #answers} when the connection was opened.
@@ -230,7 +229,7 @@ final class HeartbeatRelay {
 	 * Closes the connection to the leader. Requests that are in flight are queued again
 	 * for the next tick.
 	 */
-	void close() {
+	private void close() {
 		Connection last = this.connection;
 		this.connection = null;
 		if (last != null) {

@@ -167,11 +167,6 @@ public final class Liveness {
 		return this.relay.answers();
 	}
 
-	/** Closes the connection to the leader. */
-	public void close() {
-		this.relay.close();
-	}
-
 	/**
 	 * The services that {@link Liveness} needs from its server, and the callbacks through
 	 * which it notifies the server.

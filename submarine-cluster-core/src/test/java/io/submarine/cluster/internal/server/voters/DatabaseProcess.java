@@ -367,6 +367,11 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	}
 
 	@Override
+	public void park(Duration duration) {
+		block(DatabaseSimulation.ROUND);
+	}
+
+	@Override
 	public RandomGenerator newRandom() {
 		return this.simulation.random;
 	}

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.server.lifecycle;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,12 @@ import org.slf4j.Logger;
  *
  * @param <S> the type of the runtime
  */
-final class Supervisor<S extends Supervisor.Server> {
+public final class Supervisor<S extends Supervisor.Server> {
+
+	/**
+	 * The interval between calls of {@link Server#checkForStall}.
+	 */
+	public static final long STALL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
 	private static final Logger logger = Loggers.get(Supervisor.class);
 
@@ -83,7 +88,7 @@ final class Supervisor<S extends Supervisor.Server> {
 		this.thread = DaemonThreads.create(name + "-supervisor", this::run);
 	}
 
-	void start() {
+	public void start() {
 		this.thread.start();
 	}
 
@@ -115,10 +120,10 @@ final class Supervisor<S extends Supervisor.Server> {
 	 * Performs the next supervision step and returns the number of nanoseconds until the
 	 * following call.
 	 */
-	long step() {
+	public long step() {
 		try {
 			S server = this.running.get();
-			if (server != null) {
+			if (server != null && !this.stopped) {
 				return supervise(server);
 			}
 		}
@@ -126,7 +131,7 @@ final class Supervisor<S extends Supervisor.Server> {
 			// Keep running. The next step retries what has failed.
 			tryToLog(ex);
 		}
-		return Watchdog.PERIOD_NANOS;
+		return STALL_CHECK_NANOS;
 	}
 
 	private void tryToLog(Throwable thrown) {
@@ -143,7 +148,7 @@ final class Supervisor<S extends Supervisor.Server> {
 		if (!server.failure().hasHappened()) {
 			String stall = server.checkForStall();
 			if (stall == null) {
-				return Watchdog.PERIOD_NANOS;
+				return STALL_CHECK_NANOS;
 			}
 			server.failure().report(stall, null, false);
 		}
@@ -224,7 +229,7 @@ final class Supervisor<S extends Supervisor.Server> {
 	 * A server from one startup to its next shutdown or failure. Only {@link #stop} may
 	 * block.
 	 */
-	interface Server {
+	public interface Server {
 
 		/**
 		 * Returns the words that identify the server at the start of a log message.
@@ -234,7 +239,7 @@ final class Supervisor<S extends Supervisor.Server> {
 		ServerFailure failure();
 
 		/**
-		 * Runs the {@link Watchdog}, and returns the reason why the server must be
+		 * Runs the watchdog, and returns the reason why the server must be
 		 * restarted, or {@code null} if there is none.
 		 */
 		@Nullable String checkForStall();

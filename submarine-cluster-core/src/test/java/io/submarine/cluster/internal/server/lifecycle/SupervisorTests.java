@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.server.lifecycle;
 
 import java.time.Duration;
 import java.util.ArrayList;

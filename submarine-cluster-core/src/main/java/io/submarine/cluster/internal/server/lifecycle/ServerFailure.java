@@ -1,15 +1,15 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.server.lifecycle;
 
 import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the first failure of a {@link ServerRuntime} so that the {@link Supervisor} can
+ * Records the first failure of a {@link ManagedRuntime} so that the {@link Supervisor} can
  * handle it. Reporting a failure never blocks and does not allocate memory, because the
  * heap may be exhausted. Thread-safe.
  */
-final class ServerFailure {
+public final class ServerFailure {
 
 	private volatile @Nullable String reason;
 
@@ -28,7 +28,7 @@ final class ServerFailure {
 	 * thrown at any point, and neither JRaft nor the server is designed to survive that.
 	 * For example, a lock may never be released, or a flag may remain set.
 	 */
-	void report(Throwable error) {
+	public void report(Throwable error) {
 		report(null, error, false);
 	}
 
@@ -37,7 +37,7 @@ final class ServerFailure {
 	 * @param permanent whether the failure would recur after a restart, in which case the
 	 * server is not restarted
 	 */
-	synchronized void report(@Nullable String why, @Nullable Throwable thrown, boolean permanent) {
+	public synchronized void report(@Nullable String why, @Nullable Throwable thrown, boolean permanent) {
 		if (!hasHappened()) {
 			this.permanent = permanent;
 			this.reason = why;
@@ -46,7 +46,7 @@ final class ServerFailure {
 		}
 	}
 
-	boolean hasHappened() {
+	public boolean hasHappened() {
 		return this.reason != null || this.cause != null;
 	}
 
@@ -54,7 +54,7 @@ final class ServerFailure {
 		return this.permanent;
 	}
 
-	synchronized String reason() {
+	public synchronized String reason() {
 		String why = this.reason;
 		return (why != null) ? why : "a server thread threw " + this.cause;
 	}

@@ -1,0 +1,75 @@
+package io.submarine.cluster.internal.server;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.voters.VoterRules;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Makes a server the only voter of its cluster after an operator has confirmed that the
+ * majority is lost. The membership rules allow that only with a server list.
+ */
+final class ManualRecovery {
+
+	private static final Logger logger = Loggers.get(ManualRecovery.class);
+
+	private ManualRecovery() {
+	}
+
+	/**
+	 * Recovers the cluster, and returns the next steps for the operator.
+	 */
+	static String run(ServerLifecycle<ServerRuntime> lifecycle, Collection<ServerAddress> lost) {
+		// A recovery releases all locks, but the lost servers may have confirmed a lock
+		// just before they were lost. Wait until no holder can still consider its lock
+		// valid.
+		long delay = check(lifecycle.runtime(), lost).reports.recoveryDelay().toNanos();
+		long end = Clock.SYSTEM.nanoTime() + delay;
+		for (long left = delay; left > 0; left = end - Clock.SYSTEM.nanoTime()) {
+			LockSupport.parkNanos(left);
+		}
+		ServerRuntime server = check(lifecycle.runtime(), lost);
+		List<Long> replaces = server.voters.dataSetsToReplace();
+		try {
+			if (!lifecycle.tryRestartWith(server, (files) -> files.recover(replaces))) {
+				throw new IllegalStateException("this server is restarting or shutting down");
+			}
+		}
+		catch (ServerStartException ex) {
+			throw new UncheckedIOException("The recovery failed: %s. %s".formatted(ex.getMessage(), ex.action()),
+					new IOException(ex));
+		}
+		String advice = ("The cluster continues with the data of %s, which is now the only voter. Start all other "
+				+ "servers with empty data directories. Never start %s with the old data, because the lost "
+				+ "servers could form a second cluster.")
+			.formatted(server.address, VoterRules.names(lost));
+		logger.warn("Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
+				+ "so users have to log in again.", server.settings.cluster(), advice);
+		return advice;
+	}
+
+	private static ServerRuntime check(@Nullable ServerRuntime server, Collection<ServerAddress> lost) {
+		if (server == null) {
+			throw new IllegalStateException("this server is not running");
+		}
+		if (server.failure.hasHappened()) {
+			throw new IllegalStateException("this server has failed because " + server.failure.reason());
+		}
+		String refusal = server.voters.recoveryRefusal(lost);
+		if (refusal != null) {
+			throw new IllegalStateException(refusal);
+		}
+		return server;
+	}
+
+}

@@ -1,0 +1,142 @@
+package io.submarine.cluster.internal.server;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
+import io.submarine.cluster.internal.server.lifecycle.ServerMode;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Creates a {@link ServerRuntime} whenever the {@link ServerLifecycle} starts the server,
+ * and holds the listeners, counters and settings that all those runtimes share. This class
+ * is thread-safe.
+ */
+final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
+
+	private static final Logger logger = Loggers.get(RuntimeFactory.class);
+
+	final ServerSettings settings;
+
+	final TransportSettings transport;
+
+	/**
+	 * Returns the free bytes at a path.
+	 */
+	final ToLongFunction<Path> freeSpace;
+
+	final ServerLifecycle<ServerRuntime> lifecycle;
+
+	final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
+
+	final Instrumentation instrumentation = new Instrumentation();
+
+	final AtomicLong restarts = new AtomicLong();
+
+	final AtomicLong discarded = new AtomicLong();
+
+	final AtomicLong dataLossReports = new AtomicLong();
+
+	/**
+	 * Whether the server should avoid being the Raft leader. The setting survives
+	 * restarts, but is reset when the server is shut down.
+	 */
+	volatile boolean avoidsLeadership;
+
+	private volatile ClusterView viewWithoutRuntime;
+
+	RuntimeFactory(ServerSettings settings, TransportSettings transport, ToLongFunction<Path> freeSpace,
+			Function<ServerLifecycle<?>, ServerMode> mode) {
+		this.settings = settings;
+		this.transport = transport;
+		this.freeSpace = freeSpace;
+		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STOPPED, 0);
+		this.lifecycle = new ServerLifecycle<>(settings.cluster() + "@" + settings.self(), settings.stallTimeout(),
+				this, Scheduler.SYSTEM, mode);
+	}
+
+	ClusterView viewWithoutRuntime() {
+		return this.viewWithoutRuntime;
+	}
+
+	private ClusterView viewWithoutRuntime(ClusterStatus status, long term) {
+		return new ClusterView(this.settings.cluster(), this.settings.self().toString(), RaftRole.FOLLOWER, status,
+				null, term, 0, 0, this.settings.peers(), Duration.ZERO, null);
+	}
+
+	/**
+	 * Records the Raft term that the server reports while it is stopped.
+	 */
+	void stoppedIn(long term) {
+		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STOPPED, term);
+	}
+
+	@Override
+	public String description() {
+		return "The server of cluster '%s' at %s".formatted(this.settings.cluster(), this.settings.self());
+	}
+
+	@Override
+	public ServerRuntime start() {
+		long term = DataDirectory.term(this.settings.dataDirectory());
+		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STARTING, term);
+		try {
+			return start(viewWithoutRuntime(ClusterStatus.STOPPED, term), null);
+		}
+		catch (RuntimeException | Error ex) {
+			stoppedIn(term);
+			throw ex;
+		}
+	}
+
+	private ServerRuntime start(ClusterView before, @Nullable String recovering) {
+		ServerRuntime runtime = ServerRuntime.start(this, before, recovering);
+		runtime.transfer.avoidLeadership(this.avoidsLeadership);
+		return runtime;
+	}
+
+	@Override
+	public ServerRuntime startAfterFailure(ServerRuntime failed) {
+		// Fail if the identity file is missing. Otherwise a volume that has
+		// disappeared would make the server restart as a new server without data.
+		IdentityFile.read(this.settings.dataDirectory());
+		ServerRuntime next = start(failed.status.view(),
+				"this server has restarted and has not caught up yet. It had failed because "
+						+ failed.failure.reason());
+		this.restarts.incrementAndGet();
+		return next;
+	}
+
+	@Override
+	public void supervise(Supervisor<?> supervisor) {
+		supervisor.start();
+	}
+
+	@Override
+	public void reportDataLoss(String message) {
+		logger.error("{} {}.", description(), message);
+		this.dataLossReports.incrementAndGet();
+	}
+
+	@Override
+	public void dataDiscarded() {
+		this.discarded.incrementAndGet();
+	}
+
+}
