@@ -1,5 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.lang.annotation.Annotation;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import javax.sql.DataSource;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.concurrent.Loggers;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -48,10 +50,19 @@ final class ApplicationDatabase {
 
 	private final Environment environment;
 
-	ApplicationDatabase(ClusterName name, ConfigurableApplicationContext context) {
+	/** The annotation with which the application selects one of several data sources. */
+	private final Class<? extends Annotation> qualifier;
+
+	ApplicationDatabase(ClusterName name, ConfigurableApplicationContext context,
+			Class<? extends Annotation> qualifier) {
 		this.name = name;
 		this.beans = context.getBeanFactory();
 		this.environment = context.getEnvironment();
+		this.qualifier = qualifier;
+	}
+
+	@Nullable ClassLoader classLoader() {
+		return this.beans.getBeanClassLoader();
 	}
 
 	DataSource dataSource() {
@@ -70,7 +81,7 @@ final class ApplicationDatabase {
 
 	private String beanName() {
 		List<String> qualified = Stream
-			.of(BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(this.beans, ClusterDataSource.class))
+			.of(BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(this.beans, this.qualifier))
 			.map((bean) -> ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean)
 			.distinct()
 			.toList();

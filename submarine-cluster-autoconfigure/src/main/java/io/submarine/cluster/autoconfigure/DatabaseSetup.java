@@ -37,7 +37,6 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -83,10 +82,10 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 	}
 
 	@Override
-	public Parts createParts(ProcessRole role, ClusterSecurity security, ConfigurableApplicationContext context) {
-		RegistryPoller poller = poller(role, context);
+	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
+		RegistryPoller poller = poller(role, database);
 		// A server or standby initially knows only its own address.
-		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(context.getClassLoader())),
+		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(database.classLoader())),
 				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
 				poller.settings().lease().plus(poller.settings().lockTime()), this::configure);
 	}
@@ -133,7 +132,7 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 	/**
 	 * Creates the poller without accessing the database.
 	 */
-	private RegistryPoller poller(ProcessRole role, ConfigurableApplicationContext context) {
+	private RegistryPoller poller(ProcessRole role, ApplicationDatabase database) {
 		Duration lease = this.properties.database().lease();
 		if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
 			throw new ClusterStartException("%s is %s, but it must be between 3 seconds and 1 hour."
@@ -154,7 +153,6 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 		}
 		Access access = (this.properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
 				? Access.CREATE : Access.WRITE;
-		ApplicationDatabase database = new ApplicationDatabase(this.name, context);
 		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
 		return new RegistryPoller(
 				new DatabaseSettings(this.name.cluster(), role.self(), LocalAddresses.hostName(), lease,

@@ -45,8 +45,6 @@ final class EngineSettings {
 
 	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
 
-	static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
-
 	private final ClusterName name;
 
 	private final ProcessRole role;
@@ -65,7 +63,7 @@ final class EngineSettings {
 		this.options = options;
 		ClusterSecurity security = new ClusterSecurity(name, properties.security(),
 				context.getBeanProvider(SslBundles.class).getIfAvailable(), role.server() ? bind(self()) : null);
-		this.parts = setup.createParts(role, security, context);
+		this.parts = setup.createParts(role, security, new ApplicationDatabase(name, context, ClusterDataSource.class));
 	}
 
 	InstanceMode mode() {
@@ -169,7 +167,7 @@ final class EngineSettings {
 	}
 
 	private ServerAddress self() {
-		return (this.role.self() != null) ? this.role.self() : EMBEDDED;
+		return (this.role.self() != null) ? this.role.self() : ServerAddresses.EMBEDDED;
 	}
 
 	private ServerAddress bind(ServerAddress self) {

@@ -12,7 +12,6 @@ import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
@@ -53,7 +52,7 @@ interface ModeSetup {
 	/**
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
-	Parts createParts(ProcessRole role, ClusterSecurity security, ConfigurableApplicationContext context);
+	Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory

@@ -19,6 +19,9 @@ import org.springframework.core.env.Environment;
  */
 final class ServerAddresses {
 
+	/** The placeholder address of a single-instance cluster. */
+	static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
+
 	private static final String DATABASE = "database:";
 
 	private ServerAddresses() {

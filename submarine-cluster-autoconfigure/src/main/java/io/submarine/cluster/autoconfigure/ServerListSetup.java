@@ -12,7 +12,6 @@ import io.submarine.cluster.internal.node.ServerListInstanceMode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
@@ -49,8 +48,8 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public Parts createParts(ProcessRole role, ClusterSecurity security, ConfigurableApplicationContext context) {
-		List<ServerAddress> seeds = role.embedded() ? List.of(EngineSettings.EMBEDDED) : this.servers;
+	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
+		List<ServerAddress> seeds = role.embedded() ? List.of(ServerAddresses.EMBEDDED) : this.servers;
 		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds), Duration.ZERO, (server) -> {
 		});
 	}
