@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** One run of the server of a {@link DatabaseProcess}. */
 final class DatabaseNode extends VoterNode {
 
+	/** How long the transport rejects a new voter after its copy was canceled. */
+	private static final long SUSPENSION_MILLIS = 3_000;
+
 	private final DatabaseSimulation simulation;
 
 	private final DatabaseProcess process;
@@ -23,10 +26,28 @@ final class DatabaseNode extends VoterNode {
 
 	private long writtenMillis;
 
+	private List<PeerId> newcomers = List.of();
+
+	private long copiedMillis;
+
+	private List<PeerId> suspended = List.of();
+
+	private long suspendedUntilMillis;
+
 	DatabaseNode(DatabaseSimulation simulation, DatabaseProcess process, PromotionSettings settings) {
 		super(simulation, process.address, process.disk, List.of(process.address), settings, process.database);
 		this.simulation = simulation;
 		this.process = process;
+	}
+
+	/** Returns what a readiness probe that includes the cluster's health reports. */
+	boolean isReady() {
+		return !this.paused && status().leader() != null && (this.driver.hasVote() || isClient())
+				&& this.driver.report().getReady();
+	}
+
+	private boolean isCopying() {
+		return this.simulation.wallMillis() < this.copiedMillis;
 	}
 
 	ClusterState state() {
@@ -62,17 +83,24 @@ final class DatabaseNode extends VoterNode {
 
 	@Override
 	boolean delivers(VoterNode follower) {
-		return !((DatabaseNode) follower).process.lags;
+		return !((DatabaseNode) follower).process.lags && this.simulation.delivers.test(this, follower)
+				&& !(isCopying() && this.newcomers.contains(follower.peer));
 	}
 
 	@Override
 	@Nullable ServerAddress addressOf(PeerId id) {
-		return this.located.get(id.getIdx());
+		return (this.simulation.wallMillis() < this.suspendedUntilMillis && this.suspended.contains(id)) ? null
+				: this.located.get(id.getIdx());
 	}
 
 	@Override
 	void checkChange(List<PeerId> before, List<PeerId> after) {
-		VoterNetwork.require(Math.abs(before.size() - after.size()) == 1, () -> this + " changes several voters");
+		this.newcomers = after.stream().filter((voter) -> !before.contains(voter)).toList();
+		this.copiedMillis = this.simulation.wallMillis() + this.simulation.copyTime.toMillis();
+		long removed = before.stream().filter((voter) -> !after.contains(voter)).count();
+		// Only then does every old majority overlap every new majority.
+		VoterNetwork.require(this.newcomers.size() + removed == 1 && !after.isEmpty(),
+				() -> this + " changes " + names(before) + " to " + names(after));
 	}
 
 	@Override
@@ -87,11 +115,15 @@ final class DatabaseNode extends VoterNode {
 
 	@Override
 	public Store store() {
-		return (appliedIndex() == 0) ? super.store() : new Store(true, state().formatLevel(), 0, state().revision());
+		return (appliedIndex() == 0) ? super.store() : new Store(true, state().formatLevel(), this.simulation.storeBytes, state().revision());
 	}
 
 	@Override
 	public void storeIdentity(IdentityFile identity) {
+		if (this.simulation.hasUnreliableDisks && !identity.equals(this.disk.identity)) {
+			mayCrash(50);
+			mayFail(20);
+		}
 		this.disk.identity = identity;
 	}
 
@@ -109,10 +141,17 @@ final class DatabaseNode extends VoterNode {
 	@Override
 	public void cancelCopy(List<PeerId> newcomers) {
 		note("cancels the copy");
+		if (isCopying()) {
+			this.suspended = newcomers;
+			this.suspendedUntilMillis = this.simulation.wallMillis() + SUSPENSION_MILLIS;
+		}
 	}
 
 	@Override
 	public void switchDataSet(long dataSet, @Nullable String reason) {
+		if (this.simulation.hasUnreliableDisks) {
+			mayFail(3);
+		}
 		this.process.restart(() -> {
 			if (reason != null || this.disk.log.isEmpty()) {
 				note("discards its log");
@@ -121,6 +160,19 @@ final class DatabaseNode extends VoterNode {
 				this.disk.term = 0;
 			}
 		});
+	}
+
+	@Override
+	public void waitFor(@Nullable String reason) {
+		super.waitFor(reason);
+		if (reason != null) {
+			this.simulation.messages.add(reason);
+		}
+	}
+
+	@Override
+	public boolean isPortClosed(ServerAddress server) {
+		return this.simulation.closesPorts && isDown(server) && this.simulation.isConnected(this.address, server);
 	}
 
 	@Override

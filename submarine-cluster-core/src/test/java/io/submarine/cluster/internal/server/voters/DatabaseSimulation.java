@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -57,6 +58,21 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	/** The number of voters that the instances are configured with. */
 	int voters = 3;
+
+	/** How long a copy of the data to a new voter takes. */
+	Duration copyTime = Duration.ZERO;
+
+	/** Tests whether the log entries of a leader reach a follower. */
+	BiPredicate<VoterNode, VoterNode> delivers = (leader, follower) -> true;
+
+	/** Whether a machine refuses connections after its server has stopped. */
+	boolean closesPorts;
+
+	/** Whether changes to a data directory can fail while the network is unreliable. */
+	boolean hasUnreliableDisks;
+
+	/** All messages with which an instance has explained a wait. */
+	final Set<String> messages = new TreeSet<>();
 
 	/** Runs in every round, also while threads are blocked. */
 	Runnable faults = () -> {
@@ -164,6 +180,38 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	List<DatabaseProcess> followers() {
 		return this.processes.stream().filter((process) -> !process.serves()).toList();
+	}
+
+	/** Returns the processes that are voters, in an order that the seed chooses. */
+	List<DatabaseProcess> shuffledVoters() {
+		List<DatabaseProcess> voting = new ArrayList<>(this.processes);
+		voting.removeIf((process) -> process.node == null || !process.node.driver.hasVote());
+		Collections.shuffle(voting, this.random);
+		return voting;
+	}
+
+	/** Returns the voters other than the leader, in an order that the seed chooses. */
+	List<DatabaseProcess> votingFollowers() {
+		return shuffledVoters().stream().filter((process) -> !process.serves()).toList();
+	}
+
+	List<DatabaseNode> standbys() {
+		return running().stream().filter(VoterNode::isClient).toList();
+	}
+
+	/** Adds a process that starts at a new address with a copy of the given disk. */
+	DatabaseProcess addAtNewAddress(Disk original) {
+		IdentityFile stored = original.identity;
+		Disk copy = new Disk(new IdentityFile(stored.cluster(), new ServerAddress("i" + ++this.lastId, 1), true,
+				stored.id(), stored.dataSet(), stored.replaces(), stored.voters(), stored.removed()));
+		copy.log.addAll(original.log);
+		copy.term = original.term;
+		return add(copy);
+	}
+
+	/** Waits until a leader is copying the data to a new voter. */
+	void awaitCopy() {
+		await(() -> running().stream().anyMatch((node) -> !node.driver.newcomers().isEmpty()));
 	}
 
 	/** Waits until one leader has served all instances with enough voters for a while. */

@@ -812,7 +812,7 @@ class DatabaseSimulationTests {
 		cluster.await(cluster.processes::isEmpty);
 	}
 
-	private static void failBackups(DatabaseProcess process) {
+	static void failBackups(DatabaseProcess process) {
 		process.link = (operation, statement) -> {
 			if (operation.equals("writeChunk")) {
 				throw new RegistryException("Packet too large", null);

@@ -1,0 +1,172 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiConsumer;
+
+import io.submarine.cluster.internal.server.voters.SimulatedDeployment.Release;
+import io.submarine.cluster.testing.LogOnlyInReplay;
+import io.submarine.cluster.testing.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs database mode in a {@link SimulatedDeployment}, which is updated and scaled. */
+@Tag("simulation")
+@ExtendWith(LogOnlyInReplay.class)
+class RolloutSimulationTests {
+
+	private static final long SEEDS = Seeds.count(15);
+
+	@Test
+	void deploymentIsSafeUnderRandomFaultsAndSettlesAfterThem() {
+		DatabaseSimulation.simulate(SEEDS, (cluster) -> {
+			Random random = cluster.random;
+			cluster.voters = List.of(1, 2, 3, 3, 3, 5).get(random.nextInt(6));
+			cluster.copyTime = Duration.ofSeconds(random.nextBoolean() ? 0 : random.nextInt(8));
+			cluster.closesPorts = random.nextBoolean();
+			cluster.hasUnreliableDisks = true;
+			SimulatedDeployment deployment = new SimulatedDeployment(cluster, random.nextInt(1, 6));
+			deployment.chooseRandomStrategy();
+			if (random.nextInt(4) > 0) {
+				deployment.settle();
+			}
+			cluster.setUnreliable(random.nextBoolean());
+			for (int i = 0; i < 10; i++) {
+				cluster.runSeconds(random.nextInt((random.nextInt(8) == 0) ? 50 : 6));
+				cluster.await(() -> !cluster.processes.isEmpty());
+				injectFault(cluster, deployment);
+			}
+			cluster.runSeconds(random.nextInt(10));
+			cluster.setUnreliable(false);
+			cluster.cutOff(List.of());
+			deployment.settle();
+		});
+	}
+
+	@Test
+	void rollingUpdateLosesNothingWithAnyStrategy() {
+		losesNothing(1, 4, (cluster, deployment) -> {
+			deployment.chooseRandomStrategy();
+			deployment.roll();
+		});
+	}
+
+	@Test
+	void rollingUpdateThatReusesAddressesKeepsTheDataSet() {
+		keepsDataSet(1, 4, (cluster, deployment) -> {
+			deployment.reusesAddresses = true;
+			deployment.roll();
+			deployment.settle();
+			deployment.roll();
+		});
+	}
+
+	@Test
+	void rollbackToAnOlderFormatLevelHaltsBeforeItStopsAVoter() {
+		keepsDataSet(1, 3, (cluster, deployment) -> {
+			Release newer = new Release(2, 2);
+			deployment.release = newer;
+			deployment.settle();
+			cluster.await(() -> cluster.leader().node.store().formatLevel() == 2);
+			List<DatabaseProcess> voters = cluster.shuffledVoters();
+			deployment.release = Release.FIRST;
+			cluster.runSeconds(60);
+			assertThat(cluster.shuffledVoters()).hasSameElementsAs(voters);
+			deployment.release = newer;
+		});
+	}
+
+	@Test
+	void rolloutWithTooSmallAHeapHaltsBeforeItStopsAVoter() {
+		keepsDataSet(1, 4, (cluster, deployment) -> {
+			List<DatabaseProcess> voters = cluster.shuffledVoters();
+			cluster.storeBytes = 1;
+			deployment.roll();
+			cluster.runSeconds(60);
+			assertThat(cluster.shuffledVoters()).hasSameElementsAs(voters);
+			cluster.storeBytes = 0;
+		});
+	}
+
+	@Test
+	void rolloutLosesNothingIfACopyOutlastsTheHandoverTimeout() {
+		losesNothing(1, 3, (cluster, deployment) -> {
+			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(35, 45));
+			deployment.roll();
+		});
+	}
+
+	@Test
+	void rolloutWithSlowCopiesNeverLeavesTheDataOnOneDisk() {
+		keepsDataSet(3, 3, (cluster, deployment) -> {
+			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(10, 30));
+			// A pod that joins just before a copy starts does not wait for that copy.
+			deployment.startTime = Duration.ofSeconds(10);
+			deployment.roll();
+			cluster.await(() -> {
+				assertThat(cluster.processes).filteredOn((pod) -> !pod.disk.log.isEmpty()).hasSizeGreaterThan(1);
+				return deployment.isComplete();
+			});
+		});
+	}
+
+	@Test
+	void simultaneousEvictionOfAllPodsLosesNothing() {
+		losesNothing(1, 4, (cluster, deployment) -> {
+			cluster.processes.forEach(deployment::evict);
+		});
+	}
+
+	@Test
+	void evictionOfTheReplacementDuringItsCopyLosesNothing() {
+		losesNothing(1, 1, (cluster, deployment) -> {
+			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(3, 30));
+			deployment.roll();
+			cluster.awaitCopy();
+			cluster.runSeconds(2);
+			cluster.processes.forEach(deployment::evict);
+		});
+	}
+
+	private static void injectFault(DatabaseSimulation cluster, SimulatedDeployment deployment) {
+		Random random = cluster.random;
+		DatabaseProcess pod = cluster.processes.get(random.nextInt(cluster.processes.size()));
+		switch (random.nextInt(11)) {
+			case 0, 1 -> deployment.evict(pod);
+			case 2 -> pod.crash();
+			case 3 -> deployment.replicas = random.nextInt(1, 6);
+			case 4 -> deployment.roll();
+			case 5 -> cluster.shuffledVoters().stream().skip(1).forEach(DatabaseProcess::crash);
+			case 6 -> pod.freeze(Duration.ofSeconds(random.nextInt(1, 20)), false);
+			case 7 -> cluster.cutOff(List.of(pod.address));
+			case 8 -> cluster.cutOff(cluster.shuffledVoters().stream().limit(2).map((voter) -> voter.address).toList());
+			default -> cluster.cutOff(List.of());
+		}
+	}
+
+	private static void keepsDataSet(int minReplicas, int maxReplicas,
+			BiConsumer<DatabaseSimulation, SimulatedDeployment> scenario) {
+		losesNothing(minReplicas, maxReplicas, scenario.andThen((cluster, deployment) -> {
+			deployment.settle();
+			assertThat(cluster.served).as("data sets").hasSize(1);
+		}));
+	}
+
+	private static void losesNothing(int minReplicas, int maxReplicas,
+			BiConsumer<DatabaseSimulation, SimulatedDeployment> scenario) {
+		DatabaseSimulation.simulate(SEEDS / 5, (cluster) -> {
+			SimulatedDeployment deployment = new SimulatedDeployment(cluster,
+					cluster.random.nextInt(minReplicas, maxReplicas + 1));
+			deployment.settle();
+			scenario.accept(cluster, deployment);
+			deployment.settle();
+			assertThat(cluster.lostWrites).as("lost writes").isZero();
+			assertThat(cluster.reportedLosses).as("reported losses").isZero();
+		});
+	}
+
+}
