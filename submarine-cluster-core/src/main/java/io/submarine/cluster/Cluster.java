@@ -108,8 +108,7 @@ public interface Cluster {
 
 	/**
 	 * Returns the server that is embedded in this instance.
-	 * @return the server, or an empty {@code Optional} if this instance is a client. With
-	 * DNS discovery, a standby also has an embedded server
+	 * @return the server, or an empty {@code Optional} if this instance is a client. In database mode, a standby also has an embedded server
 	 */
 	Optional<ClusterServer> server();
 

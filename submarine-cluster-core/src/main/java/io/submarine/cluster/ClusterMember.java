@@ -51,7 +51,7 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 	public enum Kind {
 
 		/**
-		 * An instance that has an embedded server. With DNS discovery, this includes
+		 * An instance that has an embedded server. In database mode, this includes
 		 * standbys.
 		 */
 		SERVER,

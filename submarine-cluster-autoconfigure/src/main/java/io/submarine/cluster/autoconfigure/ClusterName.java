@@ -90,7 +90,7 @@ enum ClusterName {
 		String bind = shared.bindAddress();
 		if (SUBMARINE.isWanted(environment)) {
 			// The servers of the two clusters cannot use the same port.
-			if (self != null && !isListed(environment, self)) {
+			if (self != null && !ModeSetup.of(this, environment, shared).canInheritSelf(self)) {
 				self = null;
 			}
 			if (bind != null && ServerAddresses.hasPort(bind)) {
@@ -98,16 +98,6 @@ enum ClusterName {
 			}
 		}
 		return WorkbenchClusterProperties.of(environment).applyTo(shared, self, bind);
-	}
-
-	private boolean isListed(Environment environment, String self) {
-		if (ServerAddresses.databaseName(environment, this.addressProperty) != null) {
-			// In database mode, inherit 'self' only if it has no port. The instance
-			// has the same host in both clusters, but a different port.
-			return !ServerAddresses.hasPort(self);
-		}
-		return ServerAddresses.read(environment, this.addressProperty)
-			.contains(ServerAddresses.parse(SUBMARINE.property("self"), self));
 	}
 
 }

@@ -77,6 +77,12 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 	}
 
 	@Override
+	public boolean canInheritSelf(String self) {
+		// The instance has the same host in both clusters, but a different port.
+		return !ServerAddresses.hasPort(self);
+	}
+
+	@Override
 	public String clientHost() {
 		return resolver().detectHost(databaseHost(this.environment));
 	}
@@ -87,7 +93,19 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 		// A server or standby initially knows only its own address.
 		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(database.classLoader())),
 				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
-				poller.settings().lease().plus(poller.settings().lockTime()), this::configure);
+				poller.settings().lease().plus(poller.settings().lockTime()));
+	}
+
+	@Override
+	public void configure(ServerSettings.Builder server) {
+		Path backup = this.properties.restoreFrom();
+		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
+			throw new IllegalArgumentException(
+					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
+						.formatted(this.name.property("restore-from"), backup));
+		}
+		server.promotion(new PromotionSettings(this.properties.serverCount(),
+				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
 	}
 
 	@Override
@@ -116,17 +134,6 @@ record DatabaseSetup(ClusterName name, String databaseName, Environment environm
 	private Duration joinLimit(@Nullable ClassLoader classLoader) {
 		return new Platform(this.environment).isReadyWhenStarted((type) -> ClassUtils.isPresent(type, classLoader))
 				? ChronoUnit.FOREVER.getDuration() : this.properties.heartbeatTimeout().multipliedBy(2);
-	}
-
-	private void configure(ServerSettings.Builder server) {
-		Path backup = this.properties.restoreFrom();
-		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
-			throw new IllegalArgumentException(
-					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
-						.formatted(this.name.property("restore-from"), backup));
-		}
-		server.promotion(new PromotionSettings(this.properties.serverCount(),
-				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
 	}
 
 	/**

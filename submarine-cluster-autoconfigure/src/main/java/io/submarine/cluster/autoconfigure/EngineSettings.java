@@ -53,6 +53,8 @@ final class EngineSettings {
 
 	private final ClusterOptions options;
 
+	private final ModeSetup setup;
+
 	private final ModeSetup.Parts parts;
 
 	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
@@ -61,6 +63,7 @@ final class EngineSettings {
 		this.role = role;
 		this.properties = properties;
 		this.options = options;
+		this.setup = setup;
 		ClusterSecurity security = new ClusterSecurity(name, properties.security(),
 				context.getBeanProvider(SslBundles.class).getIfAvailable(), role.server() ? bind(self()) : null);
 		this.parts = setup.createParts(role, security, new ApplicationDatabase(name, context, ClusterDataSource.class));
@@ -117,7 +120,7 @@ final class EngineSettings {
 				this.options.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
 				this.options.nodeOptions.forEach((customizer) -> customizer.accept(node));
 			});
-			this.parts.serverSettings().accept(settings);
+			this.setup.configure(settings);
 			return settings.build();
 		});
 	}

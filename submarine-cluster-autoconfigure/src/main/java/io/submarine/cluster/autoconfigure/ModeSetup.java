@@ -3,8 +3,8 @@ package io.submarine.cluster.autoconfigure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.node.InstanceMode;
 import io.submarine.cluster.internal.node.ProcessRole;
@@ -23,9 +23,33 @@ interface ModeSetup {
 
 	static ModeSetup of(ClusterName name, Environment environment, ClusterProperties properties) {
 		String property = name.addressProperty();
-		String database = ServerAddresses.databaseName(environment, property);
+		String database = databaseName(environment, property);
 		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
 				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
+	}
+
+	/**
+	 * Returns the name after {@code database:}, or {@code null} if the property does not
+	 * select database mode.
+	 */
+	private static @Nullable String databaseName(Environment environment, String property) {
+		String prefix = "database:";
+		if (!ServerAddresses.hasPrefix(environment, property, prefix)) {
+			return null;
+		}
+		List<String> listed = ServerAddresses.list(environment, property);
+		String text = String.join(", ", listed).strip();
+		String name = text.substring(prefix.length()).strip();
+		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
+			// The value may be a JDBC URL that contains a password.
+			throw new ClusterStartException(
+					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
+							+ "'.', '_' and '-'.")
+						.formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
+					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
+							+ "the application's DataSource.");
+		}
+		return name;
 	}
 
 	/**
@@ -45,6 +69,12 @@ interface ModeSetup {
 	DataDirectoryChoice dataDirectory(ProcessRole role, String application);
 
 	/**
+	 * Returns whether the {@code self} property of the submarine cluster is also valid in
+	 * this cluster.
+	 */
+	boolean canInheritSelf(String self);
+
+	/**
 	 * Detects the host at which other instances can reach a client.
 	 */
 	String clientHost();
@@ -53,6 +83,12 @@ interface ModeSetup {
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
 	Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database);
+
+	/**
+	 * Completes the settings of a server.
+	 * @throws IllegalArgumentException if a property is invalid
+	 */
+	void configure(ServerSettings.Builder server);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
@@ -67,10 +103,8 @@ interface ModeSetup {
 	 * @param seeds the server addresses that are known at startup
 	 * @param security the mechanism with which the instances authenticate each other
 	 * @param takeoverTime the time that is added to the startup timeout
-	 * @param serverSettings completes the settings of a server
 	 */
-	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security, Duration takeoverTime,
-			Consumer<ServerSettings.Builder> serverSettings) {
+	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security, Duration takeoverTime) {
 	}
 
 }

@@ -7,7 +7,6 @@ import java.util.Set;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -21,8 +20,6 @@ final class ServerAddresses {
 
 	/** The placeholder address of a single-instance cluster. */
 	static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
-
-	private static final String DATABASE = "database:";
 
 	private ServerAddresses() {
 	}
@@ -40,33 +37,10 @@ final class ServerAddresses {
 	}
 
 	/**
-	 * Returns the name after {@code database:}, or {@code null} if the property does not
-	 * select database mode.
-	 */
-	static @Nullable String databaseName(Environment environment, String property) {
-		if (!hasPrefix(environment, property, DATABASE)) {
-			return null;
-		}
-		List<String> listed = list(environment, property);
-		String text = String.join(", ", listed).strip();
-		String name = text.substring(DATABASE.length()).strip();
-		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
-			// The value may be a JDBC URL that contains a password.
-			throw new ClusterStartException(
-					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
-							+ "'.', '_' and '-'.")
-						.formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
-					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
-							+ "the application's DataSource.");
-		}
-		return name;
-	}
-
-	/**
 	 * Returns whether an entry starts with the prefix. An entry such as
 	 * {@code database:6060} does not count, because it is a host name with a port.
 	 */
-	private static boolean hasPrefix(Environment environment, String property, String prefix) {
+	static boolean hasPrefix(Environment environment, String property, String prefix) {
 		return list(environment, property).stream()
 			.map(String::strip)
 			.anyMatch((text) -> text.regionMatches(true, 0, prefix, 0, prefix.length())

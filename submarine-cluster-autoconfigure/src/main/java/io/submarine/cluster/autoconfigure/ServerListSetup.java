@@ -9,9 +9,11 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.node.ServerListInstanceMode;
+import io.submarine.cluster.internal.server.ServerSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
@@ -43,6 +45,11 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
+	public boolean canInheritSelf(String self) {
+		return this.servers.contains(ServerAddresses.parse(ClusterName.SUBMARINE.property("self"), self));
+	}
+
+	@Override
 	public String clientHost() {
 		return LocalAddresses.towards(this.servers);
 	}
@@ -50,8 +57,11 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	@Override
 	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
 		List<ServerAddress> seeds = role.embedded() ? List.of(ServerAddresses.EMBEDDED) : this.servers;
-		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds), Duration.ZERO, (server) -> {
-		});
+		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds), Duration.ZERO);
+	}
+
+	@Override
+	public void configure(ServerSettings.Builder server) {
 	}
 
 	@Override

@@ -63,6 +63,8 @@ class DatabaseModeConfigurationTests {
 			submarine.cluster.database.lease=30                        | between 3 seconds and 1 hour
 			submarine.cluster.database.lease=61m                       | between 3 seconds and 1 hour
 			submarine.cluster.self=0.0.0.0                             | wildcard address
+			submarine.cluster.ephemeral=true                           | submarine.cluster.ephemeral
+			submarine.cluster.bootstrap-delay=40s                      | submarine.cluster.bootstrap-delay
 			submarine.server.addr=dns:shop                             | from a server list or through the application
 			submarine.cluster.server-count=0                           | is 0, but it must be between 1 and 9
 			submarine.cluster.restore-from=.                           | is neither a data directory nor an archive

@@ -419,8 +419,7 @@ public class ClusterEndpoint {
 					"The parameter 'lost' is missing. Set it to the addresses of the permanently lost "
 							+ "servers, such as '10.0.0.2:6060,10.0.0.3:6060'.");
 		}
-		// An empty list is allowed because, with DNS discovery, the lost servers may
-		// already have been removed from DNS.
+		// Pass on an empty list, so that the server can name the missing voters.
 		List<ServerAddress> addresses = lost.isBlank() ? List.of()
 				: Arrays.stream(lost.split(",", -1)).map((text) -> address(text.strip())).toList();
 		try {

@@ -784,7 +784,6 @@ function jobButton(app, job, verb) {
 
 function recover(app, lostServers) {
 	const { self } = app.status;
-	// The list may be empty. With DNS discovery, the lost servers may already have been removed from DNS.
 	const lost = h('input', { value: lostServers.map(({ address }) => address).join(','), spellcheck: 'false' });
 	confirmOperation(app, {
 		operation: 'recover', action: 'Recover', dangerous: true, title: ['Recover the cluster using only the data on ', text(self), '?'],

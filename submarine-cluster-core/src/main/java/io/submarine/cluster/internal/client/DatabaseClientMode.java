@@ -37,7 +37,7 @@ record DatabaseClientMode(RegistryPoller poller) implements ClientMode {
 	@Override
 	public @Nullable String objection(StatusReply reply) {
 		// The address may have been reassigned to a server of a different application.
-		return !reply.getName().isEmpty() ? null
+		return reply.getUsesDatabase() ? null
 				: "server %s has submarine.server.addr set to a server list, but this instance has it set to a database"
 					.formatted(reply.getSelf());
 	}

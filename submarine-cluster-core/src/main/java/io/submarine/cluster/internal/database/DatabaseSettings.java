@@ -19,12 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record DatabaseSettings(String cluster, @Nullable ServerAddress self, String hostName, Duration lease,
 		Duration lockTime) {
 
-	/**
-	 * The name that all instances in database mode report in place of a DNS name. It is
-	 * never resolved. Process IDs and data set IDs keep different clusters apart.
-	 */
-	public static final ServerAddress NAME = new ServerAddress("database.invalid", 1);
-
 	private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	/**

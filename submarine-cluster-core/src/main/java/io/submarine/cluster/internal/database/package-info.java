@@ -18,8 +18,7 @@
  * instance take over after a graceful shutdown without waiting for the lease.</li>
  * </ul>
  * {@code DatabaseDriver} connects these classes to a server. The rules that choose the
- * voters are shared with DNS discovery, and {@code DataSetRules} in the {@code voters}
- * package adapts them. All access to the database goes through {@code Registry}, and all
+ * voters are in the {@code voters} package. All access to the database goes through {@code Registry}, and all
  * access to the server goes through {@code DatabaseHost}, so a simulation can run the
  * whole package.
  * <p>

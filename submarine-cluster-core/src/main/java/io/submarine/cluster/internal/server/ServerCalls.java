@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -278,9 +277,7 @@ class ServerCalls implements ClusterService {
 		// server knows and waits for in a recovery.
 		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();
 		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
-		if (server.databaseMode) {
-			reply.setName(DatabaseSettings.NAME.toString());
-		}
+		reply.setUsesDatabase(server.databaseMode);
 		view.servers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();
 	}

@@ -50,7 +50,7 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory,
 
 	@Override
 	public void switchDataSet(long dataSet, boolean discardData) {
-		this.directory.switchDataSet(dataSet, List.of(), discardData);
+		this.directory.switchDataSet(dataSet, discardData);
 	}
 
 	@Override

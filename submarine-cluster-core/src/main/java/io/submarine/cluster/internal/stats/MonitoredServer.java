@@ -89,7 +89,7 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 
 	/**
 	 * Returns how many times this instance has discarded its local data in order to join
-	 * another cluster. This happens only with DNS discovery.
+	 * another cluster. This happens only in database mode.
 	 * @return the number of times since this object was created
 	 */
 	long dataDiscarded();
@@ -148,8 +148,7 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * A recovery releases all locks, so this method first waits until no instance can
 	 * still believe that it holds one. It returns when this server has restarted as the
 	 * only voter.
-	 * @param lost with a server list, all voters that are not running with their data;
-	 * with DNS discovery, all addresses in DNS that are not responding
+	 * @param lost all voters that are not running with their data
 	 * @return instructions that tell the operator what to do next
 	 * @throws IllegalStateException if the cluster does not need to be recovered, or if
 	 * this recovery could lose more data than necessary. The message states the reason,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The servers of a cluster and their status, as shown to operators. A follower returns
  * the view that it last received from the Raft leader.
  *
- * @param servers all servers that are voters or are listed in the server list or in DNS,
+ * @param servers all servers that are voters or are listed in the server list or in the database,
  * sorted by address
  * @param waitingFor a message that explains what a bootstrap or membership change is
  * waiting for and what the operator can do, or {@code null} if nothing is pending
@@ -65,7 +65,7 @@ public record VotersView(List<Server> servers, @Nullable String waitingFor) {
 	 * @param lag the number of log entries by which the server lags behind, or
 	 * {@code null} if that is unknown
 	 * @param standby whether the server is a standby, which is an instance of this
-	 * cluster that is not a voter (DNS discovery only)
+	 * cluster that is not a voter (database mode only)
 	 * @param zone the machine or availability zone of the server, or {@code null} if it
 	 * is unknown
 	 */

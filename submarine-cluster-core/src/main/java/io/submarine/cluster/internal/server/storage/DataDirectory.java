@@ -130,12 +130,12 @@ public final class DataDirectory implements AutoCloseable {
 	 * directory has no identity file.
 	 * @param self the configured address of this server
 	 * @param listed the configured server list
-	 * @param dnsDiscovery whether DNS discovery is configured instead of a server list
+	 * @param databaseMode whether database mode is configured instead of a server list
 	 * @param address the actual address of this server, including the bound port
 	 * @param snapshots the reader for the newest snapshot
 	 * @return the identity of this server according to its files
 	 */
-	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean dnsDiscovery,
+	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean databaseMode,
 			ServerAddress address, SnapshotFiles snapshots) {
 		try {
 			DataReplacement.complete(this.root);
@@ -143,43 +143,29 @@ public final class DataDirectory implements AutoCloseable {
 			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
 			Files.createDirectories(snapshotDirectory());
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
-				return create(IdentityFile.create(cluster, address, dnsDiscovery));
+				return create(IdentityFile.create(cluster, address, databaseMode));
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
-			identity.check(this.root, cluster, self, listed, dnsDiscovery);
+			identity.check(this.root, cluster, self, listed, databaseMode);
 			failIfDiverged();
 			checkData(identity, snapshots);
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
-			if (dnsDiscovery) {
-				return atStart(identity.at(address));
-			}
-			if (self.port() != 0 && !self.equals(identity.server())) {
+			if (identity.hasMovedTo(self)) {
 				logger.warn(
 						"The address of the only server of cluster '{}' has changed from {} to {}. The entries "
 								+ "in the key-value store are kept, but all leases expire and watches report a gap.",
 						cluster, identity.server(), self);
 				return move(identity, self, snapshots);
 			}
-			return identity;
+			IdentityFile current = identity.startingAt(address);
+			if (current.id() != identity.id()) {
+				replace(current, null);
+			}
+			return current;
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
 		}
-	}
-
-	/**
-	 * Returns the identity to start with under DNS discovery. An instance that does not
-	 * belong to a cluster yet gets a new server ID at every startup. As a result,
-	 * instances do not share an ID if a data directory from an earlier first startup was
-	 * included in a container image.
-	 */
-	private IdentityFile atStart(IdentityFile instance) {
-		if (instance.dataSet() != 0) {
-			return instance;
-		}
-		IdentityFile renewed = instance.renewed();
-		replace(renewed, null);
-		return renewed;
 	}
 
 	/**
@@ -286,21 +272,18 @@ public final class DataDirectory implements AutoCloseable {
 
 	/**
 	 * Rewrites the files of the stopped server so that it becomes the only voter of a new
-	 * data set. The new data set starts from the server's own data or, if there is none,
-	 * from the data that the server archived after an earlier recovery.
+	 * data set. The new data set starts from the server's own data.
 	 * @param replaces the IDs of the data sets that the new data set replaces, including
 	 * this server's current one
-	 * @param withoutLog supplies the initial state if the server has neither current nor
-	 * archived data
+	 * @param withoutLog supplies the initial state if the server has no data
 	 * @return the state from which the new data set was created
 	 */
 	public ClusterState recover(List<Long> replaces, Supplier<ClusterState> withoutLog) {
 		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
-		OldDirectory.Replaced kept = this.hasData ? null : OldDirectory.replaced(this.root, identity);
 		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster()))
-				: (kept != null) ? kept.state(identity.cluster()) : withoutLog.get();
+				: withoutLog.get();
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;
@@ -359,19 +342,15 @@ public final class DataDirectory implements AutoCloseable {
 	 * @param discardData whether to proceed even if the server has data, in which case
 	 * the old files are archived
 	 */
-	public void switchDataSet(long dataSet, List<Long> replaces, boolean discardData) {
+	public void switchDataSet(long dataSet, boolean discardData) {
 		this.hasData = hasLog();
 		IdentityFile identity = IdentityFile.read(this.root);
-		IdentityFile joining = identity.renewed().joining(dataSet, replaces);
+		IdentityFile joining = identity.renewed().joining(dataSet, List.of());
 		if (!this.hasData) {
 			replace(joining, null);
 		}
 		else if (discardData) {
-			Path archive = replaceFiles(joining, null);
-			if (dataSet < identity.dataSet()) {
-				OldDirectory.markOverruled(archive);
-			}
-			logKept(archive);
+			logKept(replaceFiles(joining, null));
 		}
 	}
 

@@ -1,12 +1,14 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,9 +26,8 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * other missing file is an error.
  *
  * @param cluster the name of the cluster
- * @param server the address by which the other servers know this server; with DNS
- * discovery, its most recent address
- * @param instance whether the server uses DNS discovery, in which case the other servers
+ * @param server the address by which the other servers know this server; in database mode, its most recent address
+ * @param databaseMode whether the server uses database mode, in which case the other servers
  * identify it only by its ID
  * @param id the server ID, a random number chosen when the directory is initialized. A
  * server that has lost its disk gets a new ID, so it cannot be mistaken for the server
@@ -42,12 +43,12 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * This is stored separately because a server that was down when it was removed never
  * receives the log entry for its removal
  */
-public record IdentityFile(String cluster, ServerAddress server, boolean instance, int id, long dataSet,
+public record IdentityFile(String cluster, ServerAddress server, boolean databaseMode, int id, long dataSet,
 		List<Long> replaces, List<PeerId> voters, boolean removed) {
 
 	static final String NAME = "identity";
 
-	static final String INSTANCE = "instance";
+	private static final String DATABASE_MODE = "database-mode";
 
 	/**
 	 * The format version of the whole data directory. Increase it when older releases
@@ -69,8 +70,8 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	/**
 	 * Creates the identity of a new server without data, with a random server ID.
 	 */
-	public static IdentityFile create(String cluster, ServerAddress server, boolean instance) {
-		return new IdentityFile(cluster, server, instance, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
+	public static IdentityFile create(String cluster, ServerAddress server, boolean databaseMode) {
+		return new IdentityFile(cluster, server, databaseMode, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
 				List.of(), List.of(), false);
 	}
 
@@ -79,23 +80,38 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * address as this one, but a new server ID.
 	 */
 	IdentityFile renewed() {
-		return create(this.cluster, this.server, this.instance);
+		return create(this.cluster, this.server, this.databaseMode);
 	}
 
 	/**
-	 * Returns a copy of this identity with the given current address. Used with DNS
-	 * discovery, where addresses can change.
+	 * Returns the identity with which the server starts at the given address. With a
+	 * server list, the identity does not change.
+	 * <p>
+	 * In database mode, an instance that does not belong to a cluster yet gets a new
+	 * server ID at every startup. As a result, instances do not share an ID if a data
+	 * directory from an earlier first startup was included in a container image.
 	 */
-	IdentityFile at(ServerAddress address) {
-		return new IdentityFile(this.cluster, address, this.instance, this.id, this.dataSet, this.replaces, this.voters,
-				this.removed);
+	IdentityFile startingAt(ServerAddress address) {
+		if (!this.databaseMode) {
+			return this;
+		}
+		return (this.dataSet == 0) ? create(this.cluster, address, true) : new IdentityFile(this.cluster, address, true,
+				this.id, this.dataSet, this.replaces, this.voters, this.removed);
+	}
+
+	/**
+	 * Returns whether the configured address differs from an address that is part of this
+	 * server's peer ID, so that the server cannot continue under that ID.
+	 */
+	boolean hasMovedTo(ServerAddress self) {
+		return !this.databaseMode && self.port() != 0 && !self.equals(this.server);
 	}
 
 	/**
 	 * Returns the peer ID under which JRaft knows this server.
 	 */
 	public PeerId peer() {
-		return this.instance ? PeerIds.ofInstance(this.id) : PeerIds.of(this.server, this.id);
+		return this.databaseMode ? PeerIds.ofInstance(this.id) : PeerIds.of(this.server, this.id);
 	}
 
 	/**
@@ -114,7 +130,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * Returns a copy of this identity for joining the cluster with the given data set.
 	 */
 	public IdentityFile joining(long joined, List<Long> replaced) {
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, joined, replaced, this.voters,
+		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, joined, replaced, this.voters,
 				false);
 	}
 
@@ -123,7 +139,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * address, as the only voter of a new data set.
 	 */
 	IdentityFile moved(ServerAddress address) {
-		return create(this.cluster, address, this.instance).joining(0, this.replaces).bootstrapping();
+		return create(this.cluster, address, this.databaseMode).joining(0, this.replaces).bootstrapping();
 	}
 
 	/**
@@ -139,8 +155,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * and this server as the only voter.
 	 */
 	public IdentityFile bootstrapping() {
-		// The ID starts with a timestamp because DNS discovery compares IDs to decide
-		// which of two data sets is older.
+		// The ID starts with a timestamp so that a later data set has a higher ID.
 		long begun = (Clock.SYSTEM.wallMillis() << RANDOM_BITS)
 				+ ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS);
 		for (long replaced : this.replaces) {
@@ -155,18 +170,18 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * Returns a copy of this identity as the only voter of the given new data set.
 	 */
 	IdentityFile onlyVoterOf(long created) {
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, created, this.replaces,
+		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, created, this.replaces,
 				List.of(peer()), false);
 	}
 
 	public IdentityFile withVoters(Collection<PeerId> changed) {
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, this.dataSet, this.replaces,
+		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, this.dataSet, this.replaces,
 				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList(),
 				this.removed);
 	}
 
 	public IdentityFile withRemoved(boolean changed) {
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, this.dataSet, this.replaces,
+		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, this.dataSet, this.replaces,
 				this.voters, changed);
 	}
 
@@ -175,8 +190,8 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		properties.put("format", FORMAT);
 		properties.put("cluster", this.cluster);
 		properties.put("server", this.server.toString());
-		if (this.instance) {
-			properties.put(INSTANCE, "true");
+		if (this.databaseMode) {
+			properties.put(DATABASE_MODE, "true");
 		}
 		properties.put("id", Integer.toString(this.id));
 		properties.put("data-set", Long.toString(this.dataSet));
@@ -199,7 +214,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		}
 		try {
 			return new IdentityFile(properties.getOrDefault("cluster", ""),
-					address(file, properties.getOrDefault("server", "")), properties.containsKey(INSTANCE),
+					address(file, properties.getOrDefault("server", "")), properties.containsKey(DATABASE_MODE),
 					Integer.parseInt(properties.getOrDefault("id", "")),
 					Long.parseLong(properties.getOrDefault("data-set", "")),
 					split(properties.getOrDefault("replaces", "")).map(Long::valueOf).toList(),
@@ -209,6 +224,17 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		catch (IllegalArgumentException ex) {
 			throw ServerStartException.corrupt(file, "is corrupt: " + ex.getMessage(), ex);
 		}
+	}
+
+	/**
+	 * Returns the unparsed properties of the file if it exists and belongs to a server of
+	 * a server list. Unlike {@link #read}, this method loads no JRaft classes.
+	 */
+	static Optional<Map<String, String>> propertiesOfListedServer(Path file) {
+		return Optional.of(file)
+			.filter(Files::exists)
+			.map(CheckedProperties::read)
+			.filter((properties) -> !properties.containsKey(DATABASE_MODE));
 	}
 
 	private static Stream<String> split(String servers) {
@@ -242,15 +268,18 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	 * existing data. The only server of a cluster is allowed to change its address.
 	 */
 	void check(Path directory, String configuredCluster, ServerAddress self, List<ServerAddress> listed,
-			boolean dnsDiscovery) {
+			boolean configuredDatabaseMode) {
 		Path file = directory.resolve(NAME);
 		if (!this.cluster.equals(configuredCluster)) {
 			throw ServerStartException.wrongIdentity(file, "cluster name", this.cluster, configuredCluster);
 		}
-		if (this.instance != dnsDiscovery) {
-			throw ServerStartException.otherKind(file, this.instance);
+		if (this.databaseMode != configuredDatabaseMode) {
+			throw new ServerStartException(Problem.OTHER_MODE,
+					"%s records that the data was written with %s, but submarine.server.addr now specifies %s"
+						.formatted(file, describeMode(this.databaseMode), describeMode(configuredDatabaseMode)),
+					null);
 		}
-		if (dnsDiscovery) {
+		if (configuredDatabaseMode) {
 			return;
 		}
 		if (listed.equals(List.of(self)) && (isOnlyVoter() || (self.port() == 0 && this.dataSet == 0))) {
@@ -288,6 +317,10 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 						.formatted(file, PeerIds.addresses(this.voters), listed),
 					null);
 		}
+	}
+
+	private static String describeMode(boolean databaseMode) {
+		return databaseMode ? "database mode" : "a server list";
 	}
 
 }

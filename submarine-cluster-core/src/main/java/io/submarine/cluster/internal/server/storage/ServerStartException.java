@@ -46,15 +46,6 @@ public final class ServerStartException extends ClusterStartException {
 				null);
 	}
 
-	static ServerStartException otherKind(Path file, boolean ofInstance) {
-		String dnsDiscovery = "DNS discovery (dns:)";
-		String byList = "a server list";
-		return new ServerStartException(Problem.OTHER_KIND,
-				"%s records that the data was written with %s, but submarine.server.addr now specifies %s"
-					.formatted(file, ofInstance ? dnsDiscovery : byList, ofInstance ? byList : dnsDiscovery),
-				null);
-	}
-
 	/**
 	 * Returns the name of the server's cluster, or an empty string if it is unknown.
 	 */
@@ -118,10 +109,10 @@ public final class ServerStartException extends ClusterStartException {
 				+ "other servers."),
 
 		/**
-		 * The data was written with a server list but DNS discovery is now configured, or
+		 * The data was written with a server list but database mode is now configured, or
 		 * vice versa.
 		 */
-		OTHER_KIND("Switching between a server list and DNS discovery requires a backup. Take a backup with "
+		OTHER_MODE("Switching between a server list and database mode requires a backup. Take a backup with "
 				+ "the previous setting. Then start with an empty data directory "
 				+ "(submarine.cluster.data-dir) and set submarine.cluster.restore-from to the backup."),
 

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.storage;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,18 +22,15 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 	/**
 	 * Reads the addresses from the identity file in the given directory.
 	 * @return the addresses, or an empty result if the directory has no identity file or
-	 * was written with DNS discovery
+	 * was written in database mode
 	 * @throws ServerStartException if the identity file is corrupt
 	 */
 	public static Optional<StoredServer> read(Path directory) {
 		Path file = directory.resolve(IdentityFile.NAME);
-		if (!Files.exists(file)) {
-			return Optional.empty();
-		}
-		Map<String, String> properties = CheckedProperties.read(file);
-		if (properties.containsKey(IdentityFile.INSTANCE)) {
-			return Optional.empty();
-		}
+		return IdentityFile.propertiesOfListedServer(file).map((properties) -> parse(directory, file, properties));
+	}
+
+	private static StoredServer parse(Path directory, Path file, Map<String, String> properties) {
 		try {
 			// A voter is stored as host:port:id. The colons of an IPv6 address are
 			// stored as '~'.
@@ -44,8 +40,7 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 				.map((voter) -> voter.contains("~") ? "[" + voter.replace(":", "]:").replace('~', ':') : voter)
 				.map(ServerAddress::parse)
 				.toList();
-			return Optional
-				.of(new StoredServer(directory, ServerAddress.parse(properties.getOrDefault("server", "")), voters));
+			return new StoredServer(directory, ServerAddress.parse(properties.getOrDefault("server", "")), voters);
 		}
 		catch (IllegalArgumentException ex) {
 			throw ServerStartException.corrupt(file, "is corrupt: " + ex.getMessage(), ex);

@@ -15,7 +15,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
  * colon. JRaft compares addresses as strings, so every address must be converted by this
  * class.
  * <p>
- * With DNS discovery, the address of a server can change, so its {@code PeerId} contains
+ * In database mode, the address of a server can change, so its {@code PeerId} contains
  * only the server ID. Each server maintains its own table that maps those IDs to the
  * current addresses.
  */
@@ -55,7 +55,7 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Creates the JRaft peer for a server with DNS discovery, which is identified by its
+	 * Creates the JRaft peer for a server in database mode, which is identified by its
 	 * ID alone.
 	 * @param id the server ID, which was chosen when the server's data directory was
 	 * created
@@ -67,13 +67,13 @@ public final class PeerIds {
 
 	/**
 	 * Returns the JRaft peer for the server that sent a report.
-	 * @param report the report of a server that uses either DNS discovery or a server
+	 * @param report the report of a server that uses either database mode or a server
 	 * list
 	 * @return the peer
 	 */
 	public static PeerId of(ServerReport report) {
-		return !report.getUsesDatabase() ? of(ServerAddress.parse(report.getAddress()), report.getId())
-				: ofInstance(report.getId());
+		return report.getUsesDatabase() ? ofInstance(report.getId())
+				: of(ServerAddress.parse(report.getAddress()), report.getId());
 	}
 
 	static ServerAddress address(Endpoint endpoint, Map<Integer, ServerAddress> instances) {
@@ -87,10 +87,10 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Returns the address of a peer. With DNS discovery, the address is looked up by the
+	 * Returns the address of a peer. In database mode, the address is looked up by the
 	 * server ID.
 	 * @param peer the peer
-	 * @param instances the addresses found by DNS discovery, keyed by server ID
+	 * @param instances the addresses of the instances in database mode, keyed by server ID
 	 * @return the address, or a placeholder for which {@link #isKnown} returns
 	 * {@code false} if the ID is not in the map
 	 */
@@ -99,7 +99,7 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Returns whether an address is real. With DNS discovery, a server whose address has
+	 * Returns whether an address is real. In database mode, a server whose address has
 	 * not been discovered is represented by a placeholder, which is suitable only for
 	 * messages.
 	 * @param address the address of a peer
@@ -110,10 +110,10 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Returns the addresses of the given peers. With DNS discovery, the addresses are
+	 * Returns the addresses of the given peers. In database mode, the addresses are
 	 * looked up by server ID.
 	 * @param peers the peers
-	 * @param instances the addresses found by DNS discovery, keyed by server ID
+	 * @param instances the addresses of the instances in database mode, keyed by server ID
 	 * @return the sorted addresses
 	 */
 	public static List<ServerAddress> addresses(Collection<PeerId> peers, Map<Integer, ServerAddress> instances) {

@@ -212,7 +212,7 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Updates the addresses to which Raft messages are sent with DNS discovery. JRaft's
+	 * Updates the addresses to which Raft messages are sent in database mode. JRaft's
 	 * replicators retry continuously, so they automatically resume at a server's new
 	 * address.
 	 * @param addresses the addresses keyed by server ID, which replace any that were set
@@ -223,7 +223,7 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns the server addresses that were found by DNS discovery.
+	 * Returns the current addresses of the servers in database mode.
 	 * @return the addresses keyed by server ID, or an empty map if the cluster uses a
 	 * server list
 	 */

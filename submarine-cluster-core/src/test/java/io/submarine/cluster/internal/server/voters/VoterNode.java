@@ -537,7 +537,7 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public LogId lastLogId() {
-		return (isNodeRunning() || this.disk.identity.instance()) ? this.disk.lastLogId() : new LogId();
+		return (isNodeRunning() || this.disk.identity.databaseMode()) ? this.disk.lastLogId() : new LogId();
 	}
 
 	@Override
