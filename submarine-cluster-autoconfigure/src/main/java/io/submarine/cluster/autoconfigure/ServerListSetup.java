@@ -13,7 +13,6 @@ import io.submarine.cluster.internal.server.ServerSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**

@@ -211,7 +211,7 @@ class EveryFileTests {
 	void serverThatForgetsItsClusterStartsUnderANewId() throws IOException {
 		IdentityFile first = open().identity();
 		try (DataDirectory directory = DataDirectory.open(this.copy, 0)) {
-			directory.switchDataSet(0, List.of(), false);
+			directory.switchDataSet(0, false);
 		}
 		assertThat(open().identity().id()).isNotEqualTo(first.id());
 		assertThat(read(this.copy).keySet()).noneMatch((file) -> file.startsWith("before-"));
