@@ -71,7 +71,7 @@ class SecuredClusterTests {
 			.doesNotContain("secret-of-the-test-cluster");
 		assertThat(log.getAll()
 			.lines()
-			.filter((line) -> line.contains("no shared secret in common")))
+			.filter((line) -> line.contains("in common with this instance")))
 			.as("the warning, and the status with what to do")
 			.hasSize(2);
 		assertThat(log.getAll().lines().filter((line) -> line.contains("Closed a connection from 127.0.0.1")))
@@ -96,7 +96,7 @@ class SecuredClusterTests {
 			.satisfies((failure) -> {
 				FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(failure);
 				assertThat(analysis).isNotNull();
-				assertThat(analysis.getDescription()).contains("no shared secret in common");
+				assertThat(analysis.getDescription()).contains("in common with this instance");
 				assertThat(analysis.getAction()).startsWith("Configure this instance with the same secret");
 			});
 	}

@@ -99,7 +99,7 @@ class RefusedClientTests {
 		List<String> known = new CopyOnWriteArrayList<>(List.of(OLD));
 		ClusterPort port = server(Loopback.ANY_PORT, Loopback.settings(new SharedSecret(() -> known)));
 		RoutedClusterClient client = client(Loopback.CLUSTER, Secrets.settings(NEW), Loopback.address(port));
-		assertRefused(client, "no shared secret in common");
+		assertRefused(client, "in common with this instance");
 		known.add(NEW);
 		Loopback.soon().until(() -> get(client).handle((reply, failure) -> failure == null).get());
 	}

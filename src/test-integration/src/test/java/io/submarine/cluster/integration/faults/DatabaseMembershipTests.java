@@ -75,7 +75,7 @@ class DatabaseMembershipTests extends DatabaseClusterUnderLoad {
 	void instanceThatNeverFinishesStartingIsNotPromoted() throws IOException {
 		Instance server = startCluster(1).get(0);
 		List<Instance> starting = start(1, "never-ready=true");
-		awaitWaitingFor(server, "when its application has finished starting");
+		awaitWaitingFor(server, "has finished starting");
 		kill(starting);
 		this.load.awaitProgress();
 		assertThat(this.deployment.awaitServers(1)).containsExactly(server);
