@@ -69,7 +69,7 @@ record QuietLog(SampleServers servers) {
 			this.servers.restart(restarted);
 			LogLines started = lines(restarted);
 			// Otherwise this line could come during the next check of the leader's log.
-			String back = "%s is responding".formatted(this.servers.address(restarted));
+			String back = "Server %s is responding to".formatted(this.servers.address(restarted));
 			await("the leader says that it is back").atMost(LIMIT)
 				.until(() -> lines(leader).after(before.get(leader)).contain(back) || this.servers.leader() != leader);
 			assertThat(started.after(stopped).ofTheCluster().aboveInfo().lines()).isEmpty();

@@ -99,7 +99,7 @@ class ServerMovedTests {
 		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
 		name("233.252.0.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
-		awaitLogged(PlainMain.class, "is a client of");
+		awaitLogged(PlainMain.class, "This instance is a client");
 
 		name("127.0.0.2");
 
