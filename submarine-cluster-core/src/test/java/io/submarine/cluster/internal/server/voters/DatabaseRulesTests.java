@@ -11,6 +11,7 @@ import static io.submarine.cluster.internal.server.voters.InstanceReports.messag
 import static io.submarine.cluster.internal.server.voters.InstanceReports.peer;
 import static io.submarine.cluster.internal.server.voters.InstanceReports.peers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** The leader is a, three voters are wanted, and a voter that does not answer is lost. */
 class DatabaseRulesTests {
@@ -33,6 +34,17 @@ class DatabaseRulesTests {
 		return message(rules(voters).waitingFor(KnownInstances.NONE.heard(this.reports.build(), List.of(), 0)));
 	}
 
+	@Test
+	void invalidServerCountOrZoneIsRejected() {
+		Duration timeout = Duration.ofSeconds(9);
+		for (int count : List.of(0, 10)) {
+			assertThatIllegalArgumentException().isThrownBy(() -> new PromotionSettings(count, "", timeout))
+				.withMessageContaining("server-count is " + count);
+		}
+		assertThatIllegalArgumentException().isThrownBy(() -> new PromotionSettings(3, "z".repeat(254), timeout))
+			.withMessageContaining("zone is 254");
+	}
+	
 	@Test
 	void completeClusterChangesNothingAndWaitsForNothing() {
 		this.reports.answer("abcd");

@@ -288,6 +288,19 @@ class PromotionSimulationTests {
 	}
 
 	@Test
+	void neitherOfTwoInstancesThatStartWithTheSameDataDirectoryStartsItsRaftNode() {
+		keepsDataSet((cluster) -> {
+			cluster.start(3);
+			DatabaseProcess original = cluster.votingFollowers().get(0);
+			original.crash();
+			List<DatabaseProcess> twins = List.of(cluster.add(original.disk), cluster.addAtNewAddress(original.disk));
+			cluster.runSeconds(20);
+			assertThat(twins).noneMatch((twin) -> twin.node.isNodeRunning());
+			stop(cluster, twins.subList(1, 2));
+		});
+	}
+	
+	@Test
 	void takeoverPrefersTheLatestTermToALongerUncommittedLog() {
 		losesNothing((cluster) -> {
 			cluster.voters = 5;
