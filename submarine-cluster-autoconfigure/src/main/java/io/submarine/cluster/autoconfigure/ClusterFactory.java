@@ -185,7 +185,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	ClusterNode create(ClusterName name) {
-		ClusterProperties properties = name.bind(this.environment);
+		ClusterProperties properties = PropertyBinder.bind(name, this.environment);
 		ModeSetup setup = ModeSetup.of(name, this.environment, properties);
 		ProcessRole processRole = setup.claimRole(this.closer);
 		// OnClusterCondition also checks the libraries, but conditions are not evaluated

@@ -70,34 +70,12 @@ enum ClusterName {
 
 	/**
 	 * Returns the value of this cluster's {@code enabled} property. Conditions use this
-	 * method because it is cheaper than binding all properties with {@link #bind}.
+	 * method because it is cheaper than binding all properties.
 	 */
 	boolean isEnabled(Environment environment) {
 		return Binder.get(environment)
 			.bind(property("enabled"), Boolean.class)
 			.orElseGet(() -> this == SUBMARINE || SUBMARINE.isEnabled(environment));
-	}
-
-	ClusterProperties bind(Environment environment) {
-		new PropertyCheck(environment).rejectMistakes(this);
-		ClusterProperties shared = Binder.get(environment)
-			.bindOrCreate(ClusterProperties.PREFIX, ClusterProperties.class);
-		return (this == WORKBENCH) ? bindWorkbench(environment, shared) : shared;
-	}
-
-	private ClusterProperties bindWorkbench(Environment environment, ClusterProperties shared) {
-		String self = shared.self();
-		String bind = shared.bindAddress();
-		if (SUBMARINE.isWanted(environment)) {
-			// The servers of the two clusters cannot use the same port.
-			if (self != null && !ModeSetup.of(this, environment, shared).canInheritSelf(self)) {
-				self = null;
-			}
-			if (bind != null && ServerAddresses.hasPort(bind)) {
-				bind = bind.strip().replaceAll("^\\[|]?:\\d+$", "");
-			}
-		}
-		return WorkbenchClusterProperties.of(environment).applyTo(shared, self, bind);
 	}
 
 }

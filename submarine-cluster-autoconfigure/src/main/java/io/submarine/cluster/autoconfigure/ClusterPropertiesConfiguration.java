@@ -24,7 +24,7 @@ final class ClusterPropertiesConfiguration {
 	@Bean("submarine.clusterProperties")
 	@ConditionalOnCluster({ ClusterName.SUBMARINE, ClusterName.WORKBENCH })
 	ClusterProperties clusterProperties(Environment environment) {
-		return ClusterName.SUBMARINE.bind(environment);
+		return PropertyBinder.bind(ClusterName.SUBMARINE, environment);
 	}
 
 	@Bean("submarine.workbenchClusterProperties")

@@ -136,7 +136,7 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		if (!other.isWanted(this.environment)) {
 			return null;
 		}
-		ClusterProperties properties = other.bind(this.environment);
+		ClusterProperties properties = PropertyBinder.bind(other, this.environment);
 		return properties.enabled() ? ModeSetup.of(other, this.environment, properties).role().self() : null;
 	}
 

@@ -59,7 +59,7 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 			return ConditionOutcome.match(message.because("the role is not known during ahead-of-time processing"));
 		}
 		ProcessRole role = ModeSetup.of(name, context.getEnvironment(),
-				name.bind(context.getEnvironment())).role();
+				PropertyBinder.bind(name, context.getEnvironment())).role();
 		if (role.server()) {
 			// Start preloading now, because this is the earliest point at which the
 			// instance is known to be a server.

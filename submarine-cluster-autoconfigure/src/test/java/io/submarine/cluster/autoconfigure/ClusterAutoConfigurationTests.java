@@ -409,10 +409,10 @@ class ClusterAutoConfigurationTests {
 		withBothClusters()
 			.withPropertyValues("submarine.cluster.operation-timeout=7s", "submarine.cluster.metadata.max-leases=777")
 			.run((context) -> {
-				ClusterProperties workbench = ClusterName.WORKBENCH.bind(context.getEnvironment());
+				ClusterProperties workbench = PropertyBinder.bind(ClusterName.WORKBENCH, context.getEnvironment());
 				assertThat(workbench.operationTimeout()).isEqualTo(Duration.ofSeconds(7));
 				assertThat(workbench.metadata().maxLeases()).isEqualTo(777);
-				assertThat(ClusterName.SUBMARINE.bind(context.getEnvironment()).operationTimeout())
+				assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, context.getEnvironment()).operationTimeout())
 					.isEqualTo(Duration.ofSeconds(7));
 			});
 	}
@@ -420,16 +420,16 @@ class ClusterAutoConfigurationTests {
 	@Test
 	void backupOfTheOtherClusterIsNotTakenOver() {
 		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "/a.backup");
-		assertThat(ClusterName.SUBMARINE.bind(environment).restoreFrom()).isEqualTo(Path.of("/a.backup"));
-		assertThat(ClusterName.WORKBENCH.bind(environment).restoreFrom()).isNull();
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom()).isEqualTo(Path.of("/a.backup"));
+		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom()).isNull();
 		environment.setProperty("workbench.cluster.restore-from", "/b.backup");
-		assertThat(ClusterName.WORKBENCH.bind(environment).restoreFrom()).isEqualTo(Path.of("/b.backup"));
+		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom()).isEqualTo(Path.of("/b.backup"));
 	}
 
 	@Test
 	void emptyNameOfABackupMeansNone() {
 		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "");
-		assertThat(ClusterName.SUBMARINE.bind(environment).restoreFrom()).isNull();
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom()).isNull();
 	}
 
 	@Test

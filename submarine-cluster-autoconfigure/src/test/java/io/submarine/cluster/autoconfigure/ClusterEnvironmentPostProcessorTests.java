@@ -61,7 +61,7 @@ class ClusterEnvironmentPostProcessorTests {
 		}
 		initialize();
 		assertThat(ClusterName.SUBMARINE.isListed(this.environment)).isFalse();
-		assertThat(ClusterName.SUBMARINE.bind(this.environment).security().secretFile()).isNull();
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, this.environment).security().secretFile()).isNull();
 	}
 
 	@Test

@@ -36,7 +36,7 @@ class ClusterOptionsTests {
 	private static ClusterNode.Settings settings(ClusterCustomizer customizer) {
 		ClusterName name = ClusterName.SUBMARINE;
 		MockEnvironment environment = new MockEnvironment();
-		ClusterProperties properties = name.bind(environment);
+		ClusterProperties properties = PropertyBinder.bind(name, environment);
 		ClusterOptions options = new ClusterOptions(name.cluster());
 		customizer.customize(options);
 		ModeSetup setup = ModeSetup.of(name, environment, properties);

@@ -67,11 +67,11 @@ class ClusterPropertiesTests {
 	}
 
 	private ClusterProperties submarine() {
-		return ClusterName.SUBMARINE.bind(this.environment);
+		return PropertyBinder.bind(ClusterName.SUBMARINE, this.environment);
 	}
 
 	private ClusterProperties workbench() {
-		return ClusterName.WORKBENCH.bind(this.environment);
+		return PropertyBinder.bind(ClusterName.WORKBENCH, this.environment);
 	}
 
 }

@@ -95,7 +95,7 @@ class DeploymentCheckTests {
 	@CsvSource({ "0.0.0.0:6060, 0.0.0.0", "[::]:6060, ::", "::1, ::1" })
 	void workbenchClusterInheritsTheBindAddressWithoutItsPort(String configured, String inherited) {
 		this.environment.setProperty("submarine.cluster.bind-address", configured);
-		assertThat(ClusterName.WORKBENCH.bind(this.environment).bindAddress()).isEqualTo(inherited);
+		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, this.environment).bindAddress()).isEqualTo(inherited);
 	}
 
 	@Test
@@ -113,7 +113,7 @@ class DeploymentCheckTests {
 		DeploymentCheck check = new DeploymentCheck(this.environment, new Container(this.root));
 		ServerAddress self = ServerAddress.parse("10.0.0.1");
 		ProcessRole role = new ProcessRole("submarine-server", List.of(self), self, "0.0.0.0", true, "test", false);
-		ModeSetup.of(ClusterName.SUBMARINE, this.environment, ClusterName.SUBMARINE.bind(this.environment))
+		ModeSetup.of(ClusterName.SUBMARINE, this.environment, PropertyBinder.bind(ClusterName.SUBMARINE, this.environment))
 			.warnOfMistakes(role, Path.of(data), check);
 		check.checkProbes();
 	}

@@ -129,7 +129,7 @@ class PropertyCheckTests {
 		MockEnvironment environment = new MockEnvironment();
 		environment.getPropertySources().addFirst(source);
 		assertThatExceptionOfType(ClusterStartException.class).as("%s", source.getSource())
-			.isThrownBy(() -> ClusterName.SUBMARINE.bind(environment))
+			.isThrownBy(() -> PropertyBinder.bind(ClusterName.SUBMARINE, environment))
 			.withMessageContaining(name + " does not exist");
 	}
 
@@ -201,7 +201,7 @@ class PropertyCheckTests {
 	}
 
 	private ClusterProperties bind() {
-		return ClusterName.SUBMARINE.bind(this.environment);
+		return PropertyBinder.bind(ClusterName.SUBMARINE, this.environment);
 	}
 
 }
