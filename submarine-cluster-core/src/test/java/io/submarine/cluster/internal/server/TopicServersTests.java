@@ -208,7 +208,8 @@ class TopicServersTests {
 		ClientSettings settings = ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses(servers));
 		GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 		this.open.push(connector);
-		RoutedClusterClient client = new RoutedClusterClient(settings, connector, local, poller);
+		RoutedClusterClient client = (poller != null) ? new RoutedClusterClient(settings, connector, local, poller)
+				: new RoutedClusterClient(settings, connector, local);
 		this.open.push(client);
 		Topics topics = new Topics(TopicLog.DEFAULT_BYTES, new JsonMetadataSerializer(), Scheduler.SYSTEM,
 				client.watchers());
