@@ -32,8 +32,7 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * server is not running.
 	 * <p>
 	 * In database mode, the server also arranges for another instance to replace it as
-	 * a voter, and waits up to {@code spring.lifecycle.timeout-per-shutdown-phase} for
-	 * that membership change.
+	 * a voter.
 	 */
 	void stop();
 
