@@ -149,6 +149,20 @@ class DatabaseModeTests {
 	}
 
 	@Test
+	void serverThatFailsToRestartAfterATakeoverBacksUpItsDataAtShutdown() throws IOException {
+		start("ab", SHORT_LEASE);
+		this.cluster.put("before");
+		long replaced = this.cluster.state('b').dataSet();
+		Files.createDirectories(this.cluster.directory('b').resolve("environment/obstacle"));
+		this.cluster.wipe("a");
+		eventually().until(() -> this.cluster.tables.readCluster().dataSet() > replaced);
+		this.cluster.handOver("b");
+		assertThat(this.cluster.tables.newestBackup().dataSet()).isGreaterThan(replaced);
+		start("c", SHORT_LEASE);
+		assertThat(this.cluster.has('c', "before")).isTrue();
+	}
+
+	@Test
 	void serverWithoutLeaseRejectsCallsAndExpiresNothing() {
 		start("a", SHORT_LEASE);
 		long lease = this.cluster

@@ -80,7 +80,7 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	@Override
 	public Runnable prepareRelease(ManagedRuntime runtime) {
 		ServerState last = server();
-		boolean leading = runtime.isLeading();
+		boolean leading = last != null && runtime.isLeading();
 		return () -> {
 			try (ServerFiles files = runtime.openFiles(leading)) {
 				this.driver.release(last, files, this.settings.finalBackupMaxSessionBytes());

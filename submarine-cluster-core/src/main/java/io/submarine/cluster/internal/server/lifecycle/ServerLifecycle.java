@@ -83,6 +83,13 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 	private @Nullable Supervisor<R> supervisor;
 
 	/**
+	 * The runtime that a restart has stopped, until its successor has started. If that
+	 * never happens, the shutdown must still save the data in the files. Accessed only
+	 * during a transition.
+	 */
+	private @Nullable ManagedRuntime predecessor;
+
+	/**
 	 * Creates the lifecycle of a server that has not been started.
 	 * @param name the prefix of thread names
 	 * @param stallTimeout how long a shutdown waits for a restart after a failure
@@ -153,6 +160,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 			return;
 		}
 		this.running.set(this.host.start());
+		this.predecessor = null;
 		this.started = true;
 		reportApplication();
 		this.supervisor = new Supervisor<>(this.name, this.running, this.host::startAfterFailure,
@@ -185,6 +193,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 				return false;
 			}
 			stopRuntime();
+			this.predecessor = runtime;
 			try (ServerFiles files = runtime.openFiles(false)) {
 				change.accept(files);
 			}
@@ -337,7 +346,8 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 	private void completeShutdown(boolean saveData) {
 		try {
 			this.started = false;
-			R runtime = runtime();
+			ManagedRuntime runtime = (this.predecessor != null) ? this.predecessor : runtime();
+			this.predecessor = null;
 			Runnable release = (runtime != null && saveData) ? this.mode.prepareRelease(runtime) : null;
 			stopRuntime();
 			if (release != null) {

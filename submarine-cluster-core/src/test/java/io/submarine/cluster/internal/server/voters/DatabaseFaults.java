@@ -45,7 +45,7 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 		DatabaseProcess one = all.get(random(all.size()));
 		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
 		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
-		switch (random(12)) {
+		switch (random(13)) {
 			case 0 -> some.forEach(DatabaseProcess::crash);
 			case 1 -> some.forEach((process) -> {
 				process.crash();
@@ -72,6 +72,7 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 				one.freeze(duration, false);
 				partition(List.of(all.get(random(all.size()))), duration);
 			}
+			case 11 -> some.forEach(DatabaseProcess::failServer);
 			default -> during(duration, some + " read stale rows",
 					(on) -> some.forEach((process) -> process.readsFromReplica = on));
 		}

@@ -7,13 +7,18 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.DatabaseHost;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.server.lifecycle.ManagedRuntime;
+import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
+import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the server of a {@link DatabaseProcess}. */
-final class DatabaseNode extends VoterNode {
+final class DatabaseNode extends VoterNode implements ManagedRuntime {
 
 	/** How long the transport rejects a new voter after its copy was canceled. */
 	private static final long SUSPENSION_MILLIS = 3_000;
@@ -21,6 +26,8 @@ final class DatabaseNode extends VoterNode {
 	private final DatabaseSimulation simulation;
 
 	private final DatabaseProcess process;
+
+	private final ServerFailure failure = new ServerFailure();
 
 	private Map<Integer, ServerAddress> located = Map.of();
 
@@ -149,17 +156,62 @@ final class DatabaseNode extends VoterNode {
 
 	@Override
 	public void switchDataSet(long dataSet, @Nullable String reason) {
-		if (this.simulation.hasUnreliableDisks) {
-			mayFail(3);
-		}
-		this.process.restart(() -> {
-			if (reason != null || this.disk.log.isEmpty()) {
-				note("discards its log");
-				this.disk.identity = this.simulation.newIdentity(this.address).joining(dataSet, List.of());
-				this.disk.log.clear();
-				this.disk.term = 0;
-			}
-		});
+		this.process.lifecycle.switchDataSet(this, dataSet, reason);
+	}
+
+	@Override
+	public VoterDriver voters() {
+		return this.driver;
+	}
+
+	@Override
+	public boolean isLeading() {
+		return status().leading();
+	}
+
+	@Override
+	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
+		return !isLeading() ? null : new DatabaseHost.Snapshot(new LogPosition(this.driver.dataSet(), status().term(), appliedIndex()), state());
+	}
+
+	@Override
+	public ServerFiles openFiles(boolean keepState) {
+		return this.process.openFiles(this);
+	}
+
+	@Override
+	public String description() {
+		return this.process.description();
+	}
+
+	@Override
+	public ServerFailure failure() {
+		return this.failure;
+	}
+
+	@Override
+	public @Nullable String checkForStall() {
+		return null;
+	}
+
+	@Override
+	public void takeOutOfService(String detail) {
+		this.process.closeNode();
+	}
+
+	@Override
+	public boolean isClosed() {
+		return !this.running;
+	}
+
+	@Override
+	public void restartFailed(String detail) {
+		note(detail);
+	}
+
+	@Override
+	public void stop() {
+		this.process.stopNode();
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -20,7 +20,6 @@ import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.LocalLog;
@@ -29,7 +28,12 @@ import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Routes;
-import io.submarine.cluster.internal.database.ServerState;
+import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
+import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -37,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A process in a {@link DatabaseSimulation}. It provides clocks, threads and a database
- * connection, and treats its server as {@code JRaftClusterServer} does. The settings can
+ * connection, and runs its server with the real {@link ServerLifecycle}. The settings can
  * be changed until the first turn.
  */
-final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
+final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Scheduler, Clock {
 
 	final ServerAddress address;
 
@@ -65,6 +69,8 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	/** Whether the lock of the Raft node is taken, so that its log cannot be read. */
 	boolean logIsBusy;
+
+	boolean portIsInUse;
 
 	boolean reachesDatabase = true;
 
@@ -93,6 +99,9 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	DatabaseDriver database;
 
+	ServerLifecycle<DatabaseNode> lifecycle;
+
+	/** The runtime whose Raft node is running, if any. */
 	@Nullable DatabaseNode node;
 
 	private final DatabaseSimulation simulation;
@@ -103,14 +112,24 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	private final long readyMillis;
 
-	/** Whether a thread holds the monitor of the server. */
-	private boolean restarting;
+	private boolean filesAreOpen;
+
+	private boolean hasStarted;
+
+	private boolean signaledReady;
+
+	private boolean signaledStopping;
+
+	/** The name of the innermost simulated thread of this process that is running. */
+	private String currentThread = "";
+
+	private ServerLifecycle<DatabaseNode>.@Nullable Shutdown shutdown;
 
 	private long resumeMillis;
 
 	private long sleptNanos;
 
-	private @Nullable Long leavingNanos;
+	private boolean leaving;
 
 	private long applicationStopMillis;
 
@@ -121,76 +140,79 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		this.tables = simulation.tables;
 		this.readyMillis = simulation.wallMillis() + simulation.random.nextInt(1_000, 6_000);
 		this.main = newLoop("main");
-		this.main.execute(this::start);
+		this.main.execute(this::launch);
 		this.main.repeat(this::runApplication, 1);
 	}
 
-	private void start() {
+	private void launch() {
 		note("starts");
 		this.poller = new RegistryPoller(
 				new DatabaseSettings("test", this.address, "host-" + this, this.lease, this.lockTime),
 				InMemoryRegistry.through(this::execute), Routes.FIXED, this, this.simulation.random);
-		this.database = new DatabaseDriver(this.poller, this);
-		this.database.start();
-		startServer();
+		this.lifecycle = new ServerLifecycle<>("server", Duration.ZERO, this, this,
+				(created) -> new DatabaseServerMode(created, this.poller,
+						new DatabaseServerMode.Settings(Path.of("data"), null, this.formatLevel, 0)));
+		this.database = this.lifecycle.mode().database();
+		this.lifecycle.start();
+		this.hasStarted = true;
 	}
 
-	private void startServer() {
-		this.node = new DatabaseNode(this.simulation, this,
-				new PromotionSettings(this.simulation.voters, this.zone, this.lockTime.multipliedBy(3).dividedBy(2)));
-		this.simulation.servers.put(this.address, this.node);
-		this.node.start();
+	/** Signals each step of the application exactly once, as Spring does. */
+	private void runApplication() {
+		long now = this.simulation.wallMillis();
+		if (!this.leaving) {
+			if (this.becomesReady && now >= this.readyMillis && !this.signaledReady) {
+				this.signaledReady = true;
+				this.lifecycle.applicationReady();
+			}
+			return;
+		}
+		if (!this.signaledStopping) {
+			this.signaledStopping = true;
+			this.lifecycle.applicationStopping();
+		}
+		if (this.shutdown == null && now >= this.applicationStopMillis) {
+			this.shutdown = this.lifecycle.beginShutdown();
+		}
+		if (this.shutdown != null && this.shutdown.tryComplete()) {
+			VoterNetwork.require(this.node == null, () -> this + " runs its server after the shutdown");
+			note("exits and leaves " + this.tables.readCluster());
+			this.simulation.processes.remove(this);
+		}
 	}
 
-	private Files stopServer() {
-		DatabaseNode stopped = this.node;
-		stopped.running = false;
-		this.node = null;
+	/** Stops the Raft node gracefully. The node can acknowledge writes until then. */
+	void stopNode() {
+		if (this.currentThread.startsWith("database-backup")) {
+			this.beforeNodeStop.run();
+		}
+		maybeBlock(3);
+		closeNode();
+	}
+
+	void closeNode() {
+		if (this.node != null) {
+			this.node.running = false;
+			this.node = null;
+		}
+	}
+
+	ServerFiles openFiles(DatabaseNode stopped) {
+		if (this.node != null) {
+			throw new ServerStartException(Problem.DIRECTORY_LOCKED, "the data directory is in use", null);
+		}
 		LogId end = this.disk.lastLogId();
 		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY : this.disk.voters()
 			.describe(stopped.peer, new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
 					stopped.leaderlessMillis()));
 	}
 
-	void restart(Runnable change) {
-		DatabaseNode requester = this.node;
-		this.main.execute(() -> {
-			if (this.node == requester && !this.restarting) {
-				stopServer();
-				change.run();
-				startServer();
-			}
-		});
-	}
-
-	private void runApplication() {
-		long now = this.simulation.wallMillis();
-		if (this.restarting) {
-			return;
+	/** Makes the server fail, as a stalled disk does. The process keeps running. */
+	void failServer() {
+		if (this.node != null) {
+			note("has a failed server");
+			this.node.failure().report("the disk hangs", null, false);
 		}
-		if (this.leavingNanos == null) {
-			if (this.becomesReady && now >= this.readyMillis) {
-				this.node.driver.applicationReady();
-			}
-			return;
-		}
-		this.node.driver.applicationStopping(this.leavingNanos);
-		if (now >= this.applicationStopMillis) {
-			this.node.driver.applicationStopped(this.leavingNanos);
-			if (this.node.driver.mayStop() || now >= this.applicationStopMillis + 10_000) {
-				exit();
-			}
-		}
-	}
-
-	private void exit() {
-		this.restarting = true;
-		ServerState last = server();
-		maybeBlock(3);
-		this.database.release(last, stopServer(), 0);
-		this.database.stop();
-		note("exits and leaves " + this.tables.readCluster());
-		this.simulation.processes.remove(this);
 	}
 
 	void turn() {
@@ -205,9 +227,9 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	/** Starts a graceful shutdown. */
 	void stop() {
-		if (this.leavingNanos == null) {
+		if (!this.leaving) {
 			note("is told to stop");
-			this.leavingNanos = this.simulation.nanoTime();
+			this.leaving = true;
 			this.applicationStopMillis = this.simulation.wallMillis() + this.simulation.random.nextInt(2_000);
 		}
 	}
@@ -215,9 +237,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	void crash() {
 		if (this.simulation.processes.remove(this)) {
 			note("crashes");
-			if (this.node != null) {
-				stopServer();
-			}
+			closeNode();
 		}
 	}
 
@@ -243,7 +263,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	boolean serves() {
 		return this.node != null && this.node.status().leading()
-				&& this.poller.lease().isHeld(this.node.driver.dataSet());
+				&& this.lifecycle.mode().mayServe(this.node.driver.dataSet());
 	}
 
 	String waitingFor() {
@@ -258,6 +278,10 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 			this.simulation.run(DatabaseSimulation.ROUND);
 		}
 		this.simulation.blocked--;
+		endThreadIfCrashed();
+	}
+
+	private void endThreadIfCrashed() {
 		if (!isRunning()) {
 			throw new Killed();
 		}
@@ -270,6 +294,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	}
 
 	private Object execute(String operation, Function<Registry, Object> statement) {
+		endThreadIfCrashed();
 		maybeBlock(100);
 		if (!this.reachesDatabase || this.simulation.databaseIsDown) {
 			throw new RegistryException("Connection refused", null);
@@ -282,7 +307,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 			}
 			throw new RegistryException("The wait for the standby was canceled", null);
 		}
-		if (this.simulation.mishap(this.restarting ? 8 : 100)) {
+		if (this.simulation.mishap((this.node == null) ? 8 : 100)) {
 			this.simulation
 				.after(Duration.ofSeconds(this.simulation.mishap(2) ? this.simulation.random.nextInt(60) : 0), () -> {
 					var unused = statement.apply(this.tables);
@@ -291,7 +316,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		}
 		Object result = (reads && this.readsFromReplica) ? statement.apply(this.simulation.replica())
 				: this.link.execute(operation, statement);
-		maybeBlock(this.restarting ? 10 : 100);
+		maybeBlock((this.node == null) ? 10 : 100);
 		return result;
 	}
 
@@ -300,55 +325,44 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	}
 
 	@Override
-	public @Nullable ServerState server() {
-		return (this.node != null) ? this.node.driver.serverState() : null;
+	public String description() {
+		return "The server " + this;
 	}
 
 	@Override
-	public @Nullable Snapshot leaderSnapshot() {
-		return (this.node == null || !this.node.status().leading()) ? null : new Snapshot(
-				new LogPosition(this.node.driver.dataSet(), this.node.status().term(), this.node.appliedIndex()),
-				this.node.state());
-	}
-
-	@Override
-	public boolean isShuttingDown() {
-		return this.leavingNanos != null;
-	}
-
-	@Override
-	public int formatLevel() {
-		return this.formatLevel;
-	}
-
-	@Override
-	public void whileStopped(Consumer<StoppedServer> task) {
-		if (this.restarting) {
-			return;
+	public DatabaseNode start() {
+		endThreadIfCrashed();
+		VoterNetwork.require(this.node == null && !this.filesAreOpen, () -> this + " starts while its files are in use");
+		if (this.portIsInUse || (this.hasStarted && this.simulation.mishap(10))) {
+			note("cannot restart its server");
+			throw new ServerStartException(Problem.PORT_UNAVAILABLE, "the port is in use", null);
 		}
-		this.restarting = true;
-		this.beforeNodeStop.run();
-		maybeBlock(2);
-		try {
-			task.accept(stopServer());
-		}
-		finally {
-			if (isRunning()) {
-				startServer();
-				this.restarting = false;
-			}
-		}
+		this.node = new DatabaseNode(this.simulation, this,
+				new PromotionSettings(this.simulation.voters, this.zone, this.lockTime.multipliedBy(3).dividedBy(2)));
+		this.simulation.servers.put(this.address, this.node);
+		this.node.start();
+		return this.node;
+	}
+
+	@Override
+	public DatabaseNode startAfterFailure(DatabaseNode failed) {
+		return start();
+	}
+
+	@Override
+	public void supervise(Supervisor<?> supervisor) {
+		newLoop("supervisor").repeat(supervisor::step, 1);
+	}
+
+	@Override
+	public void dataDiscarded() {
+		// The loss has already been counted by reportDataLoss.
 	}
 
 	@Override
 	public void reportDataLoss(String message) {
 		note(message);
 		this.simulation.reportedLosses++;
-	}
-
-	@Override
-	public void pause() {
-		block(DatabaseSimulation.ROUND);
 	}
 
 	@Override
@@ -378,7 +392,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 	@Override
 	public Loop newLoop(String name) {
-		SimulatedThread thread = new SimulatedThread();
+		SimulatedThread thread = new SimulatedThread(name);
 		this.threads.add(thread);
 		return thread;
 	}
@@ -398,12 +412,13 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		return this.address.host();
 	}
 
-	private final class Files implements StoppedServer {
+	private final class Files implements ServerFiles {
 
 		private final LocalLog log;
 
 		Files(LocalLog log) {
 			this.log = log;
+			DatabaseProcess.this.filesAreOpen = true;
 		}
 
 		@Override
@@ -431,6 +446,33 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 			DatabaseProcess.this.simulation.install(DatabaseProcess.this.disk, state);
 		}
 
+		@Override
+		public void switchDataSet(long dataSet, boolean discardData) {
+			Disk files = DatabaseProcess.this.disk;
+			if (discardData || files.log.isEmpty()) {
+				note("discards its log");
+				files.identity = DatabaseProcess.this.simulation.newIdentity(DatabaseProcess.this.address)
+					.joining(dataSet, List.of());
+				files.log.clear();
+				files.term = 0;
+			}
+		}
+
+		@Override
+		public void pruneArchives(boolean keepNewest) {
+			// The model keeps no archives.
+		}
+
+		@Override
+		public void recover(List<Long> replaces) {
+			throw new UnsupportedOperationException("Not used in database mode");
+		}
+
+		@Override
+		public void close() {
+			DatabaseProcess.this.filesAreOpen = false;
+		}
+
 	}
 
 	/**
@@ -440,14 +482,22 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 
 		private final Queue<Runnable> tasks = new ArrayDeque<>();
 
+		private final String name;
+
 		private boolean busy;
 
 		private boolean closed;
+
+		SimulatedThread(String name) {
+			this.name = name;
+		}
 
 		void turn() {
 			for (int count = this.tasks.size(); count > 0 && !this.busy && !this.closed && isRunning()
 					&& !isPaused(); count--) {
 				this.busy = true;
+				String outer = DatabaseProcess.this.currentThread;
+				DatabaseProcess.this.currentThread = this.name;
 				try {
 					this.tasks.remove().run();
 					this.busy = false;
@@ -455,6 +505,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 				catch (Killed ex) {
 					this.closed = true;
 				}
+				DatabaseProcess.this.currentThread = outer;
 			}
 		}
 
