@@ -16,7 +16,7 @@ class ClientSettingsTests {
 
 	@Test
 	void emptyServerListIsRejectedWithTheClustersName() {
-		assertThatIllegalArgumentException().isThrownBy(() -> ClientSettings.of("flock", "m", List.of()))
+		assertThatIllegalArgumentException().isThrownBy(() -> new ServerListClientMode(ClientSettings.of("flock", "m", List.of())))
 			.withMessage("No server addresses are configured for cluster 'flock'");
 	}
 

@@ -159,6 +159,7 @@ class DatabaseModeTests {
 		this.cluster.handOver("b");
 		assertThat(this.cluster.tables.newestBackup().dataSet()).isGreaterThan(replaced);
 		start("c", SHORT_LEASE);
+		assertThat(this.cluster.server('c').dataLossReports()).isZero();
 		assertThat(this.cluster.has('c', "before")).isTrue();
 	}
 

@@ -203,7 +203,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 		LogId end = this.disk.lastLogId();
 		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY : this.disk.voters()
-			.describe(stopped.peer, new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
+			.describe(this.disk.identity.peer(), new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
 					stopped.leaderlessMillis()));
 	}
 

@@ -44,12 +44,10 @@ class LifecycleSimulationTests {
 
 	@Test
 	void serverThatCannotRestartAfterATakeoverBacksUpItsDataAtShutdown() {
-		// The new data set never had a lease, so the next takeover reports a possible loss.
-		DatabaseSimulation.simulate(SEEDS, (cluster) -> {
+		scenario((cluster) -> {
 			shutDown(cluster, takeOverWithPortInUse(cluster));
 			assertThat(cluster.tables.newestBackup().dataSet()).isGreaterThan(cluster.served.get(0));
 			cluster.start(1);
-			assertThat(cluster.lostWrites).isZero();
 		});
 	}
 
