@@ -31,7 +31,7 @@
 		<url>${release.url}</url>
 	</scm>
 
-	<!-- The profile "full" adds the modules with process and compatibility tests. CONTRIBUTING.md explains the profiles. -->
+	<!-- The profile "full" adds the modules with process and ecosystem tests. CONTRIBUTING.md explains the profiles. -->
 	<modules>
 		<module>src/test-support</module>
 		<module>submarine-cluster-core</module>
@@ -40,6 +40,7 @@
 		<module>examples</module>
 		<module>examples/chat</module>
 		<module>sample-app</module>
+		<module>src/test-docs</module>
 	</modules>
 
 	<properties>
@@ -383,7 +384,7 @@
 			<id>full</id>
 			<modules>
 				<module>src/test-integration</module>
-				<module>src/test-compatibility</module>
+				<module>src/test-ecosystem</module>
 			</modules>
 			<properties>
 				<tests.slow-phase>test</tests.slow-phase>
@@ -681,8 +682,7 @@
 						<artifactId>maven-javadoc-plugin</artifactId>
 						<version>3.12.0</version>
 						<configuration>
-							<!-- The public classes of the bridges are no API either. -->
-							<excludePackageNames>io.submarine.cluster.internal:io.submarine.cluster.internal.*:io.submarine.cluster.bridge:io.submarine.cluster.bridge.*</excludePackageNames>
+							<excludePackageNames>io.submarine.cluster.internal:io.submarine.cluster.internal.*</excludePackageNames>
 							<!-- The jar's module name would otherwise put all pages into a folder of that name. -->
 							<legacyMode>true</legacyMode>
 							<!-- The compiler has checked it. -->

@@ -6,7 +6,7 @@ updates:
       interval: weekly
     # These modules test particular versions of Spring Boot.
     exclude-paths:
-      - src/test-compatibility/**
+      - src/test-ecosystem/**
     groups:
       patches:
         update-types: [patch]

@@ -70,12 +70,6 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- For the tests of the STOMP bridge. -->
-		<dependency>
-			<groupId>org.springframework.security</groupId>
-			<artifactId>spring-security-messaging</artifactId>
-			<scope>test</scope>
-		</dependency>
 	</dependencies>
 
 	<build>
@@ -116,9 +110,7 @@
 						<dependency>org.springframework.boot:spring-boot-starter-*</dependency>
 					</ignoredUnusedDeclaredDependencies>
 					<ignoredUsedUndeclaredDependencies>
-						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
-						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>io.submarine:submarine-cluster-core</dependency>
 						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
 						<dependency>org.apache.tomcat.embed:*</dependency>
@@ -134,11 +126,6 @@
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
-						<dependency>org.springframework:spring-messaging</dependency>
-						<dependency>com.alipay.sofa:jraft-core</dependency>
-						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
-						<dependency>org.springframework:spring-jdbc</dependency>
-						<dependency>org.springframework:spring-tx</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>

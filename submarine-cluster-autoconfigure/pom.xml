@@ -10,7 +10,7 @@
 
 	<artifactId>submarine-cluster-autoconfigure</artifactId>
 	<name>Submarine Cluster AutoConfigure</name>
-	<description>The Spring Boot auto-configuration, the Actuator support and the bridges of Submarine Cluster</description>
+	<description>The Spring Boot auto-configuration, the Actuator support and the integrations of Submarine Cluster</description>
 
 	<dependencyManagement>
 		<dependencies>
@@ -172,7 +172,7 @@
 			<artifactId>spring-security-oauth2-client</artifactId>
 			<optional>true</optional>
 		</dependency>
-		<!-- For the bridges. -->
+		<!-- For the integrations. -->
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-core</artifactId>

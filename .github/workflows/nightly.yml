@@ -103,10 +103,10 @@ jobs:
           java-version: 17
           cache: maven
       - run: >-
-          mvn --batch-mode --no-transfer-progress verify -Pfull -pl src/test-compatibility/spring-boot -am
+          mvn --batch-mode --no-transfer-progress verify -Pfull -pl src/test-ecosystem/spring-boot -am
           -Dtest=SpringBootVersionTests -Dtests.spring-boot=${{ matrix.version }}
       - name: Check that the tests have run
-        run: grep -q '<testcase ' src/test-compatibility/spring-boot/target/surefire-reports/TEST-*-${{ matrix.version }}.xml
+        run: grep -q '<testcase ' src/test-ecosystem/spring-boot/target/surefire-reports/TEST-*-${{ matrix.version }}.xml
 
   vulnerabilities:
     runs-on: ubuntu-latest

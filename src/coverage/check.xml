@@ -32,7 +32,12 @@
 			<html destdir="${root}/target/coverage"/>
 			<csv destfile="${root}/target/coverage/coverage.csv"/>
 			<check>
-				<rule element="PACKAGE" includes="io.submarine.cluster.internal.*:io.submarine.cluster.metadata">
+				<!-- Many tests of the integrations are in src/test-ecosystem and src/test-docs, which this report does not include. -->
+				<rule element="PACKAGE" includes="io.submarine.cluster.internal.*:io.submarine.cluster.metadata"
+				      excludes="io.submarine.cluster.internal.integration.*">
+					<limit counter="LINE" value="COVEREDRATIO" minimum="0.85"/>
+				</rule>
+				<rule element="PACKAGE" includes="io.submarine.cluster.internal.integration.localstate">
 					<limit counter="LINE" value="COVEREDRATIO" minimum="0.85"/>
 				</rule>
 			</check>

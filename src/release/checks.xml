@@ -81,7 +81,7 @@
 	<target name="library" if="has-code">
 		<require-entry jar="${files}-sources.jar" name="${public-class}.java"/>
 		<require-entry jar="${files}-javadoc.jar" name="${public-class}.html"/>
-		<zipfileset id="internal-pages" src="${files}-javadoc.jar" includes="**/internal/**, **/bridge/**"/>
+		<zipfileset id="internal-pages" src="${files}-javadoc.jar" includes="**/internal/**"/>
 		<require message="${files}-javadoc.jar has pages of internal packages: see excludePackageNames in the parent's pom.">
 			<resourcecount refid="internal-pages" when="equal" count="0"/>
 		</require>

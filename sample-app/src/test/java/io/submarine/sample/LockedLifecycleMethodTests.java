@@ -1,6 +1,6 @@
 package io.submarine.sample;
 
-import io.submarine.cluster.bridge.locking.LockedMethodCheck;
+import io.submarine.cluster.internal.integration.locking.LockedMethodCheck;
 import io.submarine.cluster.lock.ClusterLocked;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;

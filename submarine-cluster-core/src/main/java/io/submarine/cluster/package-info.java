@@ -15,8 +15,8 @@
  * <p>
  * The packages that depend on Spring Boot are in the
  * {@code submarine-cluster-autoconfigure} module. There, {@code autoconfigure} creates
- * the beans, and {@code internal.health}, {@code internal.metrics} and
- * {@code internal.endpoint} provide Actuator support. The {@code bridge} package
+ * the beans, and {@code internal.actuator.health}, {@code internal.actuator.metrics} and
+ * {@code internal.actuator.endpoint} provide Actuator support. The {@code bridge} package
  * integrates with Spring's scheduling, proxies and caching, as well as with ShedLock,
  * Spring Cloud and Spring Integration.
  * <h2>Records</h2>
@@ -47,17 +47,17 @@
  * <b>Events and the change feed.</b> Publishing an event is also a write. Applied changes
  * and events form the change feed, a single sequence ordered by revision
  * ({@code internal.state.RetainedFeed}). {@code internal.server.read.FeedStreams} streams
- * the change feed to the instances. On each instance, {@code internal.feed.FeedFollower}
+ * the change feed to the instances. On each instance, {@code internal.client.feed.FeedFollower}
  * dispatches it to watches, to the member directory and to
  * {@code internal.event.ListenerContainer}, which invokes an event listener and stores
  * the listener's position.
  * <p>
- * <b>Failure detection.</b> The {@code internal.registration} package registers the
- * instance as a member under a lease, and {@code internal.lease} renews that lease with
+ * <b>Failure detection.</b> The {@code internal.member} package registers the
+ * instance as a member under a lease, and {@code internal.client.lease} renews that lease with
  * heartbeats. The Raft leader tracks heartbeats in memory only. On the leader,
  * {@code internal.server.liveness.Leases} decides when a lease expires, and
  * {@code MemberTracker} decides when a member is suspect. These decisions are replicated
- * through the Raft log, and {@code internal.discovery} reads them from the change feed.
+ * through the Raft log, and {@code internal.member} reads them from the change feed.
  * <p>
  * <b>Locks.</b> A lock is a queue of entries that are attached to leases. To acquire a
  * lock, {@code internal.lock.LockQueue} appends an entry and follows the change feed
@@ -70,7 +70,7 @@
  * servers vote. This covers bootstrapping a cluster, changes to the server list, the loss
  * of a disk, and recovery.
  * <p>
- * <b>Lifecycle.</b> The {@code internal.node} package creates the components of an
+ * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
  * instance, and starts, drains and stops them in the required order.
  */
 @NullMarked

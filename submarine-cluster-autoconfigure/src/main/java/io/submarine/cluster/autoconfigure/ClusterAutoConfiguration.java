@@ -7,8 +7,11 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.setup.ClusterCloser;
+import io.submarine.cluster.internal.setup.DatabaseSetup;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -83,14 +86,14 @@ public final class ClusterAutoConfiguration {
 	@Primary
 	@ConditionalOnCluster(ClusterName.SUBMARINE)
 	@ConditionalOnMissingBean(Cluster.class)
-	ClusterNode submarineCluster(ClusterFactory factory) {
+	ClusterInstance submarineCluster(ClusterFactory factory) {
 		return factory.create(ClusterName.SUBMARINE);
 	}
 
 	@Bean(WORKBENCH)
 	@ConditionalOnCluster(ClusterName.WORKBENCH)
 	@ConditionalOnMissingBean(name = WORKBENCH)
-	ClusterNode workbenchCluster(ClusterFactory factory) {
+	ClusterInstance workbenchCluster(ClusterFactory factory) {
 		return factory.create(ClusterName.WORKBENCH);
 	}
 
@@ -139,9 +142,9 @@ public final class ClusterAutoConfiguration {
 
 	@Lazy
 	@Bean(name = "submarine.raftNode", destroyMethod = "")
-	@ConditionalOnBean({ ClusterNode.class, ClusterServer.class })
+	@ConditionalOnBean({ ClusterInstance.class, ClusterServer.class })
 	@ConditionalOnMissingBean
-	@Nullable Node raftNode(ClusterNode cluster) {
+	@Nullable Node raftNode(ClusterInstance cluster) {
 		JRaftClusterServer server = cluster.raftServer();
 		return (server != null) ? server.node() : null;
 	}
@@ -149,9 +152,9 @@ public final class ClusterAutoConfiguration {
 	@Lazy
 	@Bean("submarine.interpreterStarter")
 	@Primary
-	@ConditionalOnBean(ClusterNode.class)
+	@ConditionalOnBean(ClusterInstance.class)
 	@ConditionalOnMissingBean
-	InterpreterStarter interpreterStarter(ClusterNode cluster, ObjectProvider<PlacementStrategy> strategy) {
+	InterpreterStarter interpreterStarter(ClusterInstance cluster, ObjectProvider<PlacementStrategy> strategy) {
 		return new LockingInterpreterStarter(cluster.members(), cluster.locks(), cluster.metadata(),
 				strategy.getIfAvailable(PlacementStrategy::leastProcesses));
 	}
@@ -164,8 +167,8 @@ public final class ClusterAutoConfiguration {
 
 	@Bean("submarine.applicationAvailability")
 	@ConditionalOnMissingBean(ApplicationAvailability.class)
-	ClusterAvailability applicationAvailability(ObjectProvider<ClusterNode> clusters) {
-		return new ClusterAvailability(() -> clusters.stream().allMatch(ClusterNode::isReady));
+	ClusterAvailability applicationAvailability(ObjectProvider<ClusterInstance> clusters) {
+		return new ClusterAvailability(() -> clusters.stream().allMatch(ClusterInstance::isReady));
 	}
 
 	@Bean("submarine.clusterLifecycle")
@@ -185,7 +188,7 @@ public final class ClusterAutoConfiguration {
 	@Bean("submarine.runningJobs")
 	ClusterLifecycle runningJobs(ListableBeanFactory beans) {
 		return new ClusterLifecycle(ClusterLifecycle.SCHEDULERS, beans, (cluster) -> {
-		}, ClusterNode::runsEnded);
+		}, ClusterInstance::runsEnded);
 	}
 
 	@Bean("submarine.clusterRegistration")
@@ -200,7 +203,7 @@ public final class ClusterAutoConfiguration {
 			if (!announcesReadiness) {
 				cluster.applicationReady();
 			}
-		}, ClusterNode::leave);
+		}, ClusterInstance::leave);
 	}
 
 	@Bean("submarine.clusterReadiness")

@@ -3,6 +3,10 @@ package io.submarine.cluster.autoconfigure;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.check.ModuleVersions;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.test.IsolatedCluster;
+
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.aot.AbstractAotProcessor;

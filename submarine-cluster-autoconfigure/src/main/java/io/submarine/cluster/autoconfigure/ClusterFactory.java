@@ -17,18 +17,33 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterView;
-import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
-import io.submarine.cluster.bridge.locking.AcquiredLocks;
+import io.submarine.cluster.internal.check.Container;
+import io.submarine.cluster.internal.check.DeploymentCheck;
+import io.submarine.cluster.internal.check.JRaftVersion;
+import io.submarine.cluster.internal.check.PropertyCheck;
+import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.OwnNameCheck;
-import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.OwnNameCheck;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.setup.ClusterCloser;
+import io.submarine.cluster.internal.setup.DataDirectoryChoice;
+import io.submarine.cluster.internal.setup.DependencyLogFilter;
+import io.submarine.cluster.internal.setup.EventTypes;
+import io.submarine.cluster.internal.setup.LocalAddresses;
+import io.submarine.cluster.internal.setup.LocalMember;
+import io.submarine.cluster.internal.setup.ModeSetup;
+import io.submarine.cluster.internal.setup.PropertyBinder;
+import io.submarine.cluster.internal.store.MetadataTemplates;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
@@ -53,7 +68,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Creates the {@link ClusterNode} for a cluster from the configuration properties and the
+ * Creates the {@link ClusterInstance} for a cluster from the configuration properties and the
  * application's beans, and starts it in the background.
  */
 final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory>, SmartInitializingSingleton {
@@ -81,7 +96,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	private final DeploymentCheck deployment;
 
 	/**
-	 * Names of the clusters for which this factory has created a {@link ClusterNode}.
+	 * Names of the clusters for which this factory has created a {@link ClusterInstance}.
 	 */
 	private final Set<String> created = ConcurrentHashMap.newKeySet();
 
@@ -134,7 +149,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	 */
 	@Override
 	public void initialize(ListableBeanFactory beans) {
-		for (String name : beans.getBeanNamesForType(ClusterNode.class, false, false)) {
+		for (String name : beans.getBeanNamesForType(ClusterInstance.class, false, false)) {
 			beans.getBean(name);
 		}
 	}
@@ -149,28 +164,28 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	/**
 	 * Starts a cluster in its lifecycle phase, when all event listeners exist.
 	 */
-	void start(ClusterNode node) {
+	void start(ClusterInstance instance) {
 		this.applicationEvents.publishEarly();
-		node.start();
+		instance.start();
 	}
 
 	/**
 	 * Signals that a {@code SpringApplication} has called its runners.
 	 */
 	void applicationReady() {
-		this.context.getBeansOfType(ClusterNode.class).values().forEach(ClusterNode::applicationReady);
+		this.context.getBeansOfType(ClusterInstance.class).values().forEach(ClusterInstance::applicationReady);
 	}
 
 	/**
-	 * Fails startup if a {@link ClusterNode} bean has been replaced by a wrapper or
-	 * proxy. The lifecycle beans, event listeners and bridges look up the bean by its
+	 * Fails startup if a {@link ClusterInstance} bean has been replaced by a wrapper or
+	 * proxy. The lifecycle beans, event listeners and integrations look up the bean by its
 	 * concrete type and would silently miss a wrapped bean.
 	 */
 	private void rejectWrappedNodes() {
 		Map<String, Cluster> beans = this.context.getBeansOfType(Cluster.class);
 		Set<String> wrapped = new TreeSet<>(this.created);
 		beans.forEach((bean, cluster) -> {
-			if (this.context.isTypeMatch(bean, ClusterNode.class)) {
+			if (this.context.isTypeMatch(bean, ClusterInstance.class)) {
 				wrapped.remove(cluster.name());
 			}
 		});
@@ -184,7 +199,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		}
 	}
 
-	ClusterNode create(ClusterName name) {
+	ClusterInstance create(ClusterName name) {
 		ClusterProperties properties = PropertyBinder.bind(name, this.environment);
 		ModeSetup setup = ModeSetup.of(name, this.environment, properties);
 		ProcessRole processRole = setup.claimRole(this.closer);
@@ -202,21 +217,21 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 				? this.closer.add(setup.dataDirectory(processRole, this.application)).path()
 				: null;
 		String clientName = clientName();
-		ClusterNode node = new ClusterNode(settings.node(data, clientName), settings.mode(),
+		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName), settings.mode(),
 				new SpringBeans(name, setup, properties, settings, data, clientName), this.closer::add);
-		node.locks().onAcquired(AcquiredLocks::register);
+		instance.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
-			obeyShutdownRequests(name, node.events());
+			obeyShutdownRequests(name, instance.events());
 		}
 		setup.warnOfMistakes(processRole, data, this.deployment);
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
-			exitIfListedLater(name, processRole, properties, node);
+			exitIfListedLater(name, processRole, properties, instance);
 		}
-		this.created.add(node.name());
+		this.created.add(instance.name());
 		if (!endsOnRefresh()) {
-			node.startInBackground();
+			instance.startInBackground();
 		}
-		return node;
+		return instance;
 	}
 
 	/**
@@ -231,11 +246,11 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	private void exitIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
-			ClusterNode node) {
+			ClusterInstance instance) {
 		LocalAddresses local = LocalAddresses.ofThisMachine();
 		this.closer.add(new OwnNameCheck(Scheduler.SYSTEM, () -> local.soleLocal(processRole.servers()),
 				OwnNameCheck.INTERVAL, (self) -> {
-					ClusterView view = node.view();
+					ClusterView view = instance.view();
 					if (view.revision() > 0 && view.servers().contains(self)) {
 						// Record that the cluster already has data. The DNS names of all
 						// servers may have been moved to empty machines, and this
@@ -290,10 +305,10 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	/**
-	 * Adapts the Spring application context to the callbacks that the {@link ClusterNode}
+	 * Adapts the Spring application context to the callbacks that the {@link ClusterInstance}
 	 * of one cluster needs.
 	 */
-	private final class SpringBeans implements ClusterNode.Application {
+	private final class SpringBeans implements ClusterInstance.Application {
 
 		private final ClusterName name;
 

@@ -3,6 +3,8 @@ package io.submarine.cluster.autoconfigure;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -42,14 +42,14 @@ final class ClusterLifecycle implements SmartLifecycle {
 
 	private final ListableBeanFactory beans;
 
-	private final Consumer<ClusterNode> start;
+	private final Consumer<ClusterInstance> start;
 
-	private final Function<ClusterNode, CompletableFuture<?>> stop;
+	private final Function<ClusterInstance, CompletableFuture<?>> stop;
 
 	private volatile boolean running;
 
-	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<ClusterNode> start,
-			Function<ClusterNode, CompletableFuture<?>> stop) {
+	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<ClusterInstance> start,
+			Function<ClusterInstance, CompletableFuture<?>> stop) {
 		this.phase = phase;
 		this.beans = beans;
 		this.start = start;
@@ -76,7 +76,7 @@ final class ClusterLifecycle implements SmartLifecycle {
 	@Override
 	public void stop(Runnable stopped) {
 		this.running = false;
-		List<ClusterNode> reversed = new ArrayList<>(clusters());
+		List<ClusterInstance> reversed = new ArrayList<>(clusters());
 		Collections.reverse(reversed);
 		var unused = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
 			.whenComplete((done, failure) -> stopped.run());
@@ -86,8 +86,8 @@ final class ClusterLifecycle implements SmartLifecycle {
 	 * Returns the clusters defined in this application context. Clusters of a parent
 	 * context are excluded because the parent manages their lifecycle.
 	 */
-	private Collection<ClusterNode> clusters() {
-		return this.beans.getBeansOfType(ClusterNode.class).values();
+	private Collection<ClusterInstance> clusters() {
+		return this.beans.getBeansOfType(ClusterInstance.class).values();
 	}
 
 	@Override

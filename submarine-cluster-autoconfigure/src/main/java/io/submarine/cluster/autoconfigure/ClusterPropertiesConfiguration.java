@@ -3,6 +3,12 @@ package io.submarine.cluster.autoconfigure;
 import java.util.List;
 import java.util.Locale;
 
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.InterpreterProperties;
+import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
+import io.submarine.cluster.internal.setup.PropertyBinder;
+
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationProperties;

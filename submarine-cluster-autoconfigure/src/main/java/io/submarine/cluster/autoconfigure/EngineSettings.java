@@ -8,20 +8,26 @@ import java.util.function.Supplier;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.autoconfigure.ClusterProperties.OnQuorumLoss;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.InstanceMode;
-import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.InstanceMode;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.member.HeartbeatSettings;
+import io.submarine.cluster.internal.member.UsageSampler;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.ClusterProperties.OnQuorumLoss;
+import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;
-import io.submarine.cluster.internal.registration.HeartbeatSettings;
-import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.setup.ApplicationDatabase;
+import io.submarine.cluster.internal.setup.ClusterSecurity;
+import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -74,14 +80,14 @@ final class EngineSettings {
 	}
 
 	/**
-	 * Creates the settings for the {@link ClusterNode}. The {@code directory} is the
+	 * Creates the settings for the {@link ClusterInstance}. The {@code directory} is the
 	 * server's data directory, or {@code null} if this instance is a client.
 	 */
-	ClusterNode.Settings node(@Nullable Path directory, String clientName) {
+	ClusterInstance.Settings instance(@Nullable Path directory, String clientName) {
 		ServerSettings server = (directory != null) ? server(directory) : null;
 		TransportSettings transport = transport();
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
-		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
+		return new ClusterInstance.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
 				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
 				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold());
 	}

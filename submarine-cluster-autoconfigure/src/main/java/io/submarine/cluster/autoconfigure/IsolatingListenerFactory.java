@@ -3,7 +3,7 @@ package io.submarine.cluster.autoconfigure;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.member.MemberEvent;
 import org.slf4j.Logger;

@@ -3,8 +3,13 @@ package io.submarine.cluster.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.check.ModuleVersions;
+import io.submarine.cluster.internal.check.SupportedLibraries;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.server.Preloader;
+import io.submarine.cluster.internal.setup.ModeSetup;
+import io.submarine.cluster.internal.setup.PropertyBinder;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;

@@ -3,8 +3,8 @@ package io.submarine.cluster.autoconfigure;
 import java.util.function.IntConsumer;
 
 import io.submarine.cluster.event.ClusterEvent;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import org.slf4j.Logger;
 

@@ -31,12 +31,13 @@ import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.NullMarked;
@@ -54,12 +55,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 /** The rules, for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
-	private static final String[] WIRING = { "autoconfigure", "internal.health", "internal.metrics",
-			"internal.endpoint", "internal.localstate" };
+	private static final String[] WIRING = { "autoconfigure", "internal.setup", "internal.check", "internal.test",
+			"internal.properties", "internal.actuator", "internal.integration.localstate" };
 
-	private static final String[] BRIDGES = { "bridge.bucket4j", "bridge.cache", "bridge.cloud", "bridge.integration",
-			"bridge.locking", "bridge.scheduling", "bridge.security", "bridge.session", "bridge.shedlock",
-			"bridge.stomp" };
+	private static final String[] INTEGRATIONS = { "internal.integration", "session", "ratelimit" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 
@@ -76,16 +75,53 @@ final class ArchitectureRules {
 	}
 
 	ArchRule layersLookDownOnly() {
-		return classes().should(this.layers.useOnlyWhatIsBelow())
+		return classes().that(not(this.layers.entryPoint()))
+			.should(this.layers.useNoHigherLayer())
 			.because("a layer that knows those above it can be neither understood nor tested without them;"
 					+ " move what both need to the lower one, or give the lower one an interface");
 	}
 
 	ArchRule packagesHaveNoCycles() {
-		return slices().matching(this.base + ".(**)")
+		return slices().matching("io.submarine.(**)")
 			.should()
 			.beFreeOfCycles()
+			.ignoreDependency(this.layers.entryPoint(), this.layers.api())
 			.because("packages in a cycle are one package; break it with an interface on the lower side");
+	}
+
+	ArchRule stateUsesOnlyTheProtocol() {
+		return noClasses().that(this.layers.in("internal.state"))
+			.should()
+			.dependOnClassesThat(libraryExcept(Layers.ROOT, "internal.protocol", "internal.stats", "internal.state"))
+			.because("the state machine must be deterministic, which the other packages are not");
+	}
+
+	ArchRule serverIsHiddenFromTheFeatures() {
+		return noClasses().that(not(this.layers.inOrBelow("internal.server", "internal.state", "internal.database",
+				"internal.instance", "internal.setup", "internal.check", "autoconfigure")))
+			.should()
+			.dependOnClassesThat(this.layers.inOrBelow("internal.server", "internal.state"))
+			.because("every feature must also work on an instance that runs no server");
+	}
+
+	/** Each API package is listed with the only internal packages that it may use. */
+	ArchRule apiDoesNotUseItsImplementation() {
+		return CompositeArchRule
+			.of(mayUse(this.layers.api().and(not(this.layers.inOrBelow("metadata", "workbench", "autoconfigure"))),
+					"internal.support"))
+			.and(mayUse(this.layers.in("metadata"), "internal.support", "internal.protocol", "internal.client"))
+			.and(mayUse(this.layers.in("workbench"), "internal.support", "internal.member"))
+			.because("the implementation of a feature depends on its API, and not the reverse");
+	}
+
+	private ArchRule mayUse(DescribedPredicate<JavaClass> api, String... internalPackages) {
+		return noClasses().that(api)
+			.should()
+			.dependOnClassesThat(libraryExcept(internalPackages).and(not(this.layers.api())));
+	}
+
+	private DescribedPredicate<JavaClass> libraryExcept(String... packages) {
+		return this.layers.library().and(not(this.layers.inOrBelow(packages)));
 	}
 
 	ArchRule stateIsPure() {
@@ -120,7 +156,7 @@ final class ArchitectureRules {
 	 * libraries.
 	 */
 	ArchRule clocksAndThreadsStayInOnePackage() {
-		return noClasses().that(not(this.layers.in("internal.concurrent")))
+		return noClasses().that(not(this.layers.in("internal.support.concurrent")))
 			.should()
 			.accessTargetWhere(DescribedPredicate.describe("reads a clock of the machine or creates threads",
 					(access) -> readsClock(access.getTarget()) || createsThreads(access.getTarget())))
@@ -165,22 +201,22 @@ final class ArchitectureRules {
 
 	ArchRule bootIsWiringOnly() {
 		return noClasses().that(not(inWiring()))
-			.and(not(this.layers.in(BRIDGES)
+			.and(not(this.layers.inOrBelow(INTEGRATIONS)
 				.and(DescribedPredicate.describe("are auto-configurations",
 						(type) -> type.getName().matches(".*AutoConfiguration(\\$.*)?")))))
+			.and(not(simpleName("Bucket4jStarterImportFilter")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.boot.."))
-			.because(
-					"the library works without Boot; what Boot adds is wired in autoconfigure, bridge, health, metrics and"
-							+ " endpoint");
+			.because("the library works without Spring Boot, so only the wiring and the Actuator support may use it");
 	}
 
 	ArchRule engineDoesNotKnowSpring() {
 		return noClasses().that(not(inWiring()))
-			.and(not(this.layers.in(BRIDGES)))
-			.and(not(this.layers.in("metadata", "event", "member", "workbench", "internal.event", "internal.json",
-					"internal.metadata", "internal.caller", "internal.classpath")))
+			.and(not(this.layers.inOrBelow(INTEGRATIONS)))
+			.and(not(this.layers.in("metadata", "event", "member", "workbench", "internal.event", "internal.support.json",
+					"internal.support.caller", "internal.support.classpath")))
 			.and(not(simpleName("ConditionFailedException")))
+			.and(not(simpleName("MetadataTemplates")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))
 			.because("the engine and its vocabulary are plain Java; Spring is for what users meet");
@@ -218,17 +254,17 @@ final class ArchitectureRules {
 	ArchRule onlyTheSetupCallsTheInstance() {
 		return noClasses().that()
 			.haveNameNotMatching(".*\\.Cluster(Parts|Factory|AutoConfiguration)(\\$.*)?")
-			.and(not(belongToAnyOf(ClusterNode.class)))
+			.and(not(belongToAnyOf(ClusterInstance.class)))
 			.should()
-			.accessTargetWhere(DescribedPredicate.describe("belongs to a ClusterNode",
-					(access) -> access.getTargetOwner().isEquivalentTo(ClusterNode.class)))
+			.accessTargetWhere(DescribedPredicate.describe("belongs to a ClusterInstance",
+					(access) -> access.getTargetOwner().isEquivalentTo(ClusterInstance.class)))
 			.because("the application may have replaced the Cluster bean; use ClusterParts");
 	}
 
 	ArchRule partsAreGiven() {
 		return noClasses().should(testTheClassOfAPart())
 			.because("code that asks whether a part of a cluster is ours does nothing for a wrapper or a mock;"
-					+ " let the wiring give it the part of a ClusterNode");
+					+ " let the wiring give it the part of a ClusterInstance");
 	}
 
 	private static ArchCondition<JavaClass> testTheClassOfAPart() {
@@ -267,8 +303,7 @@ final class ArchitectureRules {
 	}
 
 	private DescribedPredicate<JavaClass> inWiring() {
-		return DescribedPredicate.describe("are wiring",
-				(type) -> this.layers.isWiring(type) || this.layers.in(WIRING).test(type));
+		return this.layers.inOrBelow(WIRING).as("are wiring");
 	}
 
 	private static ArchCondition<JavaClass> readClockOrChance() {

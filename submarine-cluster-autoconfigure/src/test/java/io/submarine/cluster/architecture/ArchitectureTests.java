@@ -8,7 +8,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotApplied;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -40,7 +40,8 @@ class ArchitectureTests {
 				rules.partsAreGiven(), rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
-				rules.clocksAndThreadsStayInOnePackage());
+				rules.clocksAndThreadsStayInOnePackage(), rules.stateUsesOnlyTheProtocol(),
+				rules.serverIsHiddenFromTheFeatures(), rules.apiDoesNotUseItsImplementation());
 	}
 
 	@ParameterizedTest
@@ -63,8 +64,8 @@ class ArchitectureTests {
 		class BypassesClusterParts {
 
 			@SuppressWarnings("unused")
-			Object locks(ClusterNode node) {
-				return node.locks();
+			Object locks(ClusterInstance instance) {
+				return instance.locks();
 			}
 
 		}
@@ -104,7 +105,7 @@ class ArchitectureTests {
 		return Stream.of(arguments(rules.layersLookDownOnly(), "feed.LooksUp"),
 				arguments(rules.clientReadsNoWallClock(), "ReadsWallClock"),
 				arguments(rules.layersLookDownOnly(), "HasNoPlace is in a package that has no place"),
-				arguments(rules.packagesHaveNoCycles(), "Slice internal.feed"),
+				arguments(rules.packagesHaveNoCycles(), "Slice cluster.architecture.wrong.internal.client.feed"),
 				arguments(rules.packagesAreNullMarked(), "HasNoPlace"), arguments(rules.stateIsPure(), "ReadsClock"),
 				arguments(rules.stateIsPure(), "OpensFile"), arguments(rules.stateIsPure(), "StartsThread"),
 

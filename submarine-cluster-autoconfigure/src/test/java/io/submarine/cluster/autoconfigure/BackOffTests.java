@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
-import io.submarine.cluster.internal.localstate.LocalStateReport;
+import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -22,15 +22,15 @@ import io.micrometer.core.instrument.noop.NoopDistributionSummary;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
-import io.submarine.cluster.bridge.bucket4j.ClusterProxyManager;
-import io.submarine.cluster.internal.concurrent.LogQueue;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.support.concurrent.LogQueue;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.metadata.WatchOptions;
+import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +65,7 @@ class BlockedApplicationTests {
 	private static final int CALLBACK_THREADS = 256;
 
 	@RegisterExtension
-	final Instances instances = new Instances(bridge("cache.SharedCache"), bridge("bucket4j.ClusterProxyManager"));
+	final Instances instances = new Instances(integration("cache.SharedCache"), integration("ratelimit.ClusterProxyManager"));
 
 	private final boolean bypassed = Boolean.getBoolean(LogQueue.BYPASS);
 
@@ -93,10 +93,10 @@ class BlockedApplicationTests {
 
 	private ConfigurableApplicationContext context;
 
-	private ClusterNode server;
+	private ClusterInstance server;
 
-	private static Class<?> bridge(String name) {
-		return ClassUtils.resolveClassName("io.submarine.cluster.bridge." + name + "AutoConfiguration", null);
+	private static Class<?> integration(String name) {
+		return ClassUtils.resolveClassName("io.submarine.cluster.internal.integration." + name + "AutoConfiguration", null);
 	}
 
 	@BeforeEach
@@ -104,7 +104,7 @@ class BlockedApplicationTests {
 		System.setProperty(LogQueue.BYPASS, "false");
 		this.appender.start();
 		this.context = start();
-		this.server = this.context.getBean(ClusterNode.class);
+		this.server = this.context.getBean(ClusterInstance.class);
 	}
 
 	@AfterEach
@@ -214,7 +214,7 @@ class BlockedApplicationTests {
 			first.getBean(Application.class).onStatus = this::block;
 			try (ConfigurableApplicationContext second = startListed(servers, 1, data)) {
 				await().until(() -> this.blocked.get() == 1);
-				await().until(() -> second.getBean(ClusterNode.class).members().find(servers.get(0)).isPresent());
+				await().until(() -> second.getBean(ClusterInstance.class).members().find(servers.get(0)).isPresent());
 			}
 			finally {
 				this.released.complete(null);
@@ -247,9 +247,9 @@ class BlockedApplicationTests {
 			this.server.metadata().put("key", "value");
 			assertLossIsReported();
 			assertEvictionArrives(client);
-			assertInternalTopicsAreDelivered(client.getBean(ClusterNode.class));
+			assertInternalTopicsAreDelivered(client.getBean(ClusterInstance.class));
 			assertRateLimitWorks();
-			assertServerRegistersAgain(client.getBean(ClusterNode.class));
+			assertServerRegistersAgain(client.getBean(ClusterInstance.class));
 		});
 	}
 
@@ -272,7 +272,7 @@ class BlockedApplicationTests {
 		await().until(() -> prices.get("tea") == null);
 	}
 
-	private void assertInternalTopicsAreDelivered(ClusterNode client) {
+	private void assertInternalTopicsAreDelivered(ClusterInstance client) {
 		List<ByteString> received = new CopyOnWriteArrayList<>();
 		Stream.of("_cluster/sessions/shop", "_cluster/stomp/shop").forEach((topic) -> {
 			this.server.topics().subscribeBytes(topic, received::add);
@@ -291,7 +291,7 @@ class BlockedApplicationTests {
 			.tryConsume(1)).isTrue();
 	}
 
-	private void assertServerRegistersAgain(ClusterNode client) {
+	private void assertServerRegistersAgain(ClusterInstance client) {
 		String id = this.server.view().self();
 		await().until(() -> client.members().find(id).isPresent());
 		this.server.drain(LIMIT);

@@ -21,9 +21,12 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
-import io.submarine.cluster.internal.node.ClusterParts.Services;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.instance.ClusterParts.Services;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.setup.PropertyBinder;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -362,8 +365,8 @@ class ClusterAutoConfigurationTests {
 			.run((context) -> {
 				Cluster second = context.getBean("workbenchCluster", Cluster.class);
 				assertThat(context.getBean(ClusterEventListeners.class).ids()).isEmpty();
-				assertThat(ClusterParts.findServices(own, context.getBeanProvider(ClusterNode.class))).isEmpty();
-				assertThat(ClusterParts.findServices(second, context.getBeanProvider(ClusterNode.class))).map(Services::locks).get().isSameAs(second.locks());
+				assertThat(ClusterParts.findServices(own, context.getBeanProvider(ClusterInstance.class))).isEmpty();
+				assertThat(ClusterParts.findServices(second, context.getBeanProvider(ClusterInstance.class))).map(Services::locks).get().isSameAs(second.locks());
 			});
 	}
 

@@ -2,6 +2,8 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
 
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -4,7 +4,11 @@ import java.nio.file.Path;
 import java.util.stream.LongStream;
 
 import io.submarine.cluster.ClusterStartException;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.setup.ModeSetup;
+import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.support.GenericApplicationContext;
@@ -33,7 +37,7 @@ class ClusterOptionsTests {
 			.withMessageContaining(message);
 	}
 
-	private static ClusterNode.Settings settings(ClusterCustomizer customizer) {
+	private static ClusterInstance.Settings settings(ClusterCustomizer customizer) {
 		ClusterName name = ClusterName.SUBMARINE;
 		MockEnvironment environment = new MockEnvironment();
 		ClusterProperties properties = PropertyBinder.bind(name, environment);
@@ -42,7 +46,7 @@ class ClusterOptionsTests {
 		ModeSetup setup = ModeSetup.of(name, environment, properties);
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.refresh();
-			return new EngineSettings(name, setup.role(), properties, options, setup, context).node(Path.of("target"),
+			return new EngineSettings(name, setup.role(), properties, options, setup, context).instance(Path.of("target"),
 					"client");
 		}
 	}

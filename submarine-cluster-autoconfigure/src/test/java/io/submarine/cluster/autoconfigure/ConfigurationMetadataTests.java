@@ -9,6 +9,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.submarine.cluster.internal.check.PropertyCheck;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

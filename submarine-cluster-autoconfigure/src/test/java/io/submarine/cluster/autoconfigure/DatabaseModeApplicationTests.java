@@ -26,14 +26,14 @@ import com.zaxxer.hikari.metrics.micrometer.MicrometerMetricsTrackerFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
-import io.submarine.cluster.bridge.session.ClusterSessionRepository;
+import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
 import io.submarine.cluster.internal.database.LogPosition;
-import io.submarine.cluster.internal.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Schedule;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PostgresServer;
 import org.flywaydb.core.api.migration.BaseJavaMigration;
@@ -181,7 +181,7 @@ class DatabaseModeApplicationTests {
 		new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
 					SessionAutoConfiguration.class,
-					ClassUtils.resolveClassName("io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration",
+					ClassUtils.resolveClassName("io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
 							null)))
 			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url,
 					"submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s",
@@ -433,8 +433,8 @@ class DatabaseModeApplicationTests {
 					&& versions.size() > 2);
 	}
 
-	private static ClusterNode node(ApplicationContext context) {
-		return context.getBean(ClusterNode.class);
+	private static ClusterInstance node(ApplicationContext context) {
+		return context.getBean(ClusterInstance.class);
 	}
 
 	private static Map<String, Object> health(ApplicationContext context) {

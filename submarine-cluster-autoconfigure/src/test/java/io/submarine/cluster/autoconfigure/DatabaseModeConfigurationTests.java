@@ -16,7 +16,10 @@ import javax.sql.DataSource;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.setup.DatabaseSetup;
+import io.submarine.cluster.internal.test.IsolatedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import org.h2.jdbcx.JdbcDataSource;
@@ -90,7 +93,7 @@ class DatabaseModeConfigurationTests {
 		new ApplicationContextRunner()
 			.withBean("springApplicationArguments", ApplicationArguments.class, () -> new DefaultApplicationArguments())
 			.run((parent) -> application().withUserConfiguration(Qualified.class).withParent(parent)
-				.run((child) -> assertThat(child.getBean(ClusterNode.class))
+				.run((child) -> assertThat(child.getBean(ClusterInstance.class))
 					.hasFieldOrPropertyWithValue("applicationReady", true)));
 	}
 

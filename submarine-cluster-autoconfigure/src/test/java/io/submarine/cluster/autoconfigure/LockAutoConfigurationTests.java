@@ -9,10 +9,10 @@ import java.util.concurrent.FutureTask;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
-import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
@@ -112,7 +112,7 @@ class LockAutoConfigurationTests {
 
 	@Test
 	void operatorsSeeWhoHoldsAndWhoWaits() {
-		ClusterNode server = candidate(true).getBean(ClusterNode.class);
+		ClusterInstance server = candidate(true).getBean(ClusterInstance.class);
 		Cluster client = candidate(false).getBean(Cluster.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
 		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null).bindTo(meters);
@@ -137,7 +137,7 @@ class LockAutoConfigurationTests {
 
 	private static JsonNode locks(Cluster cluster, String after) {
 		return JsonMapper.shared()
-			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterNode) cluster))),
+			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterInstance) cluster))),
 					ClusterEndpoint.ShowEntries.KEYS)
 				.look(cluster.name(), "locks", 1, after, null, null));
 	}

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
+import io.submarine.cluster.internal.properties.ClusterProperties;
 import tools.jackson.databind.JsonNode;
 
 /** Writes {@code docs/properties.md} from the configuration metadata. */

@@ -7,14 +7,14 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,8 +94,8 @@ class QuotaTests {
 		return node(context).raftServer().replica().orElseThrow();
 	}
 
-	private static ClusterNode node(ApplicationContext context) {
-		return (ClusterNode) context.getBean(Cluster.class);
+	private static ClusterInstance node(ApplicationContext context) {
+		return (ClusterInstance) context.getBean(Cluster.class);
 	}
 
 	private ApplicationContextRunner server(String directory) {

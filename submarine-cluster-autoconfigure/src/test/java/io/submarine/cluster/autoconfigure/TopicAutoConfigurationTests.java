@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.testing.Instances;
 import io.submarine.cluster.topic.ClusterTopics;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ class TopicAutoConfigurationTests {
 
 	@Test
 	void messageReachesAllInstancesAndIsCounted() throws IOException {
-		ClusterNode server = this.instances.start().getBean(ClusterNode.class);
+		ClusterInstance server = this.instances.start().getBean(ClusterInstance.class);
 		ClusterTopics client = this.instances.start().getBean(ClusterTopics.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
 		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null).bindTo(meters);

@@ -12,7 +12,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.DeadLetter;
-import io.submarine.cluster.internal.observation.TestTracer;
+import io.submarine.cluster.internal.client.observation.TestTracer;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;

@@ -2,7 +2,7 @@ package io.submarine.cluster.lock;
 
 import java.util.Optional;
 
-import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CallingThread;
 
 /**
  * A distributed lock that has been acquired. The lock is held until it is closed or lost.

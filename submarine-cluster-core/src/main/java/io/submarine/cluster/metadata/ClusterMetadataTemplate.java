@@ -9,7 +9,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.observation.ObservedClient;
+import io.submarine.cluster.internal.client.observation.ObservedClient;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -27,7 +27,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	private final MetadataCalls metadataCalls;
 
 	/**
-	 * Creates a template. {@code internal.metadata.MetadataTemplates} calls this
+	 * Creates a template. {@code internal.store.MetadataTemplates} calls this
 	 * constructor through reflection.
 	 */
 	ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,

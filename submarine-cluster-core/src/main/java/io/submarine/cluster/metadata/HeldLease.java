@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Moment;
-import io.submarine.cluster.internal.lease.LeaseKeeper;
-import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
-import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.slf4j.Logger;
 
 /**

@@ -2,7 +2,7 @@ package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
 
-import io.submarine.cluster.internal.json.CheckedJson;
+import io.submarine.cluster.internal.support.json.CheckedJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;

@@ -13,7 +13,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StartupWait;
-import io.submarine.cluster.internal.observation.ObservedClient;
+import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Delete;

@@ -3,8 +3,8 @@ package io.submarine.cluster.metadata;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.submarine.cluster.internal.caller.CallSiteWarning;
-import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CallSiteWarning;
+import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
 import org.jspecify.annotations.Nullable;
 

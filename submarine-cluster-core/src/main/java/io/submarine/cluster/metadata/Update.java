@@ -11,7 +11,7 @@ import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.metadata.WriteOptions.Life;
 import org.jspecify.annotations.Nullable;
 

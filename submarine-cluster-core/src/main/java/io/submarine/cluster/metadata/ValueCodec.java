@@ -14,10 +14,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

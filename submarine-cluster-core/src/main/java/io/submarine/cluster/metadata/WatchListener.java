@@ -3,7 +3,7 @@ package io.submarine.cluster.metadata;
 import java.util.List;
 
 import io.submarine.cluster.FeedGap;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -1,6 +1,6 @@
 package io.submarine.cluster.topic;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 
 /**
  * Receives the messages of a topic. The calls for one subscription never overlap. They

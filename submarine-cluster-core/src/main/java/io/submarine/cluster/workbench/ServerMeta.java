@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;

@@ -17,8 +17,8 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.StateMachineServer;
-import io.submarine.cluster.internal.concurrent.Pool;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
+import io.submarine.cluster.internal.support.concurrent.Pool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

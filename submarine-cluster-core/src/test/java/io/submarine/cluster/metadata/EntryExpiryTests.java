@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Expire;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.MetadataChange.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import java.util.List;
 
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

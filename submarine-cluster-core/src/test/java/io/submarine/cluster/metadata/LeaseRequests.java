@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
-import io.submarine.cluster.internal.observation.ObservedClient;
+import io.submarine.cluster.internal.client.observation.ObservedClient;
 
 /** Requests for leases that block no thread, for the simulation. */
 public final class LeaseRequests {

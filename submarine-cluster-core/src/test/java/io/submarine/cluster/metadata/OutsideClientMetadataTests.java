@@ -3,8 +3,8 @@ package io.submarine.cluster.metadata;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

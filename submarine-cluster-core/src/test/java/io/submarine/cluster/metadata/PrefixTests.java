@@ -5,9 +5,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

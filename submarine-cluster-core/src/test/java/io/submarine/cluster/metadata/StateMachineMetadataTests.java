@@ -1,7 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 
 /** The contract on the state machine alone. */

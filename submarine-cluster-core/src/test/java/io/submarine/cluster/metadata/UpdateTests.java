@@ -18,10 +18,10 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

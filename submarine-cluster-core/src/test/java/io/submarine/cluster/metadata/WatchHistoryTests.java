@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 

@@ -25,8 +25,6 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.TestSettings;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.JobControl;
@@ -40,6 +38,8 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

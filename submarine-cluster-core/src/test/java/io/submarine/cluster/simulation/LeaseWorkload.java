@@ -5,13 +5,13 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
+import io.submarine.cluster.internal.member.HeartbeatSettings;
+import io.submarine.cluster.internal.member.MemberRecord;
+import io.submarine.cluster.internal.member.MemberRegistration;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.MemberKeys;
-import io.submarine.cluster.internal.registration.HeartbeatSettings;
-import io.submarine.cluster.internal.registration.MemberRecord;
-import io.submarine.cluster.internal.registration.MemberRegistration;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.LeaseRequests;

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.lock.LockRequest;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.protocol.Command;
@@ -14,6 +13,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.LeaderElection;
 import org.jspecify.annotations.Nullable;

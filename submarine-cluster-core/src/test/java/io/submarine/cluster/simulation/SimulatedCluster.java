@@ -10,8 +10,6 @@ import java.util.Queue;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -24,6 +22,8 @@ import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

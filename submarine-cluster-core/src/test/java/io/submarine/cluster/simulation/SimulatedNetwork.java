@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Connector;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 
 /** The network between one process and the servers. */
 final class SimulatedNetwork implements Connector {

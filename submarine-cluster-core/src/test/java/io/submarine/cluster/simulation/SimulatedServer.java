@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,8 +7,8 @@ import java.util.Map;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
-import io.submarine.cluster.internal.discovery.Registrations;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
+import io.submarine.cluster.internal.member.Registrations;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
 import org.junit.jupiter.api.AfterEach;

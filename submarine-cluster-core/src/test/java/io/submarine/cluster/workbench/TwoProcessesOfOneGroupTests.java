@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
-import io.submarine.cluster.internal.discovery.LivingMember;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
-import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
+import io.submarine.cluster.internal.member.LivingMember;
+import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;

@@ -9,7 +9,7 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

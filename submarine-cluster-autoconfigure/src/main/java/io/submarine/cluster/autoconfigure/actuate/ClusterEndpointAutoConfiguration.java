@@ -4,15 +4,15 @@ import java.util.List;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.internal.endpoint.ClusterBackupEndpoint;
-import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
-import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
-import io.submarine.cluster.internal.endpoint.ClusterEndpointWebExtension;
-import io.submarine.cluster.internal.endpoint.ClusterInfoContributor;
-import io.submarine.cluster.internal.endpoint.CsrfTokens;
-import io.submarine.cluster.internal.localstate.LocalStateReport;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterBackupEndpoint;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterInfoContributor;
+import io.submarine.cluster.internal.actuator.endpoint.CsrfTokens;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
@@ -48,9 +48,9 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterEndpoint")
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
+	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances,
 			ObjectProvider<LocalStateReport> localState, Environment environment) {
-		return new ClusterEndpoint(parts(clusters, nodes),
+		return new ClusterEndpoint(parts(clusters, instances),
 				Binder.get(environment)
 					.bind("management.endpoint.cluster.show-entries", ShowEntries.class)
 					.orElseGet(() -> ShowEntries.NONE),
@@ -60,8 +60,8 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterBackupEndpoint")
 	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
 	@ConditionalOnMissingBean
-	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes) {
-		return new ClusterBackupEndpoint(parts(clusters, nodes));
+	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances) {
+		return new ClusterBackupEndpoint(parts(clusters, instances));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -84,8 +84,8 @@ public final class ClusterEndpointAutoConfiguration {
 		return new ClusterInfoContributor(clusters.stream().toList());
 	}
 
-	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes) {
-		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, nodes)).toList();
+	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances) {
+		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, instances)).toList();
 	}
 
 }

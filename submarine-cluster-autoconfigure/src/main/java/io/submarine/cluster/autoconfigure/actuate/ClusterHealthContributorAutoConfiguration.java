@@ -5,9 +5,9 @@ import java.util.Map;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.internal.health.ClusterHealthIndicator;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -37,9 +37,9 @@ public final class ClusterHealthContributorAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = { "submarineClusterHealthIndicator", "submarineClusterHealthContributor" })
 	HealthContributor submarineClusterHealthContributor(ObjectProvider<Cluster> clusters,
-			ObjectProvider<ClusterNode> nodes) {
+			ObjectProvider<ClusterInstance> instances) {
 		Map<String, HealthContributor> byName = new LinkedHashMap<>();
-		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), new ClusterHealthIndicator(ClusterParts.of(cluster, nodes))));
+		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), new ClusterHealthIndicator(ClusterParts.of(cluster, instances))));
 		return (byName.size() == 1) ? byName.values().iterator().next() : CompositeHealthContributor.fromMap(byName);
 	}
 

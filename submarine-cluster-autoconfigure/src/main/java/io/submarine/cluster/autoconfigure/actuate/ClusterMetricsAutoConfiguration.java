@@ -3,10 +3,10 @@ package io.submarine.cluster.autoconfigure.actuate;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
-import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.node.ClusterNode;
-import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -30,9 +30,9 @@ public final class ClusterMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(name = "submarineClusterMetrics")
-	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
+	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances,
 			ObjectProvider<ClusterEventListeners> listeners) {
-		return new ClusterMetrics(clusters.stream().map((cluster) -> ClusterParts.of(cluster, nodes)).toList(),
+		return new ClusterMetrics(clusters.stream().map((cluster) -> ClusterParts.of(cluster, instances)).toList(),
 				listeners.getIfAvailable());
 	}
 

@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.jdbc;
 import java.sql.SQLException;
 import java.time.Duration;
 
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -15,14 +15,14 @@ import javax.sql.DataSource;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

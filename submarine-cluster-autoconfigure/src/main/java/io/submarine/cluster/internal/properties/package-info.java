@@ -1,8 +1,14 @@
 /**
- * The configuration properties of the integrations. Each property and its default value
- * are declared in exactly one record. The records do not refer to optional libraries, so
- * the check for unknown property names can inspect them in every application. Add a new
- * record to {@code PropertyCheck}, which otherwise rejects its properties.
+ * The configuration properties. {@code ClusterProperties} contains the settings of a
+ * cluster, and each integration has a separate record. The property names are public API,
+ * but these classes are not.
+ * <p>
+ * {@code ClusterName} provides the property names of each of the two clusters, and
+ * {@code ServerAddresses} parses their address properties. Add a new record to
+ * {@code internal.check.PropertyCheck}, which otherwise rejects its properties.
+ * <p>
+ * Each property and its default value are declared in exactly one record. The records do
+ * not refer to optional libraries, so the check can inspect them in every application.
  */
 @NullMarked
 package io.submarine.cluster.internal.properties;

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.internal.endpoint.ClusterBackupEndpoint;
-import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
-import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
-import io.submarine.cluster.internal.endpoint.ClusterEndpointWebExtension;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterBackupEndpoint;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,7 +1,7 @@
 package io.submarine.cluster.autoconfigure.actuate;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.internal.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -9,7 +9,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.endpoint.ClusterInfoContributor;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterInfoContributor;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;

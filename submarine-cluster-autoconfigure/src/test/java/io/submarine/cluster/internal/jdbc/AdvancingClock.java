@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.jdbc;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /** A clock that moves only when a test advances it. */
 final class AdvancingClock implements Clock {

@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RequestId;
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.lease.HeldLeases;
+import io.submarine.cluster.internal.client.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventEncoder;
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -25,6 +24,7 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

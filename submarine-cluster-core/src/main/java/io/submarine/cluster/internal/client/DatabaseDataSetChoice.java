@@ -3,10 +3,10 @@ package io.submarine.cluster.internal.client;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

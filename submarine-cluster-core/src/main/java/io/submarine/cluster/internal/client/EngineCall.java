@@ -2,11 +2,11 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 
 /**
  * An internal request from the client engine to one server. The request is sent once and

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
-import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Heartbeat;
@@ -18,6 +17,7 @@ import io.submarine.cluster.internal.protocol.KeepAliveBatch;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -21,6 +20,7 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 import org.jspecify.annotations.Nullable;
 
 /**

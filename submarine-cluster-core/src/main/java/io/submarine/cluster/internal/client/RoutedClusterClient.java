@@ -20,10 +20,8 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Pool;
-import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.client.lease.HeldLeases;
 import io.submarine.cluster.internal.database.RegistryPoller;
-import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
@@ -41,6 +39,8 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.support.concurrent.Pool;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 import org.jspecify.annotations.Nullable;
 
 /**

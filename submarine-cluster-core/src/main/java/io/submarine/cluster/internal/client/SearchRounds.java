@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
-import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 
 /**
  * Schedules the rounds of the search for a leader and a read server. While calls are

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,9 +3,8 @@ package io.submarine.cluster.internal.client;
 import java.security.SecureRandom;
 import java.time.Duration;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.lease.LeaseKeeper;
-import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
@@ -13,6 +12,7 @@ import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionOpen;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -3,12 +3,12 @@ package io.submarine.cluster.internal.client;
 import java.util.List;
 import java.util.Set;
 
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 
 /**
  * Gives topics access to the servers for as long as the client is running.

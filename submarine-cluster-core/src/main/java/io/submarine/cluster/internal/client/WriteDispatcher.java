@@ -16,12 +16,12 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.PendingWrite.Attempt;
 import io.submarine.cluster.internal.client.PendingWrite.Cancellation;
-import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -46,6 +46,8 @@
  * fails a call when it times out.</li>
  * <li>The {@code retry} package contains the retry queue, which commits writes in the
  * background.</li>
+ * <li>The {@code feed} package reads the change feed, {@code lease} renews leases, and
+ * {@code observation} records Micrometer observations.</li>
  * </ul>
  * <h2>Threading</h2> Responses arrive on engine threads, which must never block or run
  * application code. A blocking call blocks only the calling thread. Functions that the

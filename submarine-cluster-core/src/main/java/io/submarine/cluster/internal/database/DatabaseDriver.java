@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.database;
 
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**

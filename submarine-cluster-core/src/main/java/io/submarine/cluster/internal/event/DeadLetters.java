@@ -11,12 +11,12 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.DeadLetter;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.client.feed.EventMessage;
+import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
-import io.submarine.cluster.internal.feed.EventMessage;
-import io.submarine.cluster.internal.feed.EventPublished;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

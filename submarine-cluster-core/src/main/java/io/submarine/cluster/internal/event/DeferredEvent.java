@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.event;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.internal.caller.AfterCommit;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.feed.EventMessage;
+import io.submarine.cluster.internal.client.feed.EventMessage;
+import io.submarine.cluster.internal.support.caller.AfterCommit;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -11,13 +11,13 @@ import io.micrometer.observation.Observation;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.client.observation.ClusterObservations;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
-import io.submarine.cluster.internal.feed.EventPublished;
-import io.submarine.cluster.internal.observation.ClusterObservations;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 import org.springframework.util.backoff.BackOffExecution;

@@ -13,10 +13,10 @@ import java.util.zip.CRC32C;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

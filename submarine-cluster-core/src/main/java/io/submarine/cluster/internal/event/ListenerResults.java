@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import reactor.core.Exceptions;

@@ -12,17 +12,17 @@ import java.util.function.Function;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.concurrent.BoundedPool;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedEnd;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.FeedFollower;
+import io.submarine.cluster.internal.client.feed.FeedFollower.Start;
+import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
-import io.submarine.cluster.internal.feed.EventPublished;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.FeedEnd;
-import io.submarine.cluster.internal.feed.FeedFilter;
-import io.submarine.cluster.internal.feed.FeedFollower;
-import io.submarine.cluster.internal.feed.FeedFollower.Start;
-import io.submarine.cluster.internal.feed.FeedItem;
+import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

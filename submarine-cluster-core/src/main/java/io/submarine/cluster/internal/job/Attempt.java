@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.caller.CallingThread;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.job.JobStore.Stored;
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.lock.ClusterLock;

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.FeedGap;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.feed.EntryPut;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.FeedFilter;
-import io.submarine.cluster.internal.feed.FeedFollower;
-import io.submarine.cluster.internal.feed.FeedItem;
+import io.submarine.cluster.internal.client.feed.EntryPut;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.FeedFollower;
+import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
 import org.jspecify.annotations.Nullable;

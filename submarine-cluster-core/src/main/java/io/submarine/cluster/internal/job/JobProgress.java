@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.job.Jobs.Cause;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

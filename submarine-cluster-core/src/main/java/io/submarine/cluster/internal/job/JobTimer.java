@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.job.JobProgress.CurrentRun;
 import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.job;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

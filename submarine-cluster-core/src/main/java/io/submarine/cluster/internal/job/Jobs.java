@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.RecoveringLoop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 /**
  * Runs each scheduled job on only one instance of the cluster. Start reading at
- * {@link io.submarine.cluster.internal.job.Jobs}. The {@code bridge.scheduling} package
+ * {@link io.submarine.cluster.internal.job.Jobs}. The {@code internal.integration.scheduling} package
  * creates the jobs from Spring's {@code @Scheduled} methods.
  * <p>
  * Each job has a lock, which is held during a run, and a {@code JobRecord} in the

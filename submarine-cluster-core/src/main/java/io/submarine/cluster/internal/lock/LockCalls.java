@@ -12,11 +12,8 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.concurrent.BackOff;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.RecoveringLoop;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.PrefixReader;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -25,6 +22,9 @@ import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
 
 /**
  * Sends the cluster requests that the lock protocol needs. This class is also the

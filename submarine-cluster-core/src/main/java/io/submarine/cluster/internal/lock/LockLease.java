@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.concurrent.Moment;
-import io.submarine.cluster.internal.lease.LeaseKeeper;
-import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
-import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.LockTrust;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 
 /**
  * The lease to which all tickets of this instance are attached. The lease is considered

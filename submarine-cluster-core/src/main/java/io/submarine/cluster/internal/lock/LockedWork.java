@@ -10,8 +10,8 @@ import java.util.function.Function;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.internal.client.StartupWait;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;

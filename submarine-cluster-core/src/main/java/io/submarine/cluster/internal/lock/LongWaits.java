@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;

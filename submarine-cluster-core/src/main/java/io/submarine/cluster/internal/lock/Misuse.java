@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.lock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;
 

@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.registration.MemberRecord;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -25,7 +25,7 @@
  * {@code internal.client.retry.QueuedWrite}, so that it cannot overtake submissions.</li>
  * <li>Send the command with the {@code write} method of
  * {@code internal.client.ClusterClient}, and give it a name for metrics and traces in
- * {@code internal.observation.ObservedClient}.</li>
+ * {@code internal.client.observation.ObservedClient}.</li>
  * <li>Test the command with a new trace file in {@code internal/state/traces}, which
  * {@code TraceTests} runs. Also add the command to {@code ReferenceCommands} and
  * {@code RandomCommands}.</li>

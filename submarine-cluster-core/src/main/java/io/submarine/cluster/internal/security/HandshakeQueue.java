@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 
 import io.netty.channel.Channel;
-import io.submarine.cluster.internal.concurrent.BoundedPool;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -24,7 +24,8 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -28,9 +28,10 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.Handshake.Greeting;
 import io.submarine.cluster.internal.security.Handshake.Proofs;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

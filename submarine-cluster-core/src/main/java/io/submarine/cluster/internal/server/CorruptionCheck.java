@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.StateChecksum;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

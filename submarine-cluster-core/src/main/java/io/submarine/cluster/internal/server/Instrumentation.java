@@ -4,14 +4,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerObserver.ChangeOutcome;
 import io.submarine.cluster.internal.stats.ServerObserver.Consistency;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

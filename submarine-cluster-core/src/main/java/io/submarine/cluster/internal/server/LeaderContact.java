@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.server;
 import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.liveness.Liveness;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**

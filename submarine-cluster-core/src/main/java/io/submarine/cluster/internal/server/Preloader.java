@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import org.slf4j.Logger;
 

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.server;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Failure;
@@ -10,6 +8,8 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
@@ -21,6 +19,8 @@ import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.voters.VoterHost;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

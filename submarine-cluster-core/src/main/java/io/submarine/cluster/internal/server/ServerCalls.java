@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -38,6 +37,7 @@ import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.write.PendingCommand;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

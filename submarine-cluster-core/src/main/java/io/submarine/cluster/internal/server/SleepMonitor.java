@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.server;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 
 /**
  * Detects that the machine was suspended. The monotonic clock that JRaft uses does not

@@ -7,12 +7,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.concurrent.BoundedPool;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.ThreadLoop;
+import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.ThreadLoop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 import io.submarine.cluster.internal.client.TopicTransport;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.LostNames;
@@ -20,6 +19,7 @@ import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicLoss;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**

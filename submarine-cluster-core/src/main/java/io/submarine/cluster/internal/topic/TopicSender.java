@@ -10,9 +10,6 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.internal.client.TopicTransport;
-import io.submarine.cluster.internal.concurrent.BackOff;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -21,6 +18,9 @@ import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

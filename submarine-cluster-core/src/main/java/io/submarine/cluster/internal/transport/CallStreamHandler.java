@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.grpc.ServerCall;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -14,6 +13,7 @@ import io.submarine.cluster.internal.protocol.Replies;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.Requests;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.slf4j.Logger;
 

@@ -11,7 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 
 /**

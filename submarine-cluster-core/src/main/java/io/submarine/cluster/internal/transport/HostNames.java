@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
  * Resolves host names while working around the JVM's DNS cache, so that a newly created

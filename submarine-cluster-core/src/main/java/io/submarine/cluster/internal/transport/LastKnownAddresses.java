@@ -10,10 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import io.netty.util.NetUtil;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.security.RateLimitedLog;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
 /**
  * Resolves the host names of servers, and falls back to the last successful result if a

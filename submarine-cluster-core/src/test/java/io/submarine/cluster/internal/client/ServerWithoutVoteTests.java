@@ -5,9 +5,9 @@ import java.util.List;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.RaftRole;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Query.Consistency;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;

@@ -23,9 +23,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.RequestId;
-import io.submarine.cluster.internal.concurrent.Pool;
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.lease.HeldLeases;
+import io.submarine.cluster.internal.client.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -50,6 +48,8 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.support.concurrent.Pool;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventType;
-import io.submarine.cluster.internal.discovery.Registrations;
+import io.submarine.cluster.internal.member.Registrations;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

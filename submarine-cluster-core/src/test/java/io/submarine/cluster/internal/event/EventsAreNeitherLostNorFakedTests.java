@@ -8,9 +8,9 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.event.PublishedEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.feed.EventPublished;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

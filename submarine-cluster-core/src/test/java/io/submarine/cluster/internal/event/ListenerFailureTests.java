@@ -10,9 +10,9 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
-import io.submarine.cluster.internal.feed.EventMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

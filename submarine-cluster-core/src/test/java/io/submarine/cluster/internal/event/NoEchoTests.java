@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.event;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.PublishedEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.feed.EventPublished;
+import io.submarine.cluster.internal.client.feed.EventPublished;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

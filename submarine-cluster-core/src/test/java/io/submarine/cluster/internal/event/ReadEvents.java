@@ -5,13 +5,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.feed.EventPublished;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.FeedFilter;
-import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedSubscription;
-import io.submarine.cluster.internal.feed.Subscriptions;
+import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.client.feed.FeedListener;
+import io.submarine.cluster.internal.client.feed.FeedSubscription;
+import io.submarine.cluster.internal.client.feed.Subscriptions;
 import org.awaitility.Awaitility;
 
 /** Reads events of a cluster, whomever they are for where nothing else is said. */

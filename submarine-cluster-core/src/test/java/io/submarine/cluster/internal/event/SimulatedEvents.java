@@ -17,9 +17,9 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.PublishedEvent;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.backoff.FixedBackOff;

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

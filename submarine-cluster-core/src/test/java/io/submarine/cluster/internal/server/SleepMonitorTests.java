@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.server;
 
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

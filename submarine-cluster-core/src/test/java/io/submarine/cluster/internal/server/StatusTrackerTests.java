@@ -10,11 +10,11 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -27,7 +27,7 @@ import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Routes;
-import io.submarine.cluster.internal.discovery.FeedClusterMembers;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LocalServer;

@@ -20,7 +20,7 @@ import io.submarine.cluster.internal.protocol.QuotaUse;
 import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.quota.TransientEntries;
+import io.submarine.cluster.internal.store.TransientEntries;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -15,8 +15,8 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
+import io.submarine.cluster.internal.store.TransientEntries;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

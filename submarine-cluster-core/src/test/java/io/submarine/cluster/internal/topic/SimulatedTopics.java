@@ -12,9 +12,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.client.TopicTransport;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -24,6 +21,9 @@ import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.server.read.TopicRelay;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
 

@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.concurrent.ThreadShortage;
+import io.submarine.cluster.internal.support.concurrent.ThreadShortage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.concurrent.Scheduler;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

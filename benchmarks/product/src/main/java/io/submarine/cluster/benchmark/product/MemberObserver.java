@@ -18,13 +18,13 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.FeedFilter;
-import io.submarine.cluster.internal.feed.FeedFollower;
-import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.MemberChanged;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.FeedFollower;
+import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.client.feed.MemberChanged;
 import io.submarine.cluster.internal.protocol.MemberChange;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
 /**

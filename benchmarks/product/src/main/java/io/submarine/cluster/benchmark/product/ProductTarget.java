@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.client.Target;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.ReadOptions;

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -16,7 +16,7 @@ import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
-import io.submarine.cluster.internal.registration.HeartbeatSettings;
+import io.submarine.cluster.internal.support.concurrent.BackOff;
 
 /**
  * The heartbeats of one idle process, which also renew the lease of its session. Sent on

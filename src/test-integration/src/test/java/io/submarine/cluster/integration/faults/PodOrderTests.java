@@ -20,7 +20,7 @@ import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.TestFolder;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;

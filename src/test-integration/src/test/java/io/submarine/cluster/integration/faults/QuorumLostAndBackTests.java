@@ -15,7 +15,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataList;
 import io.submarine.cluster.metadata.ReadOptions;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterLease;

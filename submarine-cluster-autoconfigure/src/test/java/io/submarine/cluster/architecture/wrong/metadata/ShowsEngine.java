@@ -1,7 +1,7 @@
 package io.submarine.cluster.architecture.wrong.metadata;
 
 import io.submarine.cluster.architecture.wrong.internal.client.KnowsRaft;
-import io.submarine.cluster.architecture.wrong.internal.feed.LooksUp;
+import io.submarine.cluster.architecture.wrong.internal.client.feed.LooksUp;
 import org.jspecify.annotations.Nullable;
 
 public final class ShowsEngine {

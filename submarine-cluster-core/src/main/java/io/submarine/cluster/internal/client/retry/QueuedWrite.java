@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
  * A write in a {@link RetryQueue}. Queued writes are compared by identity.

@@ -9,12 +9,12 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.slf4j.Logger;
 
 /**

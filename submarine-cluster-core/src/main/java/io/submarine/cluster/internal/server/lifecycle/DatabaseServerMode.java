@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.LogPosition;
@@ -12,6 +11,7 @@ import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

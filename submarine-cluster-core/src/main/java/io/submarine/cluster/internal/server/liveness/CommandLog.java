@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.server.liveness;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

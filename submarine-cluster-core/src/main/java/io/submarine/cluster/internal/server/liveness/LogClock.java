@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.server.liveness;
 
 import java.util.function.LongSupplier;
 
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
  * Provides the <em>log time</em>, which is the timestamp that the leader assigns to log

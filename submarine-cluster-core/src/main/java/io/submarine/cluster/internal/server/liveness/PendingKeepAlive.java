@@ -6,13 +6,13 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
  * A keep-alive request that is waiting for the leader's response. The request renews

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 
 /**
  * Notifies followers promptly that a log entry is committed, so that watches and reads on

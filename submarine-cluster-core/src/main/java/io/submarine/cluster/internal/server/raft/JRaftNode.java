@@ -30,11 +30,11 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.voters.Voters;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.MovedServers;
 
 /**

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 
 /**
  * The timer that limits how long a candidate waits for votes. The timeout triples after

@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.server.read;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

@@ -6,8 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -19,6 +17,8 @@ import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.support.file.DurableFile;
 
 /**
  * Reads and writes text files of {@code name=value} lines. The last line holds a CRC32C

@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.file.DurableFile;
-import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats.Disk;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.LockFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**

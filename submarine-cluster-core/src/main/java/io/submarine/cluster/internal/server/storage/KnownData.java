@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
-import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.slf4j.Logger;
 
 /**

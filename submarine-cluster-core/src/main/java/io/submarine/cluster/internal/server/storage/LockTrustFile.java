@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**

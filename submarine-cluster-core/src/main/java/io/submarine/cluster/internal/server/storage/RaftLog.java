@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import io.submarine.cluster.internal.server.storage.LogFormat.Frame;
 import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
 import io.submarine.cluster.internal.server.storage.LogIndex.Position;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

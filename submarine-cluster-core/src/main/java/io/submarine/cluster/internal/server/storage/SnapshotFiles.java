@@ -25,13 +25,13 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
-import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotFormatException;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,8 +5,8 @@ import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**

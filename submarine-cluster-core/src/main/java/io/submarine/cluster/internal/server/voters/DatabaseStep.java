@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.DatabaseState.Application;
@@ -20,6 +19,7 @@ import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

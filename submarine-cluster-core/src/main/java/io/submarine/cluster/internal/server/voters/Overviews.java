@@ -10,11 +10,11 @@ import java.util.TreeSet;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.slf4j.Logger;
 

@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.server.voters;
 import java.util.Map;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 
 /**
  * The state that a server with a server list needs in addition to the common

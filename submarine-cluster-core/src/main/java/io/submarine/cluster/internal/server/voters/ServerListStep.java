@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Bootstrapping.Start;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

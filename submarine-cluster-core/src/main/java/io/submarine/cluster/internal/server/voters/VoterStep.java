@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

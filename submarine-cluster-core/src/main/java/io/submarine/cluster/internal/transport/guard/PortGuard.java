@@ -25,11 +25,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
-import io.submarine.cluster.internal.security.RateLimitedLog;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

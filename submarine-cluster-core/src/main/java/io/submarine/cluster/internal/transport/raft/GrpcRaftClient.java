@@ -21,7 +21,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -25,7 +25,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.RequestListener;
 import io.submarine.cluster.internal.transport.RequestStreamHandler;

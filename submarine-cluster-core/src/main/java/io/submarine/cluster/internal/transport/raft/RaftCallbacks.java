@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.StatusTranslator;
 import org.slf4j.Logger;
 

@@ -11,7 +11,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.ReconnectingChannel;
 import io.submarine.cluster.internal.transport.ReconnectingStream;
 

@@ -30,11 +30,11 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import org.jspecify.annotations.Nullable;
 

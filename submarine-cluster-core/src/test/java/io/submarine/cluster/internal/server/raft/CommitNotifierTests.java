@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.internal.concurrent.CountingLoop;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.support.concurrent.CountingLoop;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

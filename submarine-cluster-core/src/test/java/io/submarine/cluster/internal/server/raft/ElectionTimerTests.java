@@ -13,8 +13,8 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
-import io.submarine.cluster.internal.concurrent.TimeoutExtension;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import org.junit.jupiter.api.Test;
 import org.mockito.Answers;
 

@@ -6,7 +6,6 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
@@ -16,6 +15,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.raft.ReadIndexSource;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -15,10 +15,6 @@ import java.util.random.RandomGenerator;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
-import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Pool;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
@@ -37,6 +33,10 @@ import io.submarine.cluster.internal.server.storage.ServerStartException.Problem
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Pool;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,0 +1,263 @@
+package io.submarine.guide;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Verifies that every code block in the documentation is compiled or loaded, and
+ * that all link targets and properties that the pages mention exist.
+ */
+@Tag("quick")
+class DocumentationTests {
+
+	private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+	private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
+
+	private static final Pattern LINK = Pattern.compile("]\\(([^)#:]*)#?([^):]*)\\)");
+
+	private static final Pattern PROPERTY = Pattern
+		.compile("`((?:submarine|workbench|management)\\.[a-z.-]*[a-z])(?:=\\w+)?`");
+
+	private static final Pattern CLASS = Pattern.compile("\\b(?:[A-Z][a-z]+){2,}\\b");
+
+	/** Names there look like properties, but are meters and observations. */
+	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
+
+	/** Compiled sources that contain the Java of the pages. */
+	private static final List<String> SOURCES = List.of("src/test-docs/src/test/java/io/submarine/guide",
+			"src/test-docs/src/test/java/io/submarine/docs", "src/test-ecosystem/database/src/test/java",
+			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/internal/integration/ratelimit",
+			"src/test-ecosystem/rate-limits/src/test/java", "src/test-ecosystem/web/src/test/java",
+			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
+
+	/** Matches a Java string literal. */
+	private static final String LITERAL = "\"(?:[^\"\\\\\n]++|\\\\.)*+\"";
+
+	/**
+	 * Matches concatenated string literals as group 1. Comments, text blocks and
+	 * character literals are also matched, so that quotation marks inside them are
+	 * skipped.
+	 */
+	private static final Pattern STRINGS = Pattern
+		.compile("(?s)/\\*.*?\\*/|//[^\n]*|\"\"\".*?\"\"\"|'\\\\?.'|(" + LITERAL + "(?:\\s*\\+\\s*" + LITERAL + ")*+)");
+
+	static List<Path> pages() throws IOException {
+		List<Path> pages = new ArrayList<>();
+		for (Path folder : List.of(ROOT, ROOT.resolve("docs"), ROOT.resolve("examples"), ROOT.resolve("benchmarks"),
+				ROOT.resolve("sample-app"))) {
+			try (Stream<Path> files = Files.list(folder)) {
+				pages.addAll(files.filter((file) -> file.toString().endsWith(".md")).sorted().toList());
+			}
+		}
+		return pages;
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void javaIsCompiled(Path page) throws IOException {
+		String sources = sources();
+		assertThat(blocks(page, "java")).allSatisfy((block) -> assertThat(sources).contains(squeeze(block)));
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void yamlIsLoadedAndSetsPropertiesThatExist(Path page) throws IOException {
+		Set<String> known = knownProperties();
+		for (String block : blocks(page, "yaml")) {
+			List<PropertySource<?>> loaded = new YamlPropertySourceLoader().load("page",
+					new ByteArrayResource(block.getBytes(StandardCharsets.UTF_8)));
+			assertThat(loaded).isNotEmpty();
+			for (PropertySource<?> source : loaded) {
+				assertThat(((EnumerablePropertySource<?>) source).getPropertyNames()).allMatch((name) -> known.stream()
+					.anyMatch((property) -> (name.replaceAll("\\[.*", "") + ".").startsWith(property + ".")));
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void blocksAreOfKindsThatAreChecked(Path page) throws IOException {
+		assertThat(BLOCK.matcher(Files.readString(page)).results().map((found) -> found.group(1))).isSubsetOf("java",
+				"yaml", "xml", "mermaid");
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void diagramsNameClassesThatExist(Path page) throws IOException {
+		for (String block : blocks(page, "mermaid")) {
+			assertThat(block).containsPattern("^(flowchart|sequenceDiagram)\\s");
+			try (Stream<Path> core = Files.walk(ROOT.resolve("submarine-cluster-core/src/main/java"));
+					Stream<Path> autoconfigure = Files
+						.walk(ROOT.resolve("submarine-cluster-autoconfigure/src/main/java"))) {
+				List<String> known = Stream.concat(core, autoconfigure)
+					.map((file) -> file.getFileName().toString())
+					.toList();
+				assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
+			}
+		}
+	}
+
+	@Test
+	void indexLinksEveryPage() throws IOException {
+		Path index = ROOT.resolve("docs/README.md");
+		for (Path page : pages()) {
+			if (page.startsWith(index.getParent()) && !page.equals(index)) {
+				assertThat(Files.readString(index)).contains("](" + page.getFileName() + ")");
+			}
+		}
+	}
+
+	/**
+	 * The troubleshooting page quotes each message as a blockquote line, with {@code ...}
+	 * for variable parts. The fixed parts must occur in order in a single string.
+	 */
+	@Test
+	void troubleshootingQuotesMessagesThatExist() throws IOException {
+		List<String> quotes = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"))
+			.stream()
+			.filter((line) -> line.startsWith(">"))
+			.map((line) -> line.substring(1).strip())
+			.toList();
+		assertThat(quotes).isNotEmpty().doesNotContain("");
+		List<String> strings = stringsInMainSources();
+		assertThat(quotes).filteredOn((quote) -> strings.stream().noneMatch(quotePattern(quote).asPredicate()))
+			.as("quoted messages that do not occur in the main sources")
+			.isEmpty();
+	}
+
+	private static Pattern quotePattern(String quote) {
+		return Pattern.compile(Pattern.quote(quote).replace("...", "\\E.+\\Q"));
+	}
+
+	/**
+	 * Returns all strings in the library's sources, with concatenated literals joined.
+	 */
+	private static List<String> stringsInMainSources() throws IOException {
+		List<String> strings = new ArrayList<>();
+		for (String module : List.of("submarine-cluster-core", "submarine-cluster-autoconfigure")) {
+			try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
+				for (Path file : files.filter((path) -> path.toString().endsWith(".java")).toList()) {
+					STRINGS.matcher(Files.readString(file))
+						.results()
+						.filter((found) -> found.group(1) != null)
+						.forEach((found) -> strings.add(found.group(1).replaceAll("\"\\s*\\+\\s*\"", "")));
+				}
+			}
+		}
+		return strings;
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void dependencyIsTheStarter(Path page) throws IOException {
+		String pom = Files.readString(ROOT.resolve("submarine-cluster-spring-boot-starter/pom.xml"));
+		for (String block : blocks(page, "xml")) {
+			for (String line : block.lines().filter((text) -> text.contains("Id>")).map(String::strip).toList()) {
+				assertThat(pom).contains(line);
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void linkedFilesAndSectionsExist(Path page) throws IOException {
+		for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
+			Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+			assertThat(target).exists();
+			if (!link.group(2).isEmpty()) {
+				assertThat(sections(target)).as("%s", target).contains(link.group(2));
+			}
+		}
+	}
+
+	/** Names of a page's headings in links, as GitHub forms them. */
+	private static Stream<String> sections(Path page) throws IOException {
+		return Files.readString(page)
+			.lines()
+			.filter((line) -> line.startsWith("#"))
+			.map((line) -> line.replaceFirst("#+ ", "")
+				.toLowerCase(Locale.ROOT)
+				.replaceAll("[^\\w -]", "")
+				.replace(' ', '-'));
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void namedPropertiesExist(Path page) throws IOException {
+		if (!PAGES_OF_METERS.contains(page.getFileName().toString())) {
+			assertThat(PROPERTY.matcher(Files.readString(page)).results().map((found) -> found.group(1)))
+				.isSubsetOf(knownProperties());
+		}
+	}
+
+	private static List<String> blocks(Path page, String language) throws IOException {
+		return BLOCK.matcher(Files.readString(page))
+			.results()
+			.filter((found) -> found.group(1).equals(language))
+			.map((found) -> found.group(2))
+			.toList();
+	}
+
+	private static String sources() throws IOException {
+		List<String> sources = new ArrayList<>();
+		for (String source : SOURCES) {
+			try (Stream<Path> files = Files.walk(ROOT.resolve(source))) {
+				for (Path file : files.filter(Files::isRegularFile).toList()) {
+					sources.add(squeeze(Files.readString(file)));
+				}
+			}
+		}
+		return String.join("\n", sources);
+	}
+
+	/** Properties of this library and of Boot, from the metadata on the class path. */
+	private static Set<String> knownProperties() throws IOException {
+		Set<String> known = new TreeSet<>();
+		for (URL metadata : DocumentationTests.class.getClassLoader()
+			.resources("META-INF/spring-configuration-metadata.json")
+			.toList()) {
+			try (InputStream content = metadata.openStream()) {
+				JsonMapper.shared()
+					.readTree(content)
+					.path("properties")
+					.valueStream()
+					.forEach((property) -> known.add(property.get("name").asString()));
+			}
+		}
+		return known;
+	}
+
+	/**
+	 * Ignores whitespace and line comments, so that a page can add its own explanations.
+	 */
+	private static String squeeze(String text) {
+		return text.replaceAll("(?m)(^|\\s)// .*", "").replaceAll("\\s+", " ").strip();
+	}
+
+}

@@ -1,0 +1,161 @@
+package io.submarine.guide;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.workbench.NoteEvent;
+import io.submarine.cluster.workbench.NoteEventType;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.web.client.RestClient;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The code and commands of the guides work as described. */
+class GuidesTests {
+
+	private static final Pattern COMMAND = Pattern.compile("(?m)^    java -jar visits.jar (.+)$");
+
+	private static final Pattern ADDRESSES = Pattern.compile("addr: (.+)");
+
+	private static ConfigurableApplicationContext context;
+
+	@BeforeAll
+	static void start(@TempDir Path directory) {
+		context = new SpringApplication(Visits.class, Beans.class).run("--server.port=0", "--server.address=127.0.0.1",
+				"--submarine.cluster.data-dir=" + directory);
+
+	}
+
+	@AfterAll
+	static void stop() {
+		context.close();
+	}
+
+	@Test
+	void processesStartedAsTheGuideSaysCountTogetherAndOneMayGo(@TempDir Path directory) throws IOException {
+		String page = Files.readString(Path.of("../../docs/getting-started.md"));
+		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
+		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));
+		assertThat(commands).hasSize(4);
+		List<Integer> ports = FreePorts.next(3);
+		List<ConfigurableApplicationContext> processes = new ArrayList<>();
+		try {
+			for (String command : commands) {
+				String here = command.replaceFirst("server.port=\\d+", "server.port=0") + " --submarine.server.addr="
+						+ addresses + " --server.address=127.0.0.1 --submarine.cluster.data-dir="
+						+ directory.resolve("" + processes.size());
+				for (int i = 0; i < 3; i++) {
+					here = here.replace(":606" + (i + 1), ":" + ports.get(i));
+				}
+				processes.add(new SpringApplication(Visits.class).run(here.split(" ")));
+			}
+			await().until(() -> visit(processes.get(0)) == 1);
+			assertThat(visit(processes.get(1))).isEqualTo(2);
+			assertThat(visit(processes.get(3))).as("client").isEqualTo(3);
+			processes.remove(0).close();
+			await().until(() -> visit(processes.get(1)) == 4);
+		}
+		finally {
+			processes.forEach(ConfigurableApplicationContext::close);
+		}
+	}
+
+	@Test
+	void jobRunsOnOneOfTwoInstancesStartedAsTheGuideSays(@TempDir Path directory) throws IOException {
+		String page = Files.readString(Path.of("../../docs/getting-started.md"))
+			.replace(":6060", ":" + FreePorts.next(1).get(0))
+			.replaceAll("--server.port=\\d+", "--server.port=0 --submarine.cluster.data-dir=" + directory);
+		List<String> commands = find(COMMAND, page);
+		try (var first = SpringApplication.run(Visits.class, commands.get(0).split(" "))) {
+			await().until(() -> hasReported(first));
+			try (var second = SpringApplication.run(Visits.class, commands.get(1).split(" "))) {
+				assertThat(List.of(visit(first), visit(second))).containsExactly(1L, 2L);
+				await().until(() -> second.getBean(ClusterMetadataTemplate.class)
+					.list("_cluster/locks/scheduled-tasks/", byte[].class)
+					.entries()
+					.size() == 2);
+				assertThat(hasReported(second)).isFalse();
+			}
+		}
+	}
+
+	private static boolean hasReported(ConfigurableApplicationContext instance) {
+		return instance.getBean(ScheduledTaskHolder.class)
+			.getScheduledTasks()
+			.stream()
+			.anyMatch((scheduled) -> scheduled.getTask().getLastExecutionOutcome().executionTime() != null);
+	}
+
+	private static List<String> find(Pattern pattern, String page) {
+		return pattern.matcher(page).results().map((found) -> found.group(1)).toList();
+	}
+
+	/** The count; 0 while there is no leader. */
+	private static long visit(ConfigurableApplicationContext server) {
+		return RestClient.create()
+			.get()
+			.uri("http://127.0.0.1:%s/".formatted(port(server)))
+			.exchange((request, response) -> response.getStatusCode().is2xxSuccessful() ? response.bodyTo(Long.class)
+					: 0L);
+	}
+
+	@Test
+	void pagesOfOthersAreKeptOut() {
+		assertThat(statusFor("127.0.0.1", "http://127.0.0.1:" + port(context))).isEqualTo(200);
+		assertThat(statusFor("127.0.0.1", "https://example.com")).isEqualTo(403);
+		assertThat(statusFor("[::ffff:127.0.0.1]", "http://[::ffff:127.0.0.1]:" + port(context)))
+			.as("not a name of its own")
+			.isEqualTo(403);
+	}
+
+	private static int statusFor(String host, String origin) {
+		return RestClient.create()
+			.get()
+			.uri(URI.create("http://%s:%s/".formatted(host, port(context))))
+			.header("Origin", origin)
+			.exchange((request, response) -> response.getStatusCode().value());
+	}
+
+	private static String port(ConfigurableApplicationContext server) {
+		return server.getEnvironment().getRequiredProperty("local.server.port");
+	}
+
+	@Test
+	void beansOfThePagesAreUsed() {
+		Beans beans = context.getBean(Beans.class);
+		await().until(() -> beans.neighbours(context.getBean(ClusterMembers.class)).size() == 1);
+		await().until(() -> beans.banner.shown().contains(false));
+	}
+
+	@Test
+	void listenerWithAnAnnotationOfTheApplicationsOwnIsCalled() {
+		ClusterEventPublisher events = context.getBean(ClusterEventPublisher.class);
+		events.publish(NoteEvent.of(NoteEventType.DEL_NOTE, "7"));
+		events.publish(NoteEvent.of(NoteEventType.NEW_NOTE, "8"));
+		await().untilAsserted(() -> assertThat(context.getBean(Beans.class).newNotes).containsExactly("8"));
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(60));
+	}
+
+}

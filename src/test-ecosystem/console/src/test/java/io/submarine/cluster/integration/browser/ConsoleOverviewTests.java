@@ -1,0 +1,83 @@
+package io.submarine.cluster.integration.browser;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.store.TransientEntries;
+import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.context.annotation.Bean;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+@EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
+		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
+class ConsoleOverviewTests {
+
+	@Test
+	void overviewShowsQuotasAndLocalState(@TempDir Path directory) {
+		String address = "submarine.server.addr=127.0.0.1:" + FreePorts.next();
+		try (ConsoleApplication server = new ConsoleApplication(directory, true,
+				List.of(ConsoleApplication.Open.class, Login.class), address);
+				Chromium chromium = new Chromium();
+				ConsoleWindow window = new ConsoleWindow(chromium)) {
+			window.open(server.url("/actuator/cluster"));
+			window.awaitText("[aria-label=Quotas]", "Sessions of authenticated users");
+			assertThat(window.find(".verdict").getText()).doesNotContain("quota");
+			assertThat(window.count("[aria-label='Local state'][hidden]")).isOne();
+			try (ConsoleApplication client = new ConsoleApplication(directory.resolve("client"), true,
+					List.of(ConsoleApplication.Open.class), address, "submarine.cluster.role=client")) {
+				window.awaitText("[aria-label='Local state']", "http-sessions", "spring-boot-session",
+						"may be incomplete");
+				window.run("scrollTo(0, document.body.scrollHeight)");
+				window.takeScreenshot("local-state");
+				window.open(client.url("/actuator/cluster"));
+				window.awaitText("[aria-label='Local state']", "http-sessions");
+			}
+		}
+	}
+
+	@Test
+	void bannerWarnsBeforeAQuotaIsFull(@TempDir Path directory) {
+		try (ConsoleApplication server = new ConsoleApplication(directory, true,
+				List.of(ConsoleApplication.Open.class, Login.class),
+				"submarine.server.addr=127.0.0.1:" + FreePorts.next(), "submarine.cluster.sessions.max-size=1MB");
+				Chromium chromium = new Chromium();
+				ConsoleWindow window = new ConsoleWindow(chromium)) {
+			window.open(server.url("/actuator/cluster"));
+			window.awaitText(".summary.warn .verdict", "a quota is running out", "Sessions of authenticated users",
+					"85% full", "submarine.cluster.sessions.max-size");
+		}
+	}
+
+	static class Login {
+
+		@Bean
+		ApplicationRunner storeSessions(Cluster cluster) {
+			ByteString value = ByteString.copyFrom(new byte[59_050]);
+			return (arguments) -> {
+				TransientEntries entries = ((ClusterInstance) cluster).transientEntries();
+				for (int i = 0; i < 15; i++) {
+					String key = Keys.HTTP_SESSIONS + "shop/" + i;
+					Transaction put = Transaction.newBuilder()
+						.addSuccess(TransientEntries.put(key, value, Quota.SESSIONS, Duration.ofHours(1)))
+						.build();
+					entries.commit("login", Quota.SESSIONS, put, Duration.ofSeconds(30)).join();
+				}
+			};
+		}
+
+	}
+
+}

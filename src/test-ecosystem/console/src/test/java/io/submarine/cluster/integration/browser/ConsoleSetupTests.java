@@ -1,0 +1,275 @@
+package io.submarine.cluster.integration.browser;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.member.ClusterMembers;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.client.RestClient;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.BDDMockito.willReturn;
+import static org.mockito.Mockito.mock;
+
+/**
+ * The console in applications that are set up in other ways than that of ConsoleTests.
+ */
+@EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
+		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
+class ConsoleSetupTests {
+
+	private static final RestClient http = RestClient.builder()
+		.defaultStatusHandler((status) -> true, (request, response) -> {
+		})
+		.build();
+
+	private static Chromium chromium;
+
+	@TempDir
+	Path directory;
+
+	private ConsoleApplication application;
+
+	private ConsoleWindow window;
+
+	@RegisterExtension
+	final AfterTestExecutionCallback screenshot = (context) -> this.window
+		.takeScreenshot(context.getRequiredTestMethod().getName());
+
+	@BeforeAll
+	static void startBrowser() {
+		chromium = new Chromium();
+	}
+
+	@AfterAll
+	static void stopBrowser() {
+		chromium.close();
+	}
+
+	@BeforeEach
+	void openWindow() {
+		this.window = new ConsoleWindow(chromium);
+	}
+
+	@AfterEach
+	void stop() {
+		try {
+			this.window.close();
+		}
+		finally {
+			this.application.close();
+		}
+	}
+
+	/** With Spring Boot's own rules for Spring Security, and on Netty. */
+	@Test
+	void writesWithWebFluxOnAManagementPortUnderAnotherPath() {
+		this.application = new ConsoleApplication(this.directory, List.of(), ConsoleApplication.WRITABLE,
+				ConsoleApplication.VALUES, "spring.main.web-application-type=reactive",
+				"spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration,"
+						+ "org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
+				"management.server.port=0", "management.server.address=127.0.0.1", "management.server.base-path=/ops",
+				"management.endpoints.web.base-path=/", "management.endpoints.web.path-mapping.cluster=raft");
+		String url = this.application.url("/ops/raft");
+		assertOnlyBrowsersGetThePage(url);
+		this.window.open(url);
+		this.window.logIn("operator");
+		this.application.cluster().metadata().put("a+b c", 1);
+		this.window.click("[aria-label=Changes]", "a+b c");
+		this.window.click(".entry", "Edit");
+		saveAndAssertStored("a+b c");
+		assertThat(post(url + "/submarine-server/snapshot", MediaType.APPLICATION_JSON)).isEqualTo(403);
+		this.window.dropCookies();
+		this.window.awaitText(".verdict", "Signed out");
+	}
+
+	@Test
+	void writesWithATokenInACookieOnAManagementPortAndShowsNoValuesUnlessAllowed() {
+		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.CookieToken.class),
+				ConsoleApplication.WRITABLE, "management.endpoint.cluster.show-entries=keys",
+				"management.endpoint.cluster.cache.time-to-live=1h", "management.server.port=0",
+				"management.server.address=127.0.0.1");
+		String url = this.application.url("/actuator/cluster");
+		assertOnlyBrowsersGetThePage(url);
+		this.application.cluster().metadata().put("secret", "not to be seen");
+		this.window.open(url + "#view=entries&key=secret");
+		this.window.awaitText(".entry", "Values are hidden");
+		this.window.click(".entry", "Replace");
+		saveAndAssertStored("secret");
+		assertThat(post(url + "/submarine-server/snapshot", MediaType.APPLICATION_JSON)).isEqualTo(403);
+	}
+
+	@Test
+	void pageOfAnotherSiteCanNeitherPostNorBorrowAClick() throws IOException {
+		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.Open.class),
+				ConsoleApplication.WRITABLE);
+		String url = this.application.url("/actuator/cluster");
+		// The types that a page can send to another site without its consent.
+		assertThat(List.of(MediaType.TEXT_PLAIN, MediaType.APPLICATION_FORM_URLENCODED))
+			.allSatisfy((type) -> assertThat(post(url + "/submarine-server/drain", type)).isEqualTo(415));
+		this.window.open(url);
+		this.window.click(".view", "Snapshot");
+		this.window.click("dialog", "Write snapshot");
+		this.window.awaitText(".result", "on disk");
+		HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+		site.createContext("/", (exchange) -> answer(exchange, 200, "text/html",
+				"<iframe width=1000 height=700 src='%s'></iframe>".formatted(url).getBytes(StandardCharsets.UTF_8)));
+		site.start();
+		try {
+			this.window.open("http://127.0.0.1:" + site.getAddress().getPort());
+			this.window.enterFrame();
+			this.window.awaitText("header", "View only");
+			this.window.awaitText("[aria-label=Servers]", "Leader");
+			assertThat(this.window.count(".view button")).isZero();
+		}
+		finally {
+			site.stop(0);
+		}
+	}
+
+	@Test
+	void showsAThousandMembersReadOnlyBehindAProxyAndSaysWhenThatStops() throws IOException {
+		this.application = new ConsoleApplication(this.directory,
+				List.of(ConsoleApplication.Open.class, ThousandMembers.class));
+		HttpServer proxy = proxy("/tools/state", this.application.url("/actuator/cluster"));
+		try {
+			this.window.open("http://127.0.0.1:%s/tools/state/".formatted(proxy.getAddress().getPort()));
+			this.window.awaitText("header", "View only");
+			this.window.awaitText("[aria-label=Changes]", "Send the request to a server");
+			this.window.awaitText("[aria-label=Members]", "1,000", "1 suspect");
+			assertThat(this.window.count(".view button")).isZero();
+			this.window.takeScreenshot("client");
+			this.window.click("nav", "Entries");
+			this.window.awaitText(".view", "management.endpoint.cluster.show-entries=keys");
+			this.window.takeScreenshot("no-entries");
+			this.window.click("nav", "Members");
+			this.window.click(".view", "Next");
+			this.window.awaitText(".view", "web-1100", "Page 2");
+			assertThat(this.window.count("tbody tr")).isEqualTo(100);
+			this.window.type("[type=search]", "suspect");
+			this.window.awaitText("tbody", "web-1777");
+			assertThat(this.window.count("tbody tr")).isEqualTo(1);
+		}
+		finally {
+			proxy.stop(0);
+		}
+		this.window.awaitText(".verdict", "No response", "The information below was last updated at");
+		this.window.awaitText("tbody", "web-1777");
+	}
+
+	private void saveAndAssertStored(String key) {
+		this.window.type("dialog textarea", "42");
+		this.window.click("dialog", "Save");
+		this.window.awaitText(".result", "was stored as version 2");
+		assertThat(this.application.cluster().metadata().get(key, Integer.class)).contains(42);
+	}
+
+	private static void assertOnlyBrowsersGetThePage(String url) {
+		assertThat(get(url, "text/html").getHeaders().getContentType()).hasToString("text/html;charset=UTF-8");
+		for (String accept : List.of("*/*", "application/json", "application/json, text/plain, */*",
+				"text/plain, application/json, application/*+json, */*", "application/json, text/html;q=0.9",
+				"application/vnd.spring-boot.actuator.v3+json")) {
+			assertThat(get(url, accept).getBody()).as(accept)
+				.asString(StandardCharsets.UTF_8)
+				.startsWith("{\"clusters\":{\"submarine-server\":");
+		}
+	}
+
+	private static ResponseEntity<byte[]> get(String url, String accept) {
+		return http.get()
+			.uri(URI.create(url))
+			.header(HttpHeaders.ACCEPT, accept)
+			.headers(ConsoleSetupTests::authenticate)
+			.retrieve()
+			.toEntity(byte[].class);
+	}
+
+	private static int post(String url, MediaType type) {
+		return http.post()
+			.uri(url)
+			.contentType(type)
+			.headers(ConsoleSetupTests::authenticate)
+			.body("{}")
+			.exchange((request, response) -> response.getStatusCode().value());
+	}
+
+	private static void authenticate(HttpHeaders headers) {
+		headers.setBasicAuth("operator", ConsoleApplication.PASSWORD);
+	}
+
+	/**
+	 * Forwards a path, with or without a slash at its end, and tells the target nothing.
+	 */
+	private static HttpServer proxy(String path, String target) throws IOException {
+		HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+		proxy.createContext(path, (exchange) -> {
+			String rest = exchange.getRequestURI().toString().substring(path.length()).replaceFirst("^/(?=\\?|$)", "");
+			ResponseEntity<byte[]> response = get(target + rest,
+					exchange.getRequestHeaders().getFirst(HttpHeaders.ACCEPT));
+			answer(exchange, response.getStatusCode().value(), String.valueOf(response.getHeaders().getContentType()),
+					response.getBody());
+		});
+		proxy.start();
+		return proxy;
+	}
+
+	private static void answer(HttpExchange exchange, int status, String type, byte[] body) {
+		try (exchange) {
+			exchange.getResponseHeaders().set(HttpHeaders.CONTENT_TYPE, type);
+			exchange.sendResponseHeaders(status, body.length);
+			exchange.getResponseBody().write(body);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** The endpoint as a client has it, with members that are made up. */
+	static class ThousandMembers {
+
+		@Bean
+		ClusterEndpoint endpoint(Cluster real) {
+			ClusterMembers directory = mock(ClusterMembers.class);
+			willReturn(IntStream.range(1000, 2000)
+				.mapToObj((i) -> new ClusterMember("web-" + i, ClusterMember.Kind.CLIENT, real.name(), "host", 8080,
+						null, (i == 1777) ? ClusterMember.State.SUSPECT : ClusterMember.State.UP, i,
+						Instant.parse("2026-01-02T03:04:05Z"), Map.of()))
+				.toList()).given(directory).list();
+			Cluster cluster = mock(Cluster.class, delegatesTo(real));
+			willReturn(directory).given(cluster).members();
+			return new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of())),
+					ClusterEndpoint.ShowEntries.NONE);
+		}
+
+	}
+
+}

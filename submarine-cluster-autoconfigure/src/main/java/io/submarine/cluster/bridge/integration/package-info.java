@@ -1,9 +1,0 @@
-/**
- * Provides a thread-safe {@code LockRegistry} when Spring Integration is on the
- * classpath. Its locks report cluster failures with the same exceptions as
- * {@link io.submarine.cluster.lock.ClusterLocks}.
- */
-@NullMarked
-package io.submarine.cluster.bridge.integration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+/**
+ * The {@code cluster} and {@code clusterbackup} Actuator endpoints, and the cluster's
+ * contribution to the {@code info} endpoint. This package requires Actuator on the class
+ * path. Start reading at {@link io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint}.
+ * <p>
+ * Read operations use local state and never wait for the cluster, except when creating a
+ * backup. Write operations block until they have completed. Over HTTP, a failure is
+ * returned as problem details that state whether the operation may have taken effect.
+ * <p>
+ * The web console is implemented in {@code console.js}, which is a resource in this
+ * package. The script needs no build step or third-party library, and calls the same
+ * endpoint operations as any other HTTP client.
+ */
+@NullMarked
+package io.submarine.cluster.internal.actuator.endpoint;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package io.submarine.cluster.internal.actuator.health;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+
+/**
+ * {@link HealthIndicator} that reports the state of a cluster as seen by this instance.
+ * The status is {@code UP} while reads and writes work, {@code OUT_OF_SERVICE} while the
+ * cluster is starting or read-only, and {@code DOWN} while it is unavailable or stopped.
+ * The check makes no network calls, so it always returns immediately.
+ * <p>
+ * Do not use this indicator in a probe. In a readiness probe, it would take all instances
+ * out of service when the quorum is lost. In a liveness probe, it would restart them,
+ * which does not restore the quorum.
+ */
+public class ClusterHealthIndicator extends AbstractHealthIndicator {
+
+	private final Cluster cluster;
+
+	private final Supplier<RetryQueueView> retryQueue;
+
+	private final @Nullable MonitoredServer server;
+
+	private final @Nullable Supplier<DatabaseView> database;
+
+	public ClusterHealthIndicator(ClusterParts parts) {
+		super("Cluster health check failed");
+		this.cluster = parts.cluster();
+		this.retryQueue = parts.retryQueue();
+		this.server = parts.server();
+		this.database = parts.database();
+	}
+
+	@Override
+	protected void doHealthCheck(Health.Builder builder) {
+		ClusterView view = this.cluster.view();
+		builder.status(status(view.status()))
+			.withDetail("cluster", view.cluster())
+			.withDetail("status", view.status().name())
+			.withDetail("self", view.self())
+			.withDetail("role", view.role().name())
+			.withDetail("leader", (view.leader() != null) ? view.leader().toString() : "none")
+			.withDetail("term", view.term())
+			.withDetail("revision", view.revision())
+			.withDetail("staleness", view.staleness().toString())
+			.withDetail("retryQueue", describe(this.retryQueue.get()));
+		MonitoredServer server = this.server;
+		if (server != null) {
+			VotersView voters = server.voters();
+			builder.withDetail("server", describe(view, server.stats()))
+				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
+			if (view.leader() != null) {
+				builder.withDetail("failuresTolerated", voters.failuresTolerated());
+			}
+			String zone = voters.criticalZone();
+			if (zone != null) {
+				builder.withDetail("warning",
+						("Losing the zone %s would stop all writes, because the servers in other zones do not "
+								+ "form a quorum. Spread the instances across more zones.")
+							.formatted(zone));
+			}
+			String failure = server.failure();
+			if (failure != null) {
+				builder.withDetail("serverFailure", failure);
+			}
+			if (voters.waitingFor() != null) {
+				builder.withDetail("waitingFor", voters.waitingFor());
+			}
+		}
+		if (this.database != null) {
+			addDetails(builder, this.database.get());
+		}
+		if (view.detail() != null) {
+			builder.withDetail("reason", view.detail());
+		}
+	}
+
+	private static void addDetails(Health.Builder builder, DatabaseView database) {
+		if (database.problem() != null) {
+			builder.withDetail("databaseProblem", database.problem());
+		}
+		DatabaseView.DataLoss loss = database.dataLoss();
+		if (loss != null) {
+			builder.withDetail("possibleDataLoss", (loss.restoredState() != null)
+					? "The takeover at %s restored the state of %s. Writes between those times may have been lost, and all HTTP sessions were deleted."
+						.formatted(loss.takeover(), loss.restoredState())
+					: "The takeover at %s found no data. All earlier writes were lost.".formatted(loss.takeover()));
+		}
+	}
+
+	private static Map<String, Object> describe(RetryQueueView queue) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		details.put("depth", queue.depth());
+		details.put("oldestAge", queue.oldestAge().toString());
+		details.put("rejected", queue.rejected());
+		details.put("retried", queue.retried());
+		return details;
+	}
+
+	private static Map<String, Object> describe(ClusterView view, ServerStats stats) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		details.put("committedIndex", stats.committedIndex());
+		details.put("appliedIndex", stats.appliedIndex());
+		details.put("indexLag", Math.max(0, stats.committedIndex() - stats.appliedIndex()));
+		details.put("voters", view.servers().size());
+		if (view.role() == RaftRole.LEADER) {
+			details.put("reachableServers", stats.reachableServers());
+		}
+		details.put("queueDepth", stats.writes().waiting());
+		details.put("diskFreeBytes", stats.disk().freeBytes());
+		Instant snapshotAt = stats.disk().snapshotAt();
+		details.put("lastSnapshot", (snapshotAt != null) ? snapshotAt.toString() : "none");
+		return details;
+	}
+
+	private static Map<String, Object> describe(VotersView.Server server) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		details.put("address", server.address().toString());
+		if (server.id() != null) {
+			details.put("id", server.id());
+		}
+		details.put("voter", server.voter());
+		if (server.standby()) {
+			details.put("standby", true);
+		}
+		if (server.zone() != null) {
+			details.put("zone", server.zone());
+		}
+		details.put("reachable", server.reachable());
+		if (server.lag() != null) {
+			details.put("lag", server.lag());
+		}
+		return details;
+	}
+
+	private static Status status(ClusterStatus status) {
+		return switch (status) {
+			case AVAILABLE -> Status.UP;
+			case STARTING, READ_ONLY -> Status.OUT_OF_SERVICE;
+			case UNAVAILABLE, STOPPED -> Status.DOWN;
+		};
+	}
+
+}

@@ -1,0 +1,31 @@
+package io.submarine.cluster.internal.actuator.metrics;
+
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+import io.submarine.cluster.internal.job.Jobs;
+
+/**
+ * Registers the meters of each job. The tag is called "name" because Prometheus uses the
+ * label "job" to identify the scrape target.
+ */
+record JobMeters(Jobs jobs, Meters meters) implements Jobs.Observer {
+
+	@Override
+	public void jobAdded(String job) {
+		Meters named = this.meters.with("name", job);
+		named.time("jobs.overdue", "Time since a run that this instance has not started yet became due",
+				() -> this.jobs.overdue(job));
+		named.time("jobs.running", "Duration of the run that is in progress on this instance",
+				() -> this.jobs.running(job));
+	}
+
+	@Override
+	public void counterAdded(String job, Jobs.Cause cause, LongSupplier missed) {
+		this.meters.with("name", job)
+			.with("cause", cause.name().toLowerCase(Locale.ROOT))
+			.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",
+					missed::getAsLong);
+	}
+
+}

@@ -1,0 +1,54 @@
+package io.submarine.cluster.internal.actuator.metrics;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+import io.micrometer.core.instrument.Timer;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.lock.TicketLocks.Outcome;
+import io.submarine.cluster.lock.LeaderElection;
+
+/**
+ * The meters for locks and leader elections. Lock names are not used as tags because an
+ * application can use an unbounded number of them.
+ */
+final class LockMeters implements TicketLocks.Observer {
+
+	private final Meters meters;
+
+	private final Map<Outcome, Timer> waits = new EnumMap<>(Outcome.class);
+
+	LockMeters(TicketLocks locks, Meters meters) {
+		this.meters = meters;
+		meters.gauge("locks.held", "Number of locks that this instance currently holds", locks::heldCount);
+		meters.count("locks.lost", "Number of locks that this instance lost before it released them", locks::lostCount);
+		for (Outcome outcome : Outcome.values()) {
+			this.waits.put(outcome, meters.with("outcome", outcome.name())
+				.timer("locks.wait", "Time spent trying to acquire a lock, by outcome"));
+		}
+	}
+
+	@Override
+	public void waited(Outcome outcome, long nanos) {
+		Objects.requireNonNull(this.waits.get(outcome)).record(nanos, TimeUnit.NANOSECONDS);
+	}
+
+	@Override
+	public void electionAdded(String name, LeaderElection election) {
+		this.meters.with("election", name)
+			.gauge("election.leading", "Whether this instance is the leader of the tagged election (1) or not (0)",
+					() -> election.isLeader() ? 1 : 0);
+	}
+
+	/**
+	 * Removes the gauge of an election that this instance has left. A remaining gauge
+	 * would report 0 and could be mistaken for an election without a leader.
+	 */
+	@Override
+	public void electionRemoved(String name) {
+		this.meters.with("election", name).remove("election.leading");
+	}
+
+}

@@ -1,0 +1,101 @@
+package io.submarine.cluster.internal.actuator.metrics;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.Timer;
+import org.jspecify.annotations.Nullable;
+
+/** Registers meters with common tags and a common unit. */
+record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
+
+	private static final String PREFIX = "submarine.cluster.";
+
+	Meters(MeterRegistry registry, Tags tags) {
+		this(registry, tags, null);
+	}
+
+	Meters with(String tag, String value) {
+		return new Meters(this.registry, this.tags.and(tag, value), this.unit);
+	}
+
+	Meters bytes() {
+		return new Meters(this.registry, this.tags, "bytes");
+	}
+
+	void gauge(String name, String description, DoubleSupplier value) {
+		Gauge.builder(PREFIX + name, value::getAsDouble)
+			.tags(this.tags)
+			.baseUnit(this.unit)
+			.description(description)
+			.register(this.registry);
+	}
+
+	void remove(String name) {
+		this.registry.find(PREFIX + name).tags(this.tags).meters().forEach(this.registry::remove);
+	}
+
+	/**
+	 * Registers a time gauge. The gauge reports NaN while the supplier returns
+	 * {@code null}.
+	 */
+	void time(String name, String description, Supplier<@Nullable Duration> value) {
+		TimeGauge.builder(PREFIX + name, () -> {
+			Duration duration = value.get();
+			return (duration != null) ? duration.toNanos() : Double.NaN;
+		}, TimeUnit.NANOSECONDS).tags(this.tags).description(description).register(this.registry);
+	}
+
+	/**
+	 * Registers a counter that reads its value from a count maintained by another
+	 * component.
+	 */
+	void count(String name, String description, DoubleSupplier value) {
+		// Micrometer holds only a weak reference to the state object. The lambda
+		// captures the supplier so that it is not garbage collected.
+		FunctionCounter.builder(PREFIX + name, value, (same) -> value.getAsDouble())
+			.tags(this.tags)
+			.baseUnit(this.unit)
+			.description(description)
+			.register(this.registry);
+	}
+
+	Counter counter(String name, String description) {
+		return Counter.builder(PREFIX + name).tags(this.tags).description(description).register(this.registry);
+	}
+
+	DistributionSummary summary(String name, String description) {
+		return DistributionSummary.builder(PREFIX + name)
+			.tags(this.tags)
+			.description(description)
+			.register(this.registry);
+	}
+
+	Timer timer(String name, String description) {
+		return Timer.builder(PREFIX + name).tags(this.tags).description(description).register(this.registry);
+	}
+
+	/**
+	 * Registers a timer that publishes a percentile histogram. The minimum and maximum
+	 * expected values limit the histogram to a few dozen buckets.
+	 */
+	Timer histogram(String name, String description) {
+		return Timer.builder(PREFIX + name)
+			.tags(this.tags)
+			.description(description)
+			.publishPercentileHistogram()
+			.minimumExpectedValue(Duration.ofNanos(100_000))
+			.maximumExpectedValue(Duration.ofSeconds(10))
+			.register(this.registry);
+	}
+
+}

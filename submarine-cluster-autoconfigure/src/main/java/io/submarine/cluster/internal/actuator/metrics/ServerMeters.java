@@ -1,0 +1,291 @@
+package io.submarine.cluster.internal.actuator.metrics;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Timer;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.ServerObserver;
+import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The meters of a server. The server updates the counters and timers through the
+ * {@link ServerObserver} callbacks. The gauges read their values from the server's
+ * statistics.
+ */
+final class ServerMeters implements ServerObserver {
+
+	private static final long MAX_STATS_AGE = TimeUnit.MILLISECONDS.toNanos(500);
+
+	private final MonitoredServer server;
+
+	private final LongSupplier clock;
+
+	private final Map<ChangeOutcome, Timer> changes = new EnumMap<>(ChangeOutcome.class);
+
+	private final Map<Consistency, Timer> servedReads = new EnumMap<>(Consistency.class);
+
+	private final Map<Consistency, Timer> rejectedReads = new EnumMap<>(Consistency.class);
+
+	private final DistributionSummary batches;
+
+	private final Timer logWrites;
+
+	private final Timer snapshots;
+
+	private final Counter heartbeats;
+
+	private final Counter expiredLeases;
+
+	private final Counter events;
+
+	private final Counter equalStates;
+
+	private final Counter differentStates;
+
+	private final QuotaMeters quotas;
+
+	private List<ServerAddress> peers = List.of();
+
+	private volatile @Nullable TimedStats latest;
+
+	ServerMeters(MonitoredServer server, Meters meters, MeterUpdates updates, LongSupplier clock) {
+		this.server = server;
+		this.clock = clock;
+		for (ChangeOutcome outcome : ChangeOutcome.values()) {
+			this.changes.put(outcome, meters.with("outcome", outcome.name())
+				.histogram("proposals", "Time that this server took to respond to a write, by outcome"));
+		}
+		for (Consistency consistency : Consistency.values()) {
+			Meters reads = meters.with("consistency", consistency.name());
+			this.servedReads.put(consistency, reads.with("outcome", "ANSWERED")
+				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
+			this.rejectedReads.put(consistency, reads.with("outcome", "REFUSED")
+				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
+		}
+		this.batches = meters.summary("batch",
+				"Number of writes batched into each Raft log entry (recorded on the Raft leader only)");
+		this.logWrites = meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries");
+		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
+		this.heartbeats = meters.counter("heartbeats",
+				"Number of heartbeats that this server received while it was the Raft leader");
+		this.expiredLeases = meters.counter("leases.expired",
+				"Number of leases that expired while this server was the Raft leader");
+		this.events = meters.counter("events.published",
+				"Number of published events that this server applied while it was the Raft leader");
+		meters.gauge("server.failed",
+				"Whether this server has failed and has not yet restarted and caught up (1) or not (0)",
+				() -> (server.failure() != null) ? 1 : 0);
+		meters.count("server.restarts",
+				"Number of times that this server restarted within the running application after a failure",
+				server::restarts);
+		meters.count("server.data.discarded",
+				"Number of times that this instance discarded its local data to join a cluster with "
+						+ "different data",
+				server::dataDiscarded);
+		meters.count("server.data.losses",
+				"Number of times that this instance reported that data was lost or is about to be lost",
+				server::dataLossReports);
+		String compared = "Number of consistency checks that compared the state of this server with the other "
+				+ "servers, by outcome";
+		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);
+		this.differentStates = meters.with("outcome", "DIFFERENT").counter("state.comparisons", compared);
+		bindLog(meters);
+		Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
+		server.addListener((before, now) -> rebind.run());
+		bindPeers(meters);
+		bindWork(meters);
+		bindStore(meters);
+		this.quotas = new QuotaMeters(server, meters, clock);
+		this.quotas.bindUsedQuotas();
+		bindDisk(meters);
+		bindPort(meters);
+	}
+
+	private void bindLog(Meters meters) {
+		meters.gauge("index.last", "Index of the last Raft log entry on the disk of this server",
+				() -> stats().lastIndex());
+		meters.gauge("index.committed", "Index of the last Raft log entry that this server knows to be committed",
+				() -> stats().committedIndex());
+		meters.gauge("index.applied", "Index of the last Raft log entry that this server has applied",
+				() -> stats().appliedIndex());
+		meters.gauge("index.lag", "Number of committed Raft log entries that this server has not applied yet", () -> {
+			ServerStats stats = stats();
+			return Math.max(0, stats.committedIndex() - stats.appliedIndex());
+		});
+		meters.gauge("servers.reachable",
+				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
+				() -> stats().reachableServers());
+	}
+
+	/**
+	 * Keeps one gauge for each other voter. The gauges of former voters are removed,
+	 * because changing pod addresses would otherwise add time series without a limit.
+	 */
+	private synchronized void bindPeers(Meters meters) {
+		ClusterView view = this.server.view();
+		// A voter whose address is not known yet has a placeholder without a port.
+		List<ServerAddress> current = view.servers()
+			.stream()
+			.filter((peer) -> peer.port() != 0 && !peer.equals(this.server.address()))
+			.toList();
+		for (ServerAddress peer : this.peers) {
+			if (!current.contains(peer)) {
+				meters.with("peer", peer.toString()).remove("replication.lag");
+			}
+		}
+		for (ServerAddress peer : current) {
+			if (!this.peers.contains(peer)) {
+				meters.with("peer", peer.toString())
+					.gauge("replication.lag",
+							"Number of Raft log entries that the tagged peer has not acknowledged to the leader (NaN "
+									+ "on servers other than the leader)",
+							() -> {
+								Long lag = stats().replicationLag().get(peer);
+								return (lag != null) ? lag : Double.NaN;
+							});
+			}
+		}
+		this.peers = current;
+	}
+
+	private void bindWork(Meters meters) {
+		meters.gauge("queue.depth", "Number of pending writes on the Raft leader", () -> stats().writes().waiting());
+		meters.bytes()
+			.gauge("queue.size", "Total size of the pending writes on the Raft leader", () -> stats().writes().bytes());
+		meters.gauge("feed.readers", "Number of readers that consume the change feed from this server",
+				() -> stats().feed().readers());
+		meters.gauge("feed.lag",
+				"Number of revisions by which the slowest reader of the change feed lags behind this server",
+				() -> stats().feed().lag());
+	}
+
+	private void bindStore(Meters meters) {
+		meters.with("state", "up")
+			.gauge("members", "Number of registered members, by state", () -> stats().members().up());
+		meters.with("state", "suspect")
+			.gauge("members", "Number of registered members, by state", () -> stats().members().suspect());
+		meters.gauge("store.entries", "Number of entries in the key-value store", () -> stats().store().entries());
+		meters.bytes()
+			.gauge("store.size", "Memory used by the data in the key-value store", () -> stats().store().bytes());
+		meters.bytes()
+			.gauge("store.limit", "Maximum memory that the key-value store is allowed to use",
+					() -> stats().store().maxBytes());
+		meters.gauge("leases", "Number of active leases, including client sessions", () -> stats().store().leases());
+		meters.gauge("leases.limit", "Maximum number of leases that the cluster allows",
+				() -> stats().store().maxLeases());
+		meters.gauge("client.sessions", "Number of open client sessions", () -> stats().store().sessions());
+	}
+
+	private void bindDisk(Meters meters) {
+		meters.bytes()
+			.gauge("disk.free", "Free space on the disk that holds the data directory",
+					() -> stats().disk().freeBytes());
+		meters.bytes().gauge("log.size", "Size of the Raft log on disk", () -> stats().disk().logBytes());
+		meters.bytes().gauge("snapshot.size", "Size of the latest snapshot", () -> stats().disk().snapshotBytes());
+		meters.time("snapshot.age", "Age of the latest snapshot (NaN if there is no snapshot)", () -> {
+			Instant written = stats().disk().snapshotAt();
+			Duration age = (written != null) ? Duration.between(written, Clock.SYSTEM.instant()) : null;
+			return (age != null && age.isNegative()) ? Duration.ZERO : age;
+		});
+	}
+
+	private void bindPort(Meters meters) {
+		meters.gauge("connections", "Number of open connections to the cluster port",
+				() -> stats().port().connections());
+		for (ConnectionRefusal refusal : ConnectionRefusal.values()) {
+			meters.with("reason", refusal.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+				.count("connections.refused",
+						"Number of connections to the cluster port that this server rejected or closed, by reason",
+						() -> stats().port().refused().getOrDefault(refusal, 0L));
+		}
+		meters.bytes()
+			.count("received", "Bytes received over inbound connections to the cluster port",
+					() -> stats().port().receivedBytes());
+		meters.bytes()
+			.count("sent", "Bytes sent over inbound connections to the cluster port", () -> stats().port().sentBytes());
+	}
+
+	/**
+	 * Returns the server's statistics, cached for 500 ms so that all gauges in one scrape
+	 * report consistent values.
+	 */
+	private ServerStats stats() {
+		long now = this.clock.getAsLong();
+		TimedStats recent = this.latest;
+		if (recent == null || now - recent.time() >= MAX_STATS_AGE) {
+			recent = new TimedStats(this.server.stats(), now);
+			this.latest = recent;
+		}
+		return recent.stats();
+	}
+
+	@Override
+	public void changed(ChangeOutcome outcome, long nanos) {
+		record(this.changes, outcome, nanos);
+	}
+
+	@Override
+	public void read(Consistency consistency, boolean answered, long nanos) {
+		record(answered ? this.servedReads : this.rejectedReads, consistency, nanos);
+	}
+
+	private static <K> void record(Map<K, Timer> timers, K key, long nanos) {
+		Objects.requireNonNull(timers.get(key)).record(nanos, TimeUnit.NANOSECONDS);
+	}
+
+	@Override
+	public void proposed(int count) {
+		this.batches.record(count);
+	}
+
+	@Override
+	public void published(int count) {
+		this.events.increment(count);
+	}
+
+	@Override
+	public void logFsynced(long nanos) {
+		this.logWrites.record(nanos, TimeUnit.NANOSECONDS);
+		this.quotas.bindUsedQuotas();
+	}
+
+	@Override
+	public void snapshotWritten(long nanos) {
+		this.snapshots.record(nanos, TimeUnit.NANOSECONDS);
+	}
+
+	@Override
+	public void receivedHeartbeats(int count) {
+		this.heartbeats.increment(count);
+	}
+
+	@Override
+	public void leasesExpired(int count) {
+		this.expiredLeases.increment(count);
+	}
+
+	@Override
+	public void stateCompared(boolean equal) {
+		(equal ? this.equalStates : this.differentStates).increment();
+	}
+
+	private record TimedStats(ServerStats stats, long time) {
+
+	}
+
+}

@@ -1,0 +1,173 @@
+package io.submarine.cluster.internal.check;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.server.raft.RaftEnvironment;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Checks at startup that the versions of Spring Boot, Netty, gRPC and Protocol Buffers
+ * are supported. The application's dependency management determines these versions.
+ * Without this check, an incompatible version would fail later on a background thread,
+ * typically with a {@link NoSuchMethodError}.
+ */
+public final class SupportedLibraries {
+
+	private static final int OLDEST_GRPC = 75;
+
+	private static final Map<String, String> GRPC_MODULES = Map.of("grpc-api", "io.grpc.Status", "grpc-core",
+			"io.grpc.internal.GrpcUtil", "grpc-netty", "io.grpc.netty.NegotiationType");
+
+	private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
+
+	private static final ClassLoader LOADER = SupportedLibraries.class.getClassLoader();
+
+	private static volatile boolean supported;
+
+	private SupportedLibraries() {
+	}
+
+	/**
+	 * Checks the libraries that every instance needs. A successful result is cached
+	 * because each condition calls this method and the class path does not change.
+	 */
+	public static void check() {
+		if (supported) {
+			return;
+		}
+		if (NativeDetector.inNativeImage()) {
+			throw new ClusterStartException("Submarine Cluster does not support GraalVM native images.",
+					"Run the application on a JVM.");
+		}
+		checkBoot(SpringBootVersion.getVersion());
+		checkNetty(LOADER);
+		checkGrpc(grpcVersions());
+		// Use a lambda instead of a method reference. A method reference would link the
+		// class here, outside the error handling in checkProtobuf.
+		checkProtobuf(() -> Messages.own());
+		supported = true;
+	}
+
+	/**
+	 * Checks that JRaft's Protocol Buffers messages work with the protobuf runtime. Only
+	 * servers use these messages.
+	 */
+	public static void checkForServer() {
+		RaftEnvironment.filterProtobufWarnings();
+		checkProtobuf(() -> Messages.ofJRaft());
+	}
+
+	static void checkBoot(@Nullable String version) {
+		if (version != null && !version.startsWith("4.")) {
+			throw new ClusterStartException(
+					"Submarine Cluster requires Spring Boot 4, but the application uses Spring Boot " + version + ".",
+					"Use Spring Boot 4.0, 4.1 or 4.2.");
+		}
+	}
+
+	static void checkNetty(ClassLoader loader) {
+		if (!ClassUtils.isPresent("io.netty.channel.IoHandler", loader)) {
+			throw new ClusterStartException(
+					"Submarine Cluster requires Netty 4.2, but the application uses an older version.",
+					"Use the version of io.netty:netty-bom that Spring Boot manages.");
+		}
+	}
+
+	/**
+	 * Returns the version of each gRPC module. The result is empty if the modules have
+	 * been repackaged into a single jar, because the manifest of that jar does not
+	 * contain the gRPC version.
+	 */
+	static Map<String, String> grpcVersions() {
+		Map<String, String> versions = new TreeMap<>();
+		Set<String> jars = new HashSet<>();
+		GRPC_MODULES.forEach((module, className) -> {
+			try {
+				Class<?> type = Class.forName(className, false, LOADER);
+				jars.add(String.valueOf(type.getProtectionDomain().getCodeSource()));
+				String version = type.getPackage().getImplementationVersion();
+				if (version != null) {
+					versions.put(module, version);
+				}
+			}
+			catch (ClassNotFoundException | LinkageError ex) {
+				jars.add(module);
+				versions.put(module, "missing");
+			}
+		});
+		return (jars.size() > 1) ? versions : Map.of();
+	}
+
+	/**
+	 * Checks that all gRPC modules have the same, sufficiently recent minor version. The
+	 * modules use each other's internal classes, so mixed versions can fail.
+	 */
+	static void checkGrpc(Map<String, String> versions) {
+		int[] minors = versions.values()
+			.stream()
+			.map(VERSION::matcher)
+			.mapToInt(SupportedLibraries::minor)
+			.distinct()
+			.toArray();
+		if (minors.length > 1 || (minors.length == 1 && minors[0] < OLDEST_GRPC)) {
+			throw new ClusterStartException(
+					("Submarine Cluster requires all gRPC modules to have the same version, 1.%s or later, "
+							+ "but the application uses %s.")
+						.formatted(OLDEST_GRPC, versions),
+					"Import a single version of io.grpc:grpc-bom in your application's dependency management.");
+		}
+	}
+
+	private static int minor(Matcher version) {
+		return (version.matches() && version.group(1).equals("1")) ? Integer.parseInt(version.group(2)) : 0;
+	}
+
+	/**
+	 * Checks the protobuf runtime by running code that uses it. Comparing version numbers
+	 * is not enough because the compatible versions do not form a contiguous range.
+	 */
+	static void checkProtobuf(Callable<?> use) {
+		try {
+			use.call();
+		}
+		catch (Exception | LinkageError ex) {
+			throw new ClusterStartException(
+					"Submarine Cluster is not compatible with the version of protobuf-java that the "
+							+ "application uses. Cause: " + ex,
+					"Use com.google.protobuf:protobuf-java 3.25.5, 3.25.8, or 4.32.1 or later. Do not use "
+							+ "protobuf-javalite.",
+					ex);
+		}
+	}
+
+	/**
+	 * Serializes and parses sample messages. This code is in a separate class because it
+	 * may fail to link against an incompatible protobuf runtime.
+	 */
+	private static final class Messages {
+
+		static Object own() throws Exception {
+			return Command.parseFrom(Command.newBuilder().setPut(Put.newBuilder().setKey("k")).build().toByteArray());
+		}
+
+		static Object ofJRaft() throws Exception {
+			return PingRequest.parseFrom(PingRequest.newBuilder().setSendTimestamp(1).build().toByteArray());
+		}
+
+	}
+
+}

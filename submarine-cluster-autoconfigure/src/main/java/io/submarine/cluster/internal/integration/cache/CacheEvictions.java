@@ -1,0 +1,320 @@
+package io.submarine.cluster.internal.integration.cache;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.metadata.WatchListener;
+import io.submarine.cluster.metadata.WatchOptions;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Propagates cache evictions between this instance and the other instances. Publishes the
+ * local evictions of the caches that are listed in {@code submarine.cluster.caches}, and
+ * applies the evictions that other instances publish. Thread-safe.
+ */
+final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean,
+		WatchListener<ClusterEvent<Eviction.Batch>> {
+
+	private static final Logger logger = Loggers.get(CacheEvictions.class);
+
+	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
+			"org.springframework.transaction.support.TransactionSynchronizationManager",
+			CacheEvictions.class.getClassLoader());
+
+	/**
+	 * Set while the current thread performs an eviction that must not be published. A
+	 * cache manager can delegate to the caches of another, proxied manager, which would
+	 * otherwise send a received eviction back to the cluster.
+	 */
+	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
+
+	private final String sender = UUID.randomUUID().toString();
+
+	private final Set<String> names;
+
+	/**
+	 * Supplies the event publisher. The result is empty if the cluster is a mock, which
+	 * does not support events.
+	 */
+	private final Supplier<Optional<ClusterEventPublisher>> events;
+
+	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
+
+	private final EvictionQueue outbox = new EvictionQueue();
+
+	/**
+	 * The queues of received evictions, by cache name. Each cache has a separate queue,
+	 * because an eviction can block while a value is being loaded for the same key and
+	 * must not delay other caches.
+	 */
+	private final Map<String, EvictionQueue> inboxes;
+
+	/**
+	 * Counters of local and received changes, indexed by a hash of the cache name and the
+	 * key. A load compares the counters before and after loading to detect a concurrent
+	 * change.
+	 */
+	private final AtomicLongArray changes = new AtomicLongArray(1024);
+
+	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+	private final Set<String> warnedOfReactiveTransaction = ConcurrentHashMap.newKeySet();
+
+	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventPublisher>> events) {
+		this.names = names;
+		this.events = events;
+		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
+	}
+
+	/**
+	 * Wraps each {@link CacheManager} bean in a proxy that returns a {@link SharedCache}
+	 * for the listed caches. The proxy is a subclass where possible, because applications
+	 * may inject a cache manager by its concrete class.
+	 */
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (!(bean instanceof CacheManager manager)) {
+			return bean;
+		}
+		this.managers.add(manager);
+		ProxyFactory proxy = new ProxyFactory(manager);
+		proxy.setProxyTargetClass(!Modifier.isFinal(manager.getClass().getModifiers()));
+		proxy.addAdvice((MethodInterceptor) (call) -> {
+			Object result = call.proceed();
+			if (call.getMethod().getName().equals("resetCaches")) {
+				this.names.stream().map(Eviction::ofAll).forEach(this::send);
+			}
+			return (result instanceof Cache cache && call.getMethod().getReturnType() == Cache.class
+					&& this.names.contains(cache.getName())) ? new SharedCache(cache, this) : result;
+		});
+		return proxy.getProxy();
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (this.managers.isEmpty()) {
+			logger.warn("submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
+					+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
+					+ "a CacheManager bean.", this.names);
+		}
+		this.events.get().ifPresent(this::connect);
+	}
+
+	private void connect(ClusterEventPublisher events) {
+		this.inboxes.forEach(
+				(name, inbox) -> inbox.start("cluster-cache-" + name, (evictions) -> evictions.forEach(this::apply)));
+		// Subscribe from the first revision. The caches may be populated before the
+		// cluster responds, and evictions that are published in the meantime must not be
+		// missed.
+		events.subscribe(Eviction.Batch.class, this, WatchOptions.of(WatchOptions.after(0),
+				WatchOptions.executor(Scheduler.SYSTEM.newPool("cluster-cache-feed", 1))));
+		this.outbox.start("cluster-cache-evictions",
+				(evictions) -> events.immediately().publish(new Eviction.Batch(this.sender, evictions)));
+	}
+
+	@Override
+	public void destroy() {
+		this.outbox.stop();
+		this.inboxes.values().forEach(EvictionQueue::stop);
+	}
+
+	void send(String cache, Object key) {
+		Eviction eviction = Eviction.of(cache, key);
+		if (eviction.key() == null && this.warned.add(cache)) {
+			logger.warn("A cache key of {} cannot be sent to other instances, so changing its entry clears the "
+					+ "entire cache '{}' on those instances. To evict individual entries, use short keys that "
+					+ "consist of String, Long, Integer, Boolean or UUID values.", key.getClass(), cache);
+		}
+		send(eviction);
+	}
+
+	void send(Eviction eviction) {
+		if (!isLocalOnly()) {
+			if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()
+					&& this.warnedOfReactiveTransaction.add(eviction.cache())) {
+				logger
+					.warn("Cache '{}' was changed while a reactive transaction was open. If the change is part of that "
+							+ "transaction, instances can cache the old value again before the commit. Evict the entry "
+							+ "after the transaction has completed. This warning is logged only once.",
+							eviction.cache());
+			}
+			this.outbox.add(eviction);
+			// Send the eviction again after the transaction, because other instances can
+			// reload the old value until the transaction commits.
+			afterTransaction((committed) -> this.outbox.add(eviction));
+		}
+	}
+
+	/**
+	 * Runs a task after the current Spring transaction completes, and passes it whether
+	 * the transaction was committed without a later rollback to a savepoint. Does nothing
+	 * if no transaction is active.
+	 */
+	static void afterTransaction(Consumer<Boolean> task) {
+		if (TRANSACTIONS) {
+			AfterTransaction.register(task);
+		}
+	}
+
+	/**
+	 * Records a change to a key, so that loads of that key that are in progress discard
+	 * their values. A null key affects all keys of the cache.
+	 */
+	void changed(String cache, @Nullable Object key) {
+		this.changes.incrementAndGet(slot(cache, key));
+	}
+
+	/**
+	 * Returns a version number that increases whenever the key is changed or the cache is
+	 * cleared. Hash collisions can also increase it when other keys change.
+	 */
+	long version(String cache, Object key) {
+		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
+	}
+
+	private int slot(String cache, @Nullable Object key) {
+		return Math.floorMod(Objects.hash(cache, key), this.changes.length());
+	}
+
+	@Override
+	public void onNext(ClusterEvent<Eviction.Batch> event) {
+		if (!this.sender.equals(event.payload().sender())) {
+			event.payload()
+				.evictions()
+				.stream()
+				.filter((eviction) -> this.names.contains(eviction.cache()))
+				.forEach(this::receive);
+		}
+	}
+
+	@Override
+	public void onGap(FeedGap gap) {
+		clearAll();
+	}
+
+	@Override
+	public void onError(Throwable error) {
+		logger.warn("Cannot read an eviction event from another instance. The caches {} are cleared to avoid "
+				+ "serving stale values.", this.names, error);
+		clearAll();
+	}
+
+	private void clearAll() {
+		this.names.stream().map(Eviction::ofAll).forEach(this::receive);
+	}
+
+	private void receive(Eviction eviction) {
+		changed(eviction.cache(), eviction.toKey());
+		Objects.requireNonNull(this.inboxes.get(eviction.cache())).add(eviction);
+	}
+
+	private void apply(Eviction eviction) {
+		Object key = eviction.toKey();
+
+		for (CacheManager manager : this.managers) {
+			try {
+				evict(manager, eviction.cache(), key);
+			}
+			catch (RuntimeException ex) {
+				logger.error("Cache '{}' of {} may serve stale values because an eviction received from another "
+						+ "instance could not be applied", eviction.cache(), manager, ex);
+			}
+		}
+	}
+
+	private static void evict(CacheManager manager, String name, @Nullable Object key) {
+		// Check the name first, because getCache may create a cache that does not exist
+		// yet.
+		Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
+		if (cache != null) {
+			locally((key != null) ? () -> cache.evictIfPresent(key) : cache::invalidate);
+		}
+	}
+
+	static boolean isLocalOnly() {
+		return localOnly.get() != null;
+	}
+
+	static void locally(Runnable change) {
+		localOnly.set(true);
+		try {
+			change.run();
+		}
+		finally {
+			localOnly.remove();
+		}
+	}
+
+	/**
+	 * Runs a task after a transaction completes. This code is in a separate class because
+	 * spring-tx is an optional dependency. {@code AfterCommit} is not suitable, because a
+	 * cache must also be corrected after a rollback.
+	 */
+	private static final class AfterTransaction implements TransactionSynchronization {
+
+		private final Consumer<Boolean> task;
+
+		private boolean partlyRolledBack;
+
+		private AfterTransaction(Consumer<Boolean> task) {
+			this.task = task;
+		}
+
+		static void register(Consumer<Boolean> task) {
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				TransactionSynchronizationManager.registerSynchronization(new AfterTransaction(task));
+			}
+		}
+
+		/**
+		 * Runs first, so that event listeners and the next holder of a lock do not find a
+		 * stale value in the local cache.
+		 */
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
+		@Override
+		public void savepointRollback(Object savepoint) {
+			this.partlyRolledBack = true;
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			this.task.accept(status == STATUS_COMMITTED && !this.partlyRolledBack);
+		}
+
+	}
+
+}

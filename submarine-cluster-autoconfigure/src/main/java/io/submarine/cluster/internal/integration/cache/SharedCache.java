@@ -1,0 +1,199 @@
+package io.submarine.cluster.internal.integration.cache;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cache.Cache;
+
+/**
+ * Decorates a local cache so that evicting or updating an entry also evicts that entry on
+ * the other instances.
+ * <p>
+ * Loading a value after a cache miss must not cause an eviction, or two instances would
+ * keep evicting each other's entry forever. However, both {@code @Cacheable} (a load) and
+ * {@code @CachePut} (an update) call {@link #put}. To distinguish them, this class relies
+ * on Spring requesting the cache from the manager for every annotation and every
+ * invocation, which returns a new {@code SharedCache} each time. A put is treated as a
+ * load if the only previous call on the same object was a cache miss for the same key.
+ */
+final class SharedCache implements Cache {
+
+	final Cache local;
+
+	private final CacheEvictions evictions;
+
+	private volatile boolean used;
+
+	private final AtomicReference<@Nullable Load> miss = new AtomicReference<>();
+
+	SharedCache(Cache local, CacheEvictions evictions) {
+		this.local = local;
+		this.evictions = evictions;
+	}
+
+	@Override
+	public String getName() {
+		return this.local.getName();
+	}
+
+	@Override
+	public Object getNativeCache() {
+		return this.local.getNativeCache();
+	}
+
+	@Override
+	public @Nullable ValueWrapper get(Object key) {
+		return found(key, this.local.get(key));
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+		return found(key, this.local.get(key, type));
+	}
+
+	@Override
+	public @Nullable CompletableFuture<?> retrieve(Object key) {
+		return found(key, this.local.retrieve(key));
+	}
+
+	private <T> @Nullable T found(Object key, @Nullable T value) {
+		this.miss.set((value == null && !this.used) ? beginLoad(key) : null);
+		this.used = true;
+		return value;
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, Callable<T> loader) {
+		AtomicReference<@Nullable Load> load = new AtomicReference<>();
+		T value = this.local.get(key, () -> {
+			load.set(beginLoad(key));
+			return loader.call();
+		});
+		endLoad(load.get());
+		return value;
+	}
+
+	@Override
+	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+		AtomicReference<@Nullable Load> load = new AtomicReference<>();
+		return this.local.retrieve(key, () -> {
+			load.set(beginLoad(key));
+			return loader.get();
+		}).whenComplete((value, failure) -> endLoad(load.get()));
+	}
+
+	@Override
+	public void put(Object key, @Nullable Object value) {
+		this.used = true;
+		Load load = this.miss.getAndSet(null);
+		if (load != null && load.key().equals(key)) {
+			this.local.put(key, value);
+			endLoad(load);
+		}
+		else {
+			beforeChange(key, () -> holds(key, value));
+			this.local.put(key, value);
+			this.evictions.send(getName(), key);
+		}
+	}
+
+	@Override
+	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+		return this.local.putIfAbsent(key, value);
+	}
+
+	private Load beginLoad(Object key) {
+		return new Load(key, this.evictions.version(getName(), key));
+	}
+
+	/**
+	 * Evicts a newly loaded value if its key was changed during the load, because the
+	 * value may be stale.
+	 */
+	private void endLoad(@Nullable Load load) {
+		if (load != null) {
+			evictIfChanged(load);
+			// Check again after the transaction, because a transaction-aware cache does
+			// not store the value until the commit. After a rollback, the value may
+			// contain changes that were never committed.
+			CacheEvictions.afterTransaction((committed) -> {
+				if (committed) {
+					evictIfChanged(load);
+				}
+				else {
+					CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
+				}
+			});
+		}
+	}
+
+	private void evictIfChanged(Load load) {
+		if (load.version() != this.evictions.version(getName(), load.key())) {
+			CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
+		}
+	}
+
+	@Override
+	public void evict(Object key) {
+		beforeChange(key, () -> false);
+		this.local.evict(key);
+		this.evictions.send(getName(), key);
+	}
+
+	@Override
+	public boolean evictIfPresent(Object key) {
+		beforeChange(key, () -> false);
+		boolean present = this.local.evictIfPresent(key);
+		this.evictions.send(getName(), key);
+		return present;
+	}
+
+	@Override
+	public void clear() {
+		beforeChange(null, () -> false);
+		this.local.clear();
+		this.evictions.send(Eviction.ofAll(getName()));
+	}
+
+	@Override
+	public boolean invalidate() {
+		beforeChange(null, () -> false);
+		boolean present = this.local.invalidate();
+		this.evictions.send(Eviction.ofAll(getName()));
+		return present;
+	}
+
+	/**
+	 * Prevents concurrent loads on this instance from caching a stale value when a key is
+	 * changed. Loads that are in progress may have read the old value, and so may loads
+	 * that other threads start before the current transaction commits. After the
+	 * transaction, the local entry is therefore evicted, unless the transaction committed
+	 * and the cache still holds the value that was put.
+	 */
+	private void beforeChange(@Nullable Object key, BooleanSupplier current) {
+		if (CacheEvictions.isLocalOnly()) {
+			return;
+		}
+		this.evictions.changed(getName(), key);
+		CacheEvictions.afterTransaction((committed) -> {
+			this.evictions.changed(getName(), key);
+			if (!(committed && current.getAsBoolean())) {
+				CacheEvictions.locally((key != null) ? () -> this.local.evictIfPresent(key) : this.local::invalidate);
+			}
+		});
+	}
+
+	private boolean holds(Object key, @Nullable Object value) {
+		ValueWrapper present = this.local.get(key);
+		return present != null && present.get() == value;
+	}
+
+	private record Load(Object key, long version) {
+	}
+
+}

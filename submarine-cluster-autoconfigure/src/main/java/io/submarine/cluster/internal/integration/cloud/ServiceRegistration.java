@@ -1,0 +1,153 @@
+package io.submarine.cluster.internal.integration.cloud;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.member.ClusterMemberCustomizer;
+import io.submarine.cluster.member.MemberEvent;
+
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Advertises this instance for service discovery under its application name while it
+ * accepts traffic. During shutdown, this class keeps the web server running for a
+ * configurable delay, so that callers have time to learn that the instance has left the
+ * cluster.
+ */
+final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecycle {
+
+	static final String SERVICE = "service";
+
+	static final String READY = "ready";
+
+	private final Cluster cluster;
+
+	private final Environment environment;
+
+	private final Duration shutdownDelay;
+
+	/**
+	 * The IDs of the first two members that were observed. Two IDs are enough to tell
+	 * whether the cluster has had more than one member.
+	 */
+	private final Set<String> members = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean ready;
+
+	private volatile boolean offered;
+
+	private volatile boolean running;
+
+	ServiceRegistration(Cluster cluster, Environment environment, Duration shutdownDelay) {
+		this.cluster = cluster;
+		this.environment = environment;
+		this.shutdownDelay = shutdownDelay;
+	}
+
+	void setReady(boolean ready) {
+		if (this.ready != ready && webPort() > 0) {
+			this.ready = ready;
+			if (ready) {
+				this.offered = true;
+			}
+			this.cluster.refreshAttributes();
+		}
+	}
+
+	@EventListener
+	void seen(MemberEvent event) {
+		if (this.members.size() < 2) {
+			this.members.add(event.member().id());
+		}
+	}
+
+	private int webPort() {
+		return this.environment.getProperty("local.server.port", Integer.class, 0);
+	}
+
+	@Override
+	public void customize(Map<String, String> attributes) {
+		attributes.putIfAbsent(SERVICE, this.environment.getProperty("spring.application.name", "application"));
+		if (webPort() > 0) {
+			attributes.put(READY, String.valueOf(this.ready));
+			addManagement(attributes);
+		}
+	}
+
+	/**
+	 * Adds the Actuator port and base path to the member attributes, using the attribute
+	 * names that Spring Boot Admin expects.
+	 */
+	private void addManagement(Map<String, String> attributes) {
+		int port = this.environment.getProperty("local.management.port", Integer.class, webPort());
+		String root;
+		if (port != webPort()) {
+			attributes.putIfAbsent("management.port", String.valueOf(port));
+			root = path("management.server.base-path", "");
+		}
+		else {
+			root = path("server.servlet.context-path", "") + path("spring.mvc.servlet.path", "")
+					+ path("spring.webflux.base-path", "");
+		}
+		attributes.putIfAbsent("management.context-path",
+				root + path("management.endpoints.web.base-path", "/actuator"));
+	}
+
+	private String path(String property, String otherwise) {
+		return StringUtils.trimTrailingCharacter(this.environment.getProperty(property, otherwise), '/');
+	}
+
+	@Override
+	public void start() {
+		this.running = true;
+	}
+
+	@Override
+	public void stop() {
+		this.running = false;
+	}
+
+	@Override
+	public void stop(Runnable stopped) {
+		stop();
+		// Skip the delay if this instance was never advertised or is the only member, as
+		// in a test, because it then has no callers.
+		if (this.offered && this.members.size() > 1) {
+			Scheduler.SYSTEM.schedule(stopped, this.shutdownDelay, Runnable::run);
+		}
+		else {
+			stopped.run();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/**
+	 * Returns {@code false} so that the instance stays registered when Spring pauses an
+	 * idle test context.
+	 */
+	@Override
+	public boolean isPauseable() {
+		return false;
+	}
+
+	/**
+	 * Returns a phase that stops this bean after the instance has left the cluster, but
+	 * before the web server starts rejecting requests.
+	 */
+	@Override
+	public int getPhase() {
+		return SmartLifecycle.DEFAULT_PHASE - 1;
+	}
+
+}

@@ -1,0 +1,125 @@
+package io.submarine.cluster.internal.integration.localstate;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.internal.instance.ClusterParts.Services;
+import io.submarine.cluster.internal.integration.localstate.Checks.Check;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.member.MemberEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.event.EventListener;
+
+/**
+ * Reports the state that is local to each instance, once the member directory contains
+ * two instances of this application. The checks run only once, and never run on a single
+ * instance. This class is thread-safe.
+ */
+public final class LocalStateReport {
+
+	static final String IGNORE = "submarine.cluster.local-state.ignore";
+
+	private static final Logger logger = Loggers.get(LocalStateReport.class);
+
+	private final ConfigurableListableBeanFactory beans;
+
+	private final @Nullable Services services;
+
+	private final Set<String> sharedCaches;
+
+	private final Set<String> ignored;
+
+	/**
+	 * The member IDs of this application's instances. Guarded by {@code this}.
+	 */
+	private final Set<String> instances = new HashSet<>();
+
+	private volatile @Nullable List<Finding> findings;
+
+	LocalStateReport(ConfigurableListableBeanFactory beans, @Nullable Services services, Set<String> sharedCaches,
+			Set<String> ignored) {
+		this.beans = beans;
+		this.services = services;
+		this.sharedCaches = sharedCaches;
+		this.ignored = ignored;
+	}
+
+	/**
+	 * Returns the findings that are not ignored.
+	 * @return the findings, or an empty {@code Optional} if no second instance has joined
+	 * yet
+	 */
+	public Optional<List<Finding>> findings() {
+		return Optional.ofNullable(this.findings);
+	}
+
+	@EventListener
+	synchronized void onMember(MemberEvent event) {
+		ClusterMember member = event.member();
+		if (this.findings != null || this.services == null || !this.services.clusterName().equals(member.cluster())) {
+			return;
+		}
+		// The directory already reflects the event, so a member that has left has no
+		// application name.
+		String application = this.services.applicationName();
+		if (!application.equals(this.services.members().applicationName(member))) {
+			this.instances.remove(member.id());
+		}
+		else if (this.instances.add(member.id()) && this.instances.size() > 1) {
+			List<Finding> found = inspect();
+			log(application, found);
+			this.findings = found;
+		}
+	}
+
+	List<Finding> inspect() {
+		List<Check> checks = Checks.all(this.sharedCaches);
+		warnOfUnknownIds(checks.stream().map(Check::id).toList());
+		Components components = new Components(this.beans);
+		return checks.stream()
+			.filter((check) -> !this.ignored.contains(check.id()))
+			.flatMap((check) -> run(check, components).stream())
+			.filter((finding) -> !this.ignored.contains(finding.id()))
+			.toList();
+	}
+
+	private static List<Finding> run(Check check, Components components) {
+		try {
+			return check.run(components);
+		}
+		catch (RuntimeException | LinkageError ex) {
+			logger.debug("The check '{}' for local state failed", check.id(), ex);
+			return List.of(new Finding(check.id(),
+					"This check failed with %s, so it is unknown whether the state is shared."
+						.formatted(ex.getClass().getName()),
+					"To see the cause, enable debug logging for %s.".formatted(logger.getName())));
+		}
+	}
+
+	private void warnOfUnknownIds(List<String> known) {
+		List<String> unknown = this.ignored.stream().filter((id) -> !known.contains(id.split(":", 2)[0])).toList();
+		if (!unknown.isEmpty()) {
+			logger.warn("{} contains the unknown IDs {}, which have no effect. The valid IDs are {}.", IGNORE, unknown,
+					known);
+		}
+	}
+
+	private static void log(String application, List<Finding> found) {
+		if (!found.isEmpty()) {
+			logger.warn("Application '{}' is running on several instances, but the following state is still local to "
+					+ "each instance. The list may be incomplete, because only existing beans were inspected. If an "
+					+ "item is intended, add its ID to {}.{}", application, IGNORE,
+					found.stream()
+						.map((finding) -> "%n  [%s] %s %s".formatted(finding.id(), finding.problem(), finding.remedy()))
+						.collect(Collectors.joining()));
+		}
+	}
+
+}

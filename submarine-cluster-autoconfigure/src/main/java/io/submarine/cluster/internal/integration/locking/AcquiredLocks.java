@@ -1,0 +1,40 @@
+package io.submarine.cluster.internal.integration.locking;
+
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.lock.ClusterLock;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Connects a newly acquired lock to the transactions and the JPA persistence contexts of
+ * the acquiring thread. All blocking ways to acquire a lock pass through this class,
+ * which is public only so that the auto-configuration can refer to it.
+ */
+public final class AcquiredLocks {
+
+	private static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+
+	static final boolean JPA = TRANSACTIONS && isPresent("jakarta.persistence.EntityManager")
+			&& isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+
+	private AcquiredLocks() {
+	}
+
+	static boolean isPresent(String type) {
+		return ClassUtils.isPresent(type, AcquiredLocks.class.getClassLoader());
+	}
+
+	/**
+	 * Prepares the current thread for working under a lock.
+	 * @param lock the lock that the thread has just acquired
+	 */
+	public static void register(ClusterLock lock) {
+		if (CallingThread.isInTransaction()) {
+			CommitCheck.checkBeforeCommit(lock);
+		}
+		if (JPA) {
+			PersistenceContexts.warnIfStale(lock);
+		}
+	}
+
+}

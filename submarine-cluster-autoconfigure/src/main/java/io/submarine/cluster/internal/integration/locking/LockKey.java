@@ -1,0 +1,158 @@
+package io.submarine.cluster.internal.integration.locking;
+
+import java.lang.reflect.Method;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.expression.ExpressionException;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.expression.spel.support.StandardEvaluationContext;
+
+/**
+ * Evaluates the {@code key} expression of a {@code @ClusterLocked} method, which selects
+ * a separate lock for each key value. Thread-safe.
+ */
+final class LockKey {
+
+	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+
+	private static final Set<String> OF_THE_ROOT = Set.of("method", "methodName", "target", "targetClass", "args");
+
+	/**
+	 * Prevents an argument such as 1E999999999 from filling the heap with zeros.
+	 */
+	private static final int MAX_PLAIN_SCALE = 100;
+
+	private final Method method;
+
+	private final SpelExpression expression;
+
+	/**
+	 * Holds the property accessors and resolvers, so that all evaluations share their
+	 * caches.
+	 */
+	private final StandardEvaluationContext shared = new StandardEvaluationContext();
+
+	LockKey(String text, Method method, BeanFactory beans) {
+		this.method = method;
+		try {
+			this.expression = new SpelExpressionParser().parseRaw(text);
+		}
+		catch (ExpressionException | IllegalStateException ex) {
+			throw new IllegalArgumentException(
+					"The key '%s' is not a valid SpEL expression. Cause: %s".formatted(text, ex.getMessage()), ex);
+		}
+		this.shared.setBeanResolver(new BeanFactoryResolver(beans));
+		SpelNode root = this.expression.getAST();
+		if (((root instanceof CompoundExpression) ? root.getChild(0) : root) instanceof PropertyOrFieldReference first
+				&& !OF_THE_ROOT.contains(first.getName())) {
+			throw new IllegalArgumentException(
+					("The key '%s' is evaluated as a SpEL expression and refers to an unknown property. Write "
+							+ "#%s to refer to a method parameter, or put constant text in the 'name' attribute.")
+						.formatted(text, first.getName()));
+		}
+		checkVariables(root);
+	}
+
+	/**
+	 * Rejects references to unknown variables. SpEL evaluates an unknown variable to
+	 * null, so an expression such as {@code 'a-' + #typo} would silently use the same
+	 * lock for all calls.
+	 */
+	private void checkVariables(SpelNode node) {
+		if (node instanceof VariableReference) {
+			String[] parameters = NAMES.getParameterNames(this.method);
+			List<String> known = new ArrayList<>((parameters != null) ? List.of(parameters) : List.of());
+			for (int i = 0; i < this.method.getParameterCount(); i++) {
+				known.addAll(List.of("p" + i, "a" + i));
+			}
+			String variable = node.toStringAST().substring(1);
+			if (!known.contains(variable) && !variable.equals("root") && !variable.equals("this")) {
+				throw new IllegalArgumentException(
+						"The key '%s' uses the unknown variable #%s. The available variables are %s.%s"
+							.formatted(this.expression.getExpressionString(), variable, known, (parameters != null) ? ""
+									: " To refer to parameters by name, compile with -parameters."));
+			}
+		}
+		for (int i = 0; i < node.getChildCount(); i++) {
+			checkVariables(node.getChild(i));
+		}
+	}
+
+	String evaluate(@Nullable Object target, @Nullable Object[] arguments) {
+		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
+				new Root(this.method, target, arguments), this.method, arguments, NAMES);
+		this.shared.applyDelegatesTo(context);
+		Object key = this.expression.getValue(context);
+		if (key instanceof Enum<?> constant) {
+			return constant.name();
+		}
+		if (key instanceof BigDecimal decimal && Math.abs((long) decimal.scale()) <= MAX_PLAIN_SCALE) {
+			// A database returns the ID 7 as 7.00 if its column has a scale.
+			return decimal.stripTrailingZeros().toPlainString();
+		}
+		if (key instanceof CharSequence || key instanceof Number || key instanceof UUID) {
+			return key.toString();
+		}
+		throw new IllegalArgumentException(
+				"The key '%s' evaluated to %s, but it must be a string, a number, a UUID or an enum constant."
+					.formatted(this.expression.getExpressionString(),
+							(key != null) ? "a " + key.getClass().getName() : null));
+	}
+
+	/**
+	 * The {@code #root} object of a key expression. Its properties have the same names as
+	 * in {@code @Cacheable} expressions.
+	 */
+	static final class Root {
+
+		private final Method method;
+
+		private final @Nullable Object target;
+
+		private final @Nullable Object[] arguments;
+
+		Root(Method method, @Nullable Object target, @Nullable Object[] arguments) {
+			this.method = method;
+			this.target = target;
+			this.arguments = arguments;
+		}
+
+		public Method getMethod() {
+			return this.method;
+		}
+
+		public String getMethodName() {
+			return this.method.getName();
+		}
+
+		public @Nullable Object getTarget() {
+			return this.target;
+		}
+
+		public Class<?> getTargetClass() {
+			return (this.target != null) ? this.target.getClass() : this.method.getDeclaringClass();
+		}
+
+		public @Nullable Object[] getArgs() {
+			return this.arguments;
+		}
+
+	}
+
+}

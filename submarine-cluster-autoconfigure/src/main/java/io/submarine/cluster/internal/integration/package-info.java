@@ -1,0 +1,20 @@
+/**
+ * Integrations with Spring and with other libraries. Each subpackage contains its own
+ * auto-configuration:
+ * <ul>
+ * <li>{@code locking}: {@code @ClusterLocked} methods</li>
+ * <li>{@code scheduling}: {@code @Scheduled} methods that run as cluster jobs</li>
+ * <li>{@code session} and {@code security}: Spring Session and Spring Security</li>
+ * <li>{@code ratelimit}: Bucket4j</li>
+ * <li>{@code stomp}: Spring's simple STOMP broker</li>
+ * <li>{@code cache}: evictions from local Spring caches</li>
+ * <li>{@code cloud}: Spring Cloud's {@code DiscoveryClient}</li>
+ * <li>{@code shedlock} and {@code lockregistry}: locks for ShedLock and Spring
+ * Integration</li>
+ * <li>{@code localstate}: the report of state that the instances do not share</li>
+ * </ul>
+ */
+@NullMarked
+package io.submarine.cluster.internal.integration;
+
+import org.jspecify.annotations.NullMarked;

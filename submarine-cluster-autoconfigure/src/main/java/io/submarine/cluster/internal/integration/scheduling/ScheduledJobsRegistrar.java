@@ -1,0 +1,32 @@
+package io.submarine.cluster.internal.integration.scheduling;
+
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/**
+ * Registers the {@link ScheduledJobs} bean definition after the bean definitions of all
+ * configuration classes. Spring calls {@code SchedulingConfigurer} beans in definition
+ * order, so {@code ScheduledJobs} runs last and wraps the scheduler that any other
+ * configurer has set. This class is public only so that the test support can refer to it.
+ */
+public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostProcessor {
+
+	/**
+	 * The name under which this registrar is registered as a bean.
+	 */
+	public static final String BEAN = "submarine.scheduledJobsRegistrar";
+
+	private static final String JOBS = "submarine.scheduledJobs";
+
+	@Override
+	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+		if (!registry.containsBeanDefinition(JOBS)) {
+			RootBeanDefinition definition = new RootBeanDefinition(ScheduledJobs.class);
+			definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+			registry.registerBeanDefinition(JOBS, definition);
+		}
+	}
+
+}

@@ -1,0 +1,121 @@
+package io.submarine.cluster.internal.integration.security;
+
+import io.submarine.cluster.internal.integration.session.StoredAttributes;
+import io.submarine.cluster.session.ClusterSessionRepository;
+import io.submarine.cluster.session.ReactiveClusterSessionRepository;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.security.core.session.ReactiveSessionRegistry;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClientService;
+import org.springframework.security.oauth2.client.ReactiveOAuth2AuthorizedClientService;
+import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
+import org.springframework.security.oauth2.client.registration.ReactiveClientRegistrationRepository;
+import org.springframework.security.oauth2.client.web.OAuth2AuthorizedClientRepository;
+import org.springframework.security.oauth2.client.web.server.ServerOAuth2AuthorizedClientRepository;
+import org.springframework.session.Session;
+import org.springframework.session.security.SpringSessionBackedReactiveSessionRegistry;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+
+/**
+ * Auto-configuration of Spring Security for sessions that are stored in the cluster. It
+ * runs before Spring Boot defines its in-memory authorized client service, so that any
+ * service that the conditions find belongs to the application.
+ */
+@AutoConfiguration(afterName = "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration", beforeName = {
+		"org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
+		"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
+@ConditionalOnClass({ Session.class, SessionRegistry.class })
+final class ClusterSessionSecurityAutoConfiguration {
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@ConditionalOnBean(ClusterSessionRepository.class)
+	static final class ServletConfiguration {
+
+		@Bean("submarine.sessionRegistry")
+		@ConditionalOnMissingBean(SessionRegistry.class)
+		SpringSessionBackedSessionRegistry<Session> sessionRegistry(ClusterSessionRepository sessions) {
+			return new SpringSessionBackedSessionRegistry<>(sessions);
+		}
+
+		@Bean("submarine.samlCookieCheck")
+		@ConditionalOnClass(name = SamlCookieCheck.FILTER)
+		SamlCookieCheck samlCookieCheck(ConfigurableListableBeanFactory beans) {
+			return new SamlCookieCheck(beans);
+		}
+
+		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(OAuth2AuthorizedClient.class)
+		@ConditionalOnMissingBean({ OAuth2AuthorizedClientService.class, OAuth2AuthorizedClientRepository.class })
+		static final class OAuth2Configuration {
+
+			@Bean("submarine.authorizedClientRepository")
+			OAuth2AuthorizedClientRepository authorizedClientRepository(
+					ObjectProvider<ClientRegistrationRepository> registrations,
+					ObjectProvider<OAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+			}
+
+			@Bean("submarine.lockedRefreshPostProcessor")
+			static LockedRefreshPostProcessor lockedRefreshPostProcessor() {
+				return new LockedRefreshPostProcessor();
+			}
+
+			@Bean("submarine.authorizedClientServiceCheck")
+			AuthorizedClientServiceCheck authorizedClientServiceCheck(ConfigurableListableBeanFactory beans) {
+				return new AuthorizedClientServiceCheck(beans, OAuth2AuthorizedClientService.class);
+			}
+
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	@ConditionalOnBean(ReactiveClusterSessionRepository.class)
+	static final class ReactiveConfiguration {
+
+		@Bean("submarine.reactiveSessionRegistry")
+		@ConditionalOnMissingBean(ReactiveSessionRegistry.class)
+		SpringSessionBackedReactiveSessionRegistry<Session> sessionRegistry(ReactiveClusterSessionRepository sessions) {
+			return new SpringSessionBackedReactiveSessionRegistry<>(sessions, sessions);
+		}
+
+		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(OAuth2AuthorizedClient.class)
+		@ConditionalOnMissingBean({ ReactiveOAuth2AuthorizedClientService.class,
+				ServerOAuth2AuthorizedClientRepository.class })
+		static final class OAuth2Configuration {
+
+			@Bean("submarine.reactiveAuthorizedClientRepository")
+			ServerOAuth2AuthorizedClientRepository authorizedClientRepository(
+					ObjectProvider<ReactiveClientRegistrationRepository> registrations,
+					ObjectProvider<ReactiveOAuth2AuthorizedClientService> service, StoredAttributes cluster) {
+				return new WebSessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+			}
+
+			@Bean("submarine.lockedRefreshPostProcessor")
+			static LockedRefreshPostProcessor lockedRefreshPostProcessor() {
+				return new LockedRefreshPostProcessor();
+			}
+
+			@Bean("submarine.reactiveAuthorizedClientServiceCheck")
+			AuthorizedClientServiceCheck authorizedClientServiceCheck(ConfigurableListableBeanFactory beans) {
+				return new AuthorizedClientServiceCheck(beans, ReactiveOAuth2AuthorizedClientService.class);
+			}
+
+		}
+
+	}
+
+}

@@ -1,0 +1,68 @@
+package io.submarine.cluster.internal.integration.session;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Adapts the beans that configure the format of Spring Session's JDBC and Redis stores.
+ */
+final class ApplicationFormat implements AttributeFormat {
+
+	static final String CONVERSION_SERVICE = "springSessionConversionService";
+
+	static final String REDIS_SERIALIZER = "springSessionDefaultRedisSerializer";
+
+	private final Function<Object, @Nullable Object> writer;
+
+	private final Function<Object, @Nullable Object> reader;
+
+	private ApplicationFormat(Function<Object, @Nullable Object> writer, Function<Object, @Nullable Object> reader) {
+		this.writer = writer;
+		this.reader = reader;
+	}
+
+	static AttributeFormat of(ConversionService service) {
+		TypeDescriptor object = TypeDescriptor.valueOf(Object.class);
+		TypeDescriptor binary = TypeDescriptor.valueOf(byte[].class);
+		return new ApplicationFormat((value) -> service.convert(value, object, binary),
+				(bytes) -> service.convert(bytes, binary, object));
+	}
+
+	/** Uses reflection, because the library does not depend on Spring Data Redis. */
+	static AttributeFormat ofRedisSerializer(Object serializer) {
+		return new ApplicationFormat(method(serializer, "serialize", Object.class),
+				method(serializer, "deserialize", byte[].class));
+	}
+
+	private static Function<Object, @Nullable Object> method(Object serializer, String name, Class<?> parameter) {
+		Method method = ReflectionUtils.findMethod(serializer.getClass(), name, parameter);
+		if (method == null) {
+			throw new IllegalStateException(
+					"Cannot serialize HTTP sessions with the bean '%s', because its type %s is not a RedisSerializer. Change or remove the bean."
+						.formatted(REDIS_SERIALIZER, serializer.getClass().getName()));
+		}
+		ReflectionUtils.makeAccessible(method);
+		return (argument) -> ReflectionUtils.invokeMethod(method, serializer, argument);
+	}
+
+	@Override
+	public byte[] write(Object value) {
+		byte[] bytes = (byte[]) Objects.requireNonNull(this.writer.apply(value));
+		// A JSON mapper, for example, writes many types that it refuses to read.
+		read(bytes);
+		return bytes;
+	}
+
+	@Override
+	public @Nullable Object read(byte[] bytes) {
+		return this.reader.apply(bytes);
+	}
+
+}

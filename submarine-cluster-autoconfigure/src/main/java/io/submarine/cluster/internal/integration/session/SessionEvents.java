@@ -1,0 +1,96 @@
+package io.submarine.cluster.internal.integration.session;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.topic.TopicListener;
+import io.submarine.cluster.topic.TopicSubscription;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.session.Session;
+import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionDeletedEvent;
+import org.springframework.session.events.SessionExpiredEvent;
+
+/**
+ * Publishes Spring Session's events in this application context, for the sessions of all
+ * instances. Listeners are called one at a time on a dedicated thread.
+ */
+final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
+
+	/** Starts before the web server, and stops after it. */
+	private static final int PHASE = DEFAULT_PHASE - 3072;
+
+	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(SessionEvents.class));
+
+	private final SessionStore store;
+
+	private final Object repository;
+
+	private final ApplicationEventPublisher publisher;
+
+	private volatile @Nullable TopicSubscription subscription;
+
+	SessionEvents(SessionStore store, Object repository, ApplicationEventPublisher publisher) {
+		this.store = store;
+		this.repository = repository;
+		this.publisher = publisher;
+	}
+
+	@Override
+	public void onMessage(ByteString message) {
+		HttpSessionEvent kind = HttpSessionEvent.kindOf(message);
+		if (kind != null) {
+			this.store.decode(HttpSessionEvent.sessionOf(message)).ifPresent((record) -> publish(kind, record));
+		}
+	}
+
+	private void publish(HttpSessionEvent kind, SessionRecord record) {
+		// The version is unknown. If a listener saves the session, the comparison fails,
+		// and the changes are applied to the current entry if there is one.
+		Session session = this.store.copyOf(new StoredSession(record, Long.MAX_VALUE, false));
+		AbstractSessionEvent event = switch (kind) {
+			case CREATED -> new SessionCreatedEvent(this.repository, session);
+			case DELETED -> new SessionDeletedEvent(this.repository, session);
+			case EXPIRED -> new SessionExpiredEvent(this.repository, session);
+		};
+		this.publisher.publishEvent(event);
+	}
+
+	@Override
+	public void onGap() {
+		this.log
+			.warn("This instance may have missed session events because it was disconnected, its listeners are too slow, or the cluster's data was replaced. "
+					+ "Your listeners may not have released the resources of deleted sessions. "
+					+ "If the data was replaced by a restore, a recovery or a takeover that may have lost writes, all users have been logged out.");
+	}
+
+	@Override
+	public void start() {
+		this.subscription = this.store.subscribe(this);
+	}
+
+	@Override
+	public void stop() {
+		TopicSubscription current = this.subscription;
+		this.subscription = null;
+		if (current != null) {
+			current.close();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.subscription != null;
+	}
+
+	@Override
+	public int getPhase() {
+		return PHASE;
+	}
+
+}

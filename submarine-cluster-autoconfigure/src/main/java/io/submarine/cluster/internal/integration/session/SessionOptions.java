@@ -1,0 +1,21 @@
+package io.submarine.cluster.internal.integration.session;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.session.FlushMode;
+import org.springframework.session.IndexResolver;
+import org.springframework.session.SaveMode;
+import org.springframework.session.Session;
+
+/**
+ * The options that an application can keep from another Spring Session store.
+ *
+ * @param saveMode determines which attributes are saved
+ * @param flushMode determines when the session of a servlet application is saved
+ * @param indexResolver the application's rule for finding the user name, if it has one
+ */
+record SessionOptions(SaveMode saveMode, FlushMode flushMode, @Nullable IndexResolver<Session> indexResolver) {
+
+	static final SessionOptions DEFAULTS = new SessionOptions(SaveMode.ON_SET_ATTRIBUTE, FlushMode.ON_SAVE, null);
+
+}

@@ -1,0 +1,594 @@
+package io.submarine.cluster.internal.integration.session;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.protocol.Compare;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.store.TransientEntries;
+import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.topic.Topics;
+import io.submarine.cluster.session.SessionUnavailableException;
+import io.submarine.cluster.topic.TopicListener;
+import io.submarine.cluster.topic.TopicSubscription;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.util.Assert;
+
+/**
+ * Reads and writes sessions as transient entries. A session with a principal also has an
+ * empty index entry, which is written in the same transaction and has the same time to
+ * live.
+ * <p>
+ * This class is thread-safe and never blocks. Its futures can complete on engine threads,
+ * which must not run application code. Attributes are therefore deserialized only when
+ * the caller accesses them.
+ */
+final class SessionStore {
+
+	private static final Logger logger = Loggers.get(SessionStore.class);
+
+	private static final String READ = "Reading an HTTP session";
+
+	private static final String SAVE = "Saving an HTTP session";
+
+	private static final int MAX_RETRY_DELAY_NANOS = 4_000_000;
+
+	/**
+	 * The highest possible limit for a value. Larger sessions can be rejected for other
+	 * reasons, such as the size of a message.
+	 */
+	private static final int HIGHEST_VALUE_LIMIT = 1 << 20;
+
+	/**
+	 * The number of requests that one search by user has in flight, so that a user with
+	 * thousands of sessions cannot exhaust the reads of this instance.
+	 */
+	private static final int SEARCH_BATCH = 32;
+
+	/** The number of revoked sessions that are kept for each user. */
+	private static final int MAX_REVOKED = 10;
+
+	private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+	private final RateLimitedLog failureLog = new RateLimitedLog(logger);
+
+	private final RateLimitedLog renewalLog = new RateLimitedLog(logger);
+
+	private final RateLimitedLog formatLog = new RateLimitedLog(logger);
+
+	private final LongAdder unreadable = new LongAdder();
+
+	private final LongAdder failures = new LongAdder();
+
+	/** The IDs of the sessions whose renewal is in flight. */
+	private final Set<String> renewing = ConcurrentHashMap.newKeySet();
+
+	/** For each session ID, the last of the saves that are waiting after a conflict. */
+	private final Map<String, CompletableFuture<?>> retries = new ConcurrentHashMap<>();
+
+	private final TransientEntries entries;
+
+	private final Topics topics;
+
+	private final Settings settings;
+
+	private final Clock clock;
+
+	private final String sessionPrefix;
+
+	private final String indexPrefix;
+
+	SessionStore(TransientEntries entries, Topics topics, Settings settings, Clock clock) {
+		this.entries = entries;
+		this.topics = topics;
+		this.settings = settings;
+		this.clock = clock;
+		String namespace = TransientEntries.segment(settings.namespace());
+		this.sessionPrefix = Keys.HTTP_SESSIONS + namespace + "/";
+		this.indexPrefix = Keys.PRINCIPALS + namespace + "/";
+	}
+
+	ClusterSession create() {
+		Instant now = this.clock.instant();
+		return copyOf(new StoredSession(
+				new SessionRecord(this.settings.ids().generate(), now, now, this.settings.timeout(), null, Map.of()), 0,
+				false));
+	}
+
+	/** Returns a copy that deserializes its attributes when they are accessed. */
+	ClusterSession copyOf(StoredSession stored) {
+		return new ClusterSession(stored, this.settings, this.clock);
+	}
+
+	/**
+	 * Returns a copy of a session, unless it has expired but has not been removed yet.
+	 */
+	Optional<ClusterSession> open(StoredSession stored) {
+		return Optional.of(copyOf(stored)).filter((session) -> !session.isExpired());
+	}
+
+	SessionOptions options() {
+		return this.settings.options();
+	}
+
+	Map<String, Session> openAll(List<StoredSession> found) {
+		Map<String, Session> sessions = new HashMap<>();
+		found.forEach((stored) -> open(stored).ifPresent((session) -> sessions.put(session.getId(), session)));
+		return sessions;
+	}
+
+	CompletableFuture<Optional<StoredSession>> find(@Nullable String id) {
+		if (id == null) {
+			return CompletableFuture.completedFuture(Optional.empty());
+		}
+		String key = key(id);
+		return read(key).exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
+	}
+
+	private CompletableFuture<Optional<StoredSession>> read(String key) {
+		return this.entries.get(READ, key, timeout())
+			.thenApply((found) -> found.flatMap((entry) -> decode(entry, false)));
+	}
+
+	/**
+	 * Falls back to the copy on one server. That copy cannot prove that a session does
+	 * not exist, because the session may have been created or renewed elsewhere.
+	 * Likewise, a user may have logged in to a session that is anonymous in the copy.
+	 */
+	private CompletableFuture<Optional<StoredSession>> readLocally(String key, RuntimeException failure) {
+		if (this.settings.maxStaleness().isZero()) {
+			throw failure;
+		}
+		return this.entries.getLocal(READ, key, timeout()).handle((reply, localFailure) -> {
+			if (localFailure != null || !reply.getGet().hasEntry()
+					|| reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
+				throw failure;
+			}
+			return Optional.of(decode(reply.getGet().getEntry(), true).filter(
+					(stored) -> stored.record().principal() != null && !stored.record().isExpired(this.clock.instant()))
+				.orElseThrow(() -> failure));
+		});
+	}
+
+	private Optional<StoredSession> decode(Entry entry, boolean stale) {
+		return decode(entry.getValue()).map((record) -> new StoredSession(record, entry.getVersion(), stale));
+	}
+
+	Optional<SessionRecord> decode(ByteString value) {
+		try {
+			return Optional.of(SessionRecord.decode(value));
+		}
+		catch (IOException ex) {
+			this.unreadable.increment();
+			this.formatLog.warn("An HTTP session is corrupt or was written by a newer release of Submarine Cluster. "
+					+ "This instance treats the session as absent, so its user has to log in again. Cause: " + ex);
+			return Optional.empty();
+		}
+	}
+
+	CompletableFuture<List<StoredSession>> findByIndex(@Nullable String index, @Nullable String principal) {
+		if (index == null || principal == null || !SessionChanges.PRINCIPAL_INDEXES.contains(index)) {
+			return CompletableFuture.completedFuture(List.of());
+		}
+		String prefix = indexPrefix(principal);
+		return this.entries.list("Listing the HTTP sessions of a user", prefix, timeout()).thenCompose((listed) -> {
+			List<String> keys = listed.stream()
+				.map((entry) -> this.sessionPrefix + entry.getKey().substring(prefix.length()))
+				.toList();
+			return readAll(keys);
+		})
+			.thenCompose((found) -> trimRevoked(
+					found.stream().filter((stored) -> principal.equals(stored.record().principal())).toList()));
+	}
+
+	private CompletableFuture<List<StoredSession>> readAll(List<String> keys) {
+		CompletableFuture<List<StoredSession>> result = CompletableFuture.completedFuture(new ArrayList<>());
+		for (int start = 0; start < keys.size(); start += SEARCH_BATCH) {
+			List<String> batch = keys.subList(start, Math.min(keys.size(), start + SEARCH_BATCH));
+			result = result.thenCompose((found) -> {
+				List<CompletableFuture<Optional<StoredSession>>> reads = batch.stream().map(this::read).toList();
+				return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new)).thenApply((done) -> {
+					reads.forEach((read) -> read.join().ifPresent(found::add));
+					return found;
+				});
+			});
+		}
+		return result;
+	}
+
+	/**
+	 * Deletes the older revoked sessions of a user, and returns the remaining sessions.
+	 * With {@code maximumSessions}, every login searches the sessions of its user, so
+	 * replaced sessions cannot accumulate. The latest ones are kept, because Spring
+	 * Security needs them to notify their browsers and to delete the remember-me cookies.
+	 */
+	private CompletableFuture<List<StoredSession>> trimRevoked(List<StoredSession> sessions) {
+		List<StoredSession> excess = sessions.stream()
+			.filter((stored) -> stored.record().isRevoked())
+			.sorted(Comparator.comparing((StoredSession stored) -> stored.record().accessed()).reversed())
+			.skip(MAX_REVOKED)
+			.limit(SEARCH_BATCH)
+			.toList();
+		return CompletableFuture
+			.allOf(excess.stream()
+				.map((stored) -> remove(stored.record(),
+						TransientEntries.versionIs(key(stored.record().id()), stored.version()),
+						HttpSessionEvent.EXPIRED))
+				.toArray(CompletableFuture<?>[]::new))
+			.thenApply((done) -> sessions.stream().filter((stored) -> !excess.contains(stored)).toList());
+	}
+
+	CompletableFuture<?> save(Session session) {
+		if (!(session instanceof ClusterSession own)) {
+			throw new IllegalArgumentException(
+					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
+						.formatted(session.getClass().getName()));
+		}
+		return own.enqueue(() -> saveChanges(own), this.entries.sessionCallbacks());
+	}
+
+	private CompletableFuture<?> saveChanges(ClusterSession session) {
+		StoredSession stored = session.stored();
+		SessionChanges changes = session.changes();
+		if (stored.isNew() || !changes.isEmpty() || changes.isBackdatedToExpire(this.clock.instant())) {
+			return write(stored, changes)
+				.exceptionallyCompose((failure) -> revokeIfFull(stored, changes, unwrap(failure)))
+				.thenAccept((result) -> session.markSaved(changes, result));
+		}
+		if (changes.isRenewalDue() && !stored.stale()) {
+			session.markSaved(changes, stored);
+			renew(stored, changes);
+		}
+		return DONE;
+	}
+
+	/**
+	 * Deletes a revoked session if it or its quota has no room for the attribute that
+	 * marks the revocation.
+	 */
+	private CompletableFuture<StoredSession> revokeIfFull(StoredSession stored, SessionChanges changes,
+			RuntimeException failure) {
+		boolean full = failure instanceof IllegalArgumentException || (failure instanceof NotAppliedException rejection
+				&& rejection.reason() == NotAppliedException.Reason.STORE_FULL);
+		if (!full || !changes.isRevocation()) {
+			throw failure;
+		}
+		return delete(stored.record()).thenApply((done) -> stored);
+	}
+
+	private void renew(StoredSession stored, SessionChanges changes) {
+		String id = stored.record().id();
+		if (this.renewing.add(id)) {
+			var unused = DONE.thenCompose((done) -> write(stored, changes)).whenComplete((result, failure) -> {
+				this.renewing.remove(id);
+				if (failure != null) {
+					this.renewalLog.warn(
+							"Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: "
+									+ unwrap(failure).getMessage());
+				}
+			});
+		}
+	}
+
+	private CompletableFuture<StoredSession> write(StoredSession stored, SessionChanges changes) {
+		long deadline = this.clock.nanoTime() + timeout().toNanos();
+		return commit(stored, changes).thenCompose((result) -> result.map(CompletableFuture::completedFuture)
+			.orElseGet(() -> retryInTurn(stored, changes, deadline)));
+	}
+
+	/**
+	 * Lets this instance's retries for one session take turns. Otherwise, all but one of
+	 * them would fail again in every round.
+	 */
+	private CompletableFuture<StoredSession> retryInTurn(StoredSession stored, SessionChanges changes, long deadline) {
+		String id = stored.record().id();
+		CompletableFuture<Boolean> finished = new CompletableFuture<>();
+		CompletableFuture<?> previous = this.retries.put(id, finished);
+		return ((previous != null) ? previous : DONE).thenCompose((done) -> retry(stored, changes, deadline))
+			.whenComplete((result, failure) -> {
+				this.retries.remove(id, finished);
+				finished.complete(true);
+			});
+	}
+
+	private CompletableFuture<StoredSession> retry(StoredSession stored, SessionChanges changes, long deadline) {
+		// The random delay prevents the instance closest to the leader from always
+		// winning.
+		CompletableFuture<Boolean> delay = new CompletableFuture<>();
+		this.entries.scheduler()
+			.schedule(() -> delay.complete(true),
+					Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)), this.entries.steps());
+		return delay.thenCompose((done) -> {
+			if (this.clock.nanoTime() - deadline > 0) {
+				throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
+						"%s failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
+							.formatted(SAVE, timeout().toMillis()),
+						null);
+			}
+			return read(key(stored.record().id()));
+		}).thenCompose((current) -> {
+			if (current.isPresent()) {
+				return changes.belongsToEndedLogin(current.get().record())
+						? CompletableFuture.completedFuture(Optional.of(stored)) : commit(current.get(), changes);
+			}
+			if (changes.isLogout() || changes.isRevocation()) {
+				return deleteRenamed(stored.record()).thenApply((done) -> Optional.of(stored));
+			}
+			// A login does not depend on the anonymous session in which it started. That
+			// session may have been evicted, or replaced by a double click on the login
+			// button.
+			return changes.isLogin(stored.record())
+					? commit(new StoredSession(changes.before().recreated(this.clock.instant()), 0, false), changes)
+					: CompletableFuture.completedFuture(Optional.of(stored));
+		})
+			.thenCompose((result) -> result.map(CompletableFuture::completedFuture)
+				.orElseGet(() -> retry(stored, changes, deadline)));
+	}
+
+	/**
+	 * Applies changes to one version of a session. The result is empty if the session has
+	 * been changed or deleted since that version.
+	 */
+	private CompletableFuture<Optional<StoredSession>> commit(StoredSession current, SessionChanges changes) {
+		SessionRecord before = current.record();
+		SessionRecord after = changes.applyTo(before);
+		Instant now = this.clock.instant();
+		if (after.isExpired(now) || changes.isBackdatedToExpire(now)) {
+			return current.isNew() ? CompletableFuture.completedFuture(Optional.of(current))
+					: remove(before, TransientEntries.versionIs(key(before.id()), current.version()),
+							HttpSessionEvent.EXPIRED)
+						.thenApply((removed) -> removed ? Optional.of(current) : Optional.empty());
+		}
+		// A logout that keeps the session must not wait behind a flood of anonymous
+		// writes.
+		Quota window = (before.principal() != null) ? Quota.SESSIONS : quota(after);
+		return this.entries.commit(SAVE, window, replacement(current, after, after.timeToLive(now)), timeout())
+			.handle((result, failure) -> {
+				if (failure != null) {
+					throw explain(unwrap(failure), after);
+				}
+				if (current.isNew()) {
+					Assert.state(result.getSucceeded(),
+							"Cannot save a new HTTP session because its ID is in use. Either an earlier save "
+									+ "with an unknown outcome was applied, or the SessionIdGenerator has generated the same ID twice.");
+					publish(HttpSessionEvent.CREATED, after);
+				}
+				return result.getSucceeded()
+						? Optional.of(new StoredSession(after, result.getResults(0).getPut().getVersion(), false))
+						: Optional.empty();
+			});
+	}
+
+	private Transaction replacement(StoredSession current, SessionRecord after, Duration timeToLive) {
+		SessionRecord before = current.record();
+		String key = key(after.id());
+		String index = indexKey(after);
+		ByteString value = after.encode();
+		String owner = owner(after, value.size(), current.isNew());
+		// Nobody can use a revoked session, so a full quota evicts it before idle
+		// sessions.
+		Duration idle = after.isRevoked() ? TransientEntries.MAX_TTL
+				: Duration.between(after.accessed(), this.clock.instant());
+		boolean moves = !current.isNew() && !before.id().equals(after.id());
+		Transaction.Builder transaction = Transaction.newBuilder()
+			.addCompare(TransientEntries.versionIs(key, moves ? 0 : current.version()))
+			.addSuccess(TransientEntries.charge(TransientEntries.put(key, value, quota(after), timeToLive), owner, idle,
+					0));
+		if (index != null) {
+			transaction.addSuccess(TransientEntries
+				.charge(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive), owner, idle, 0));
+		}
+		if (moves) {
+			transaction.addCompare(TransientEntries.versionIs(key(before.id()), current.version()))
+				.addSuccess(TransientEntries.delete(key(before.id())));
+		}
+		String previousIndex = indexKey(before);
+		if (previousIndex != null && !previousIndex.equals(index)) {
+			transaction.addSuccess(TransientEntries.delete(previousIndex));
+		}
+		return transaction.build();
+	}
+
+	/**
+	 * Reports an oversized session as a mistake of the application instead of an outage.
+	 */
+	private static RuntimeException explain(RuntimeException failure, SessionRecord session) {
+		if (failure instanceof NotAppliedException rejection
+				&& (rejection.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED
+						|| session.encode().size() > HIGHEST_VALUE_LIMIT)
+				&& !session.attributes().isEmpty()) {
+			Map.Entry<String, ByteString> largest = Collections.max(session.attributes().entrySet(),
+					Comparator.comparingInt((attribute) -> attribute.getValue().size()));
+			return new IllegalArgumentException(
+					("The HTTP session is too large and was not saved. Its largest attribute is '%s', with %s bytes. "
+							+ "Store less data in the session, or increase submarine.cluster.metadata.max-value-size. Cause: %s")
+						.formatted(largest.getKey(), largest.getValue().size(), failure.getMessage()),
+					failure);
+		}
+		return failure;
+	}
+
+	/**
+	 * Deletes a session in whichever version it has, so that nobody can prevent a logout
+	 * by continuously changing the session. If the principal changes at that moment, its
+	 * index entry remains until it expires, and {@link #findByIndex} ignores the entry.
+	 * @return whether the ID existed
+	 */
+	CompletableFuture<Boolean> delete(@Nullable String id) {
+		if (id == null) {
+			return CompletableFuture.completedFuture(false);
+		}
+		String key = key(id);
+		Compare exists = TransientEntries.versionIs(key, 0).toBuilder().setRelation(Compare.Relation.NOT_EQUAL).build();
+		return this.entries.get(READ, key, timeout()).thenCompose((found) -> {
+			if (found.isEmpty()) {
+				return CompletableFuture.completedFuture(false);
+			}
+			SessionRecord session = decode(found.get().getValue())
+				.orElseGet(() -> new SessionRecord(id, Instant.EPOCH, Instant.EPOCH, Duration.ZERO, null, Map.of()));
+			return remove(session, exists, HttpSessionEvent.DELETED)
+				.thenCompose((removed) -> (removed ? DONE : deleteRenamed(session)).thenApply((done) -> true));
+		});
+	}
+
+	/** Deletes a loaded session, even if a parallel request has since changed its ID. */
+	CompletableFuture<?> delete(SessionRecord session) {
+		return delete(session.id())
+			.thenCompose((existed) -> (existed ? DONE : deleteRenamed(session)).thenApply((done) -> true));
+	}
+
+	/** Recognizes a session under another ID by its user and its creation time. */
+	private CompletableFuture<?> deleteRenamed(SessionRecord session) {
+		return findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), session.principal())
+			.thenCompose((found) -> CompletableFuture.allOf(found.stream()
+				.map(StoredSession::record)
+				.filter((other) -> other.created().equals(session.created()))
+				.map(this::delete)
+				.toArray(CompletableFuture<?>[]::new)));
+	}
+
+	private CompletableFuture<Boolean> remove(SessionRecord session, Compare condition, HttpSessionEvent event) {
+		Transaction.Builder transaction = Transaction.newBuilder()
+			.addCompare(condition)
+			.addSuccess(TransientEntries.delete(key(session.id())));
+		String index = indexKey(session);
+		if (index != null) {
+			transaction.addSuccess(TransientEntries.delete(index));
+		}
+		return this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), timeout())
+			.thenApply((result) -> {
+				if (result.getSucceeded()) {
+					publish(event, session);
+				}
+				return result.getSucceeded();
+			});
+	}
+
+	private void publish(HttpSessionEvent kind, SessionRecord session) {
+		ByteString message = kind.message(session.encode());
+		if (message.size() > this.topics.maxMessageBytes()) {
+			this.formatLog.warn(
+					"A session event is published without the session's attributes, because they exceed a quarter of submarine.cluster.topics.buffer-size.");
+			message = kind.message(session.withoutAttributes().encode());
+		}
+		try {
+			this.topics.publishBytes(HttpSessionEvent.topic(this.sessionPrefix),
+					HttpSessionEvent.destination(quota(session), owner(session, message.size(), false)), message);
+		}
+		catch (NotAppliedException ex) {
+			// The change has been applied, so the caller must not see a failure.
+			this.failureLog.warn("A session event was lost. Cause: " + ex.getMessage());
+		}
+	}
+
+	/** Reads a session without falling back to a copy that may be outdated. */
+	CompletableFuture<Optional<StoredSession>> findLatest(String id) {
+		return read(key(id));
+	}
+
+	/** Saves a session unless another caller has changed it since it was loaded. */
+	CompletableFuture<Boolean> saveIfLatest(ClusterSession session) {
+		return commit(session.stored(), session.changes()).thenApply(Optional::isPresent);
+	}
+
+	TopicSubscription subscribe(TopicListener<ByteString> listener) {
+		return this.topics.subscribeBytes(HttpSessionEvent.topic(this.sessionPrefix), listener);
+	}
+
+	/**
+	 * Converts a failure to the exception that a repository reports, and logs an outage.
+	 */
+	RuntimeException translate(Throwable failure) {
+		RuntimeException cause = unwrap(failure);
+		if (cause instanceof ClusterException outage) {
+			this.failures.increment();
+			this.failureLog.warn("HTTP sessions are unavailable, so the affected requests receive status 503. Cause: "
+					+ outage.getMessage());
+			return new SessionUnavailableException(UnavailableResponse.TEXT, outage);
+		}
+		return cause;
+	}
+
+	private static RuntimeException unwrap(Throwable failure) {
+		Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+		return (cause instanceof RuntimeException runtime) ? runtime : new CompletionException(cause);
+	}
+
+	long unreadable() {
+		return this.unreadable.sum() + this.settings.serializer().unreadable();
+	}
+
+	long failures() {
+		return this.failures.sum();
+	}
+
+	private Duration timeout() {
+		return this.entries.operationTimeout();
+	}
+
+	private String key(String id) {
+		return this.sessionPrefix + TransientEntries.hash(id);
+	}
+
+	private String indexPrefix(String principal) {
+		return this.indexPrefix + TransientEntries.hash(principal) + "/";
+	}
+
+	private @Nullable String indexKey(SessionRecord session) {
+		String principal = session.principal();
+		return (principal != null) ? indexPrefix(principal) + TransientEntries.hash(session.id()) : null;
+	}
+
+	/**
+	 * Returns the party that is charged for a session. Anonymous visitors cannot be told
+	 * apart, so their sessions are grouped by size, in powers of two, and by whether they
+	 * have been saved again. A flood then displaces only sessions that resemble its own.
+	 */
+	private static String owner(SessionRecord session, int bytes, boolean isNew) {
+		String principal = session.principal();
+		return (principal != null) ? TransientEntries.hash(principal)
+				: (isNew ? "n" : "u") + Integer.highestOneBit(bytes);
+	}
+
+	private static Quota quota(SessionRecord session) {
+		return (session.principal() != null) ? Quota.SESSIONS : Quota.ANONYMOUS_SESSIONS;
+	}
+
+	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
+			AttributeSerializer serializer, SessionOptions options) {
+
+		Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
+				AttributeSerializer serializer) {
+			this(namespace, timeout, maxStaleness, ids, serializer, SessionOptions.DEFAULTS);
+		}
+
+	}
+
+}

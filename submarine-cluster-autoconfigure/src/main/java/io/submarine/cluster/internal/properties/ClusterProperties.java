@@ -1,0 +1,377 @@
+package io.submarine.cluster.internal.properties;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import io.submarine.cluster.ClusterStartException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Configuration properties for a cluster. The integrations declare their properties in
+ * separate records. Advanced settings that have no property are in
+ * {@code ClusterOptions}.
+ *
+ * @param enabled Whether this instance takes part in the cluster.
+ * @param role Role of this instance. With a server list, 'auto' makes the instance a
+ * server if exactly one listed address belongs to this machine, and a client otherwise.
+ * With 'server', startup fails if the instance is not one of the listed servers. In database mode, both 'auto' and 'server' allow the instance to become a
+ * server. With 'client', the instance is always a client and stores no data.
+ * @param self Address at which other instances reach this instance. With a server list,
+ * it selects which of the listed servers this instance is, and is required if several or
+ * none of the listed addresses belong to this machine. In database mode, it defaults to
+ * an address of this machine, and the port defaults
+ * to the first free port from 6060.
+ * @param serverCount Target number of servers in database mode. If there
+ * are fewer instances, all of them are servers. Additional instances are standbys. The
+ * value configured on the Raft leader applies to the whole cluster.
+ * @param zone Name of the machine or availability zone in which this instance runs. In database mode, the cluster prefers instances in different zones when
+ * it promotes standbys to servers.
+ * @param bindAddress Host name or IP address, optionally followed by a port, on which
+ * this server listens. With a server list, defaults to this server's listed address. In database mode, defaults to all network interfaces. Specify a port only
+ * if the port in 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a
+ * different port, as with Docker's published ports.
+ * @param dataDir Directory in which this server stores its data. It must not be shared
+ * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
+ * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
+ * cluster restores its initial data. Ignored if any listed server already has data. In database mode, it applies only
+ * to the first bootstrap. The workbench cluster does not inherit this property.
+ * @param environment Name of the deployment environment, such as 'production'. Instances
+ * with different environment names do not connect to each other. A server records the
+ * name in its data directory and does not start if the name changes. In database mode,
+ * each environment is a separate cluster with separate data.
+ * @param untestedJraftVersion Untested JRaft version that you accept at your own risk. A
+ * server does not start with an untested version of JRaft on the class path unless this
+ * property is set to that version.
+ * @param minFreeDisk Minimum free disk space that a server needs in addition to the space
+ * for a snapshot. Below this value, the server transfers Raft leadership to another
+ * server. Below half of this value, the server rejects writes.
+ * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
+ * leader after this time, the application fails to start. Set to 0 to start without
+ * waiting. In database mode, a server or standby always waits for up to twice the
+ * heartbeat timeout plus the duration of a takeover, but that wait does not cause startup to
+ * fail.
+ * @param startupTimeout Maximum time for which calls wait for the cluster while the
+ * application is starting, for example in a PostConstruct method or an application
+ * runner. The time is measured from the first such call. In database mode, the time that a takeover can take is
+ * added. Set to 0 to use only the operation timeout.
+ * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
+ * reads still succeed but may return stale data. With 'refuse', all operations are
+ * rejected.
+ * @param operationTimeout Default timeout for a cluster operation, such as a read or a
+ * write.
+ * @param electionTimeout Time without contact with the Raft leader after which a server
+ * starts a leader election. Use the same value on all servers.
+ * @param stallTimeout Maximum time for which the disk or an internal thread of a server
+ * may be unresponsive. After this time, the server closes the cluster port and restarts
+ * within the running application, unless the other servers cannot work without its disk.
+ * Defaults to 5 seconds or seven times the election timeout, whichever is longer.
+ * @param heartbeatInterval Interval at which this instance sends heartbeats to the
+ * cluster. Defaults to one third of the heartbeat timeout.
+ * @param heartbeatTimeout Time without a heartbeat after which the cluster removes a
+ * member and releases its locks. If you set the heartbeat interval, the timeout should be
+ * at least three times as long.
+ * @param database Settings for database mode.
+ * @param member Identity and address with which a client registers as a member.
+ * @param feed Retention limits of the change feed.
+ * @param server Resource limits of a server.
+ * @param events Settings for cluster events.
+ * @param topics Settings for topics, which deliver messages without storing them.
+ * @param jobs Settings for scheduled jobs that run on only one instance.
+ * @param metadata Limits of the key-value store.
+ * @param retryQueue Settings for the retry queue, which holds submitted changes until
+ * they are committed.
+ * @param sessions Size limits for HTTP sessions.
+ * @param rateLimits Size limit for the buckets of rate limits.
+ * @param security Authentication between instances.
+ */
+@ConfigurationProperties(ClusterProperties.PREFIX)
+public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
+		@DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress, @Nullable Path dataDir,
+		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
+		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
+		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
+		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
+		@Nullable Duration stallTimeout, @Nullable Duration heartbeatInterval,
+		@DefaultValue("9s") Duration heartbeatTimeout,
+		@DefaultValue Database database, @DefaultValue Member member,
+		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Jobs jobs,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
+		@DefaultValue Security security) {
+
+	public static final String PREFIX = "submarine.cluster";
+
+	public ClusterProperties {
+		self = StringUtils.hasText(self) ? self : null;
+		zone = StringUtils.hasText(zone) ? zone : null;
+		environment = StringUtils.hasText(environment) ? environment : null;
+	}
+
+	public Duration effectiveHeartbeatInterval() {
+		return (this.heartbeatInterval != null) ? this.heartbeatInterval : this.heartbeatTimeout.dividedBy(3);
+	}
+
+	public enum Role {
+
+		AUTO, SERVER, CLIENT
+
+	}
+
+	public enum OnQuorumLoss {
+
+		DEGRADE, REFUSE
+
+	}
+
+	/**
+	 * Settings for database mode.
+	 *
+	 * @param lease Time for which the cluster keeps working without its database in
+	 * database mode. After a majority of the servers has crashed, their replacements wait
+	 * for this time plus two thirds of the heartbeat timeout. Must be between 3 seconds
+	 * and 1 hour.
+	 * @param initializeSchema Whether a server or standby creates missing tables at
+	 * startup in database mode. Use 'never' if your migrations create the tables.
+	 */
+	public record Database(@DefaultValue("30s") Duration lease, @DefaultValue("always") InitializeSchema initializeSchema) {
+
+		public enum InitializeSchema {
+
+			ALWAYS, NEVER
+
+		}
+
+	}
+
+	/**
+	 * Identity and address with which a client registers as a member.
+	 *
+	 * @param id Member ID with which this instance registers if it is a client. By
+	 * default, a new ID is generated at each startup.
+	 * @param host Host at which other instances can reach this instance if it is a
+	 * client. Defaults to the address to which the web server is bound or, if there is
+	 * none, to the local address that this machine uses to reach the cluster.
+	 * @param port Port at which other instances can reach this instance if it is a
+	 * client. Defaults to the port of the web server.
+	 */
+	public record Member(@Nullable String id, @Nullable String host, @Nullable Integer port) {
+
+		public Member {
+			id = StringUtils.hasText(id) ? id : null;
+			host = StringUtils.hasText(host) ? host : null;
+		}
+
+	}
+
+	/**
+	 * Retention limits of the change feed, from which watches and event listeners catch
+	 * up after they were disconnected. The values configured on the Raft leader apply to
+	 * the whole cluster.
+	 *
+	 * @param maxItems Maximum number of changes and events that the change feed retains
+	 * so that disconnected watches and event listeners can catch up. The value configured
+	 * on the Raft leader applies to the whole cluster.
+	 * @param maxSize Maximum total size of the changes and events that the change feed
+	 * retains. Defaults to one sixteenth of the smallest maximum heap size among the
+	 * servers, up to 64MB. The value configured on the Raft leader applies to the whole
+	 * cluster.
+	 */
+	public record Feed(@DefaultValue("100000") long maxItems, @Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Resource limits of a server.
+	 *
+	 * @param maxConnections Maximum number of connections that a server accepts on the
+	 * cluster port.
+	 * @param maxConnectionsPerAddress Maximum number of connections that a server accepts
+	 * from a single IP address. Instances behind the same NAT gateway share this limit.
+	 * Connections from other servers are not counted.
+	 * @param maxPendingWriteSize Maximum total size of the pending writes on the Raft
+	 * leader. Defaults to one sixteenth of the leader's maximum heap size, up to 64MB.
+	 * @param snapshotLogSize Size of the Raft log at which a server writes a snapshot
+	 * without waiting for the snapshot interval. If four times the size of the last
+	 * snapshot is larger, that size is used instead.
+	 */
+	public record Server(@DefaultValue("8192") int maxConnections, @DefaultValue("256") int maxConnectionsPerAddress,
+			@Nullable DataSize maxPendingWriteSize,
+			@DefaultValue("64MB") DataSize snapshotLogSize) {
+
+	}
+
+	/**
+	 * Settings for cluster events.
+	 *
+	 * @param allowShutdown Whether other instances are allowed to shut down this instance
+	 * by sending it a shutdown request.
+	 */
+	public record Events(@DefaultValue("false") boolean allowShutdown) {
+
+	}
+
+	/**
+	 * Settings for topics.
+	 *
+	 * @param bufferSize Maximum size of the recent topic messages that a publishing
+	 * instance, a server and the queue of a subscription each keep in memory. Must be at
+	 * least 1MB. A message can use a quarter of this size, up to 4MB.
+	 */
+	public record Topics(@DefaultValue("4MB") DataSize bufferSize) {
+
+		public Topics {
+			if (bufferSize.toMegabytes() < 1) {
+				throw new ClusterStartException(
+						"%s.topics.buffer-size is %s, but must be at least 1MB.".formatted(PREFIX, bufferSize),
+						"Specify a size with a unit, such as '4MB'.");
+			}
+		}
+
+	}
+
+	/**
+	 * Settings for scheduled jobs that run on only one instance.
+	 *
+	 * @param maxDelay Maximum delay with which a cron job catches up on a scheduled run
+	 * that no instance could start on time. Only the most recent missed run is caught up.
+	 * If that run is overdue by more than this delay, it is skipped and logged as missed.
+	 * @param longRunThreshold Duration after which a run is reported as long-running in
+	 * the log and in the console. The run is not interrupted.
+	 */
+	public record Jobs(@DefaultValue("15m") Duration maxDelay, @DefaultValue("15m") Duration longRunThreshold) {
+
+		public Jobs {
+			if (longRunThreshold.isNegative() || longRunThreshold.isZero()) {
+				throw new ClusterStartException(
+						"%s.jobs.long-run-threshold is %s, but must be positive.".formatted(PREFIX, longRunThreshold),
+						"Set the property to a duration that is longer than a normal run of your slowest job.");
+			}
+			if (maxDelay.isNegative()) {
+				throw new ClusterStartException(
+						"%s.jobs.max-delay is %s, but must not be negative.".formatted(PREFIX, maxDelay),
+						"Set the property to a positive duration, or to 0 if jobs should not catch up on missed runs.");
+			}
+		}
+
+	}
+
+	/**
+	 * Limits of the key-value store. The values configured on the Raft leader apply to
+	 * the whole cluster.
+	 *
+	 * @param maxValueSize Maximum size of a single value in the key-value store. Cannot
+	 * be set higher than 1MB.
+	 * @param maxStoreSize Maximum amount of memory that all entries in the key-value
+	 * store can use together. Defaults to one quarter of the smallest maximum heap size
+	 * among the servers, up to 256MB.
+	 * @param maxLeases Maximum number of leases in the cluster. Each member registration
+	 * and each client session uses one lease, and an instance that uses locks needs one
+	 * more.
+	 */
+	public record Metadata(@DefaultValue("64KB") DataSize maxValueSize, @Nullable DataSize maxStoreSize,
+			@DefaultValue("100000") int maxLeases) {
+
+	}
+
+	/**
+	 * Settings for the retry queue, which holds submitted changes until they are
+	 * committed.
+	 *
+	 * @param maxSize Maximum total size of the submitted changes that can wait in the
+	 * retry queue to be committed. Defaults to one sixteenth of the maximum heap size, up
+	 * to 16MB.
+	 */
+	public record RetryQueue(@Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Size limits for HTTP sessions.
+	 *
+	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
+	 * When the limit is reached, sessions are evicted. Defaults to half of the maximum
+	 * store size, and is additional to it. The value configured on the Raft leader
+	 * applies to the whole cluster.
+	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
+	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
+	 * half of the maximum store size, and is additional to it. The value configured on
+	 * the Raft leader applies to the whole cluster.
+	 * @param finalBackupMaxSize Maximum total size of the sessions that are saved in the
+	 * database when the last instance stops in database mode. If the sessions are larger,
+	 * some are omitted. Set to 0 to never store sessions in the database.
+	 */
+	public record Sessions(@Nullable DataSize maxSize,
+			@Nullable DataSize anonymousMaxSize,
+			@DefaultValue("16MB") DataSize finalBackupMaxSize) {
+
+	}
+
+	/**
+	 * Size limit for the buckets of rate limits.
+	 *
+	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached,
+	 * buckets are evicted and only their consumption is retained. Defaults to one eighth
+	 * of the maximum store size, and is additional to it. The value configured on the
+	 * Raft leader applies to the whole cluster.
+	 */
+	public record RateLimits(@Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Authentication between instances.
+	 *
+	 * @param mode How instances authenticate each other. Use 'mtls' for mutual TLS,
+	 * 'secret' for a shared secret, or 'none' to disable authentication. With 'auto',
+	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
+	 * one is configured. In database mode, the secret defaults to a generated secret that
+	 * is stored in the database. All instances must use the same method.
+	 * @param secret Shared secrets with which instances authenticate each other. Each
+	 * secret must have at least 32 characters, all from the standard or URL-safe Base64
+	 * alphabet. Two instances can connect if they have at least one secret in common.
+	 * @param secretFile File that contains shared secrets, one per line. Lines that start
+	 * with '#' are comments. Changes to the file take effect without a restart.
+	 * @param ssl Certificates for mutual TLS.
+	 */
+	public record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret, @Nullable Path secretFile,
+			@DefaultValue Ssl ssl) {
+
+		@Override
+		public String toString() {
+			return "Security[mode=%s, secrets=%s, secretFile=%s, ssl=%s]".formatted(this.mode, this.secret.size(),
+					this.secretFile, this.ssl);
+		}
+
+		public enum Mode {
+
+			AUTO, MTLS, SECRET, NONE
+
+		}
+
+		/**
+		 * Certificates for mutual TLS.
+		 *
+		 * @param bundle Name of the SSL bundle that contains the certificate of this
+		 * instance and the trusted certificate authorities.
+		 * @param serverNames Host names that identify a certificate as belonging to a
+		 * server, such as '*.example.com'. Defaults to each server's host in the server
+		 * list. Required for mutual TLS in
+		 * database mode.
+		 */
+		public record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
+
+			public Ssl {
+				bundle = StringUtils.hasText(bundle) ? bundle : null;
+			}
+
+		}
+
+	}
+
+}

@@ -1,0 +1,199 @@
+package io.submarine.cluster.internal.setup;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.ClusterProperties.Security.Mode;
+import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.security.MutualTls;
+import io.submarine.cluster.internal.security.ServerNames;
+import io.submarine.cluster.internal.security.SharedSecret;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.transport.HostNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Determines how the instances of a cluster authenticate each other. A server that is
+ * reachable from other machines fails to start without authentication, unless the user
+ * has explicitly disabled authentication.
+ */
+public final class ClusterSecurity {
+
+	private static final Logger log = Loggers.get(ClusterSecurity.class);
+
+	private final ClusterName name;
+
+	private final ClusterProperties.Security properties;
+
+	private final @Nullable SslBundles bundles;
+
+	/**
+	 * The address on which the server listens, or {@code null} for a client.
+	 */
+	private final @Nullable ServerAddress bind;
+
+	public ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles,
+			@Nullable ServerAddress bind) {
+		this.bind = bind;
+		this.name = name;
+		this.properties = properties;
+		this.bundles = bundles;
+	}
+
+	ConnectionSecurity forServerList(List<ServerAddress> servers) {
+		if (!usesCertificates()) {
+			return configuredSecretOrNone();
+		}
+		List<String> names = this.properties.ssl().serverNames();
+		return mutualTls(names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
+				: new ServerNames(names, true));
+	}
+
+	/**
+	 * Returns the mechanism for database mode, which by default uses the secret that was
+	 * generated for the cluster row.
+	 */
+	ConnectionSecurity forDatabase(Supplier<List<String>> generated) {
+		if (usesCertificates()) {
+			List<String> names = this.properties.ssl().serverNames();
+			if (names.isEmpty()) {
+				throw new ClusterStartException(
+						("Mutual TLS in database mode requires %s, because there is no server list that identifies "
+								+ "the certificates of servers.")
+							.formatted(property("ssl.server-names")),
+						"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
+			}
+			return mutualTls(new ServerNames(names, true));
+		}
+		if (!hasSecret() && this.properties.mode() != Mode.NONE) {
+			checkJava(Runtime.version());
+			log.info(
+					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
+							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
+					this.name.cluster(), property("secret"));
+			return new SharedSecret(
+					ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), generated));
+		}
+		return configuredSecretOrNone();
+	}
+
+	private boolean usesCertificates() {
+		boolean configured = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
+		return this.properties.mode() == Mode.MTLS || (this.properties.mode() == Mode.AUTO && configured);
+	}
+
+	private boolean hasSecret() {
+		return !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
+	}
+
+	private ConnectionSecurity mutualTls(ServerNames names) {
+		checkJava(Runtime.version());
+		return new MutualTls(tls(), names);
+	}
+
+	private ConnectionSecurity configuredSecretOrNone() {
+		Mode mode = this.properties.mode();
+		if (mode == Mode.SECRET || (mode == Mode.AUTO && hasSecret())) {
+			checkJava(Runtime.version());
+			return new SharedSecret(secrets());
+		}
+		if (this.bind != null && !isLoopback(this.bind.host())) {
+			if (mode == Mode.AUTO) {
+				throw open(this.bind);
+			}
+			log.warn(
+					"Anyone who can connect to {} can read and modify all data of cluster {}, because "
+							+ "authentication is disabled ({} is 'none').",
+					this.bind, this.name.cluster(), property("mode"));
+		}
+		return ConnectionSecurity.NONE;
+	}
+
+	/**
+	 * Rejects the Java versions that accept a blank ECDSA signature. Both security modes
+	 * rely on signatures to prove that a peer owns the certificate that it presents.
+	 */
+	static void checkJava(Runtime.Version version) {
+		if ((version.feature() == 17 && version.update() < 3) || (version.feature() == 18 && version.update() < 1)) {
+			throw new ClusterStartException(
+					("Cannot authenticate cluster connections on Java %s, because that version accepts forged ECDSA "
+							+ "signatures (CVE-2022-21449). An attacker could impersonate an instance.")
+						.formatted(version),
+					"Update to Java 17.0.3, to Java 18.0.1, or to a later version.");
+		}
+	}
+
+	private BundleTls tls() {
+		String bundle = this.properties.ssl().bundle();
+		try {
+			if (bundle == null || this.bundles == null) {
+				throw new IllegalArgumentException("No SSL bundle is configured.");
+			}
+			return new BundleTls(this.bundles, bundle);
+		}
+		catch (IllegalArgumentException | IllegalStateException ex) {
+			throw new ClusterStartException(
+					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.name.cluster(),
+							ex.getMessage()),
+					("Set %s to the name of an SSL bundle. The bundle needs a key store with the certificate "
+							+ "of this instance, and a trust store with the certificate authority that issued the "
+							+ "certificates of all instances. You can define the bundle under 'spring.ssl.bundle.pem', "
+							+ "for example.")
+						.formatted(property("ssl.bundle")),
+					ex);
+		}
+	}
+
+	private ClusterSecrets secrets() {
+		try {
+			return new ClusterSecrets(property("secret"), this.properties.secret(), this.properties.secretFile(),
+					Clock.SYSTEM::nanoTime);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new ClusterStartException(
+					"Cannot set up shared-secret authentication for cluster %s. Cause: %s"
+						.formatted(this.name.cluster(), ex.getMessage()),
+					("Configure the same long random secret on every instance by setting %s or %s. You can "
+							+ "generate a secret with 'openssl rand -base64 32'.")
+						.formatted(property("secret"), property("secret-file")),
+					ex);
+		}
+	}
+
+	private ClusterStartException open(ServerAddress bind) {
+		return new ClusterStartException(
+				("Cluster %s cannot start because its port would be reachable from other machines, but no "
+						+ "authentication is configured. Anyone who can connect to %s could read and modify all "
+						+ "data.")
+					.formatted(this.name.cluster(), bind),
+				("Set %s to the same long random secret on every instance. You can generate a secret with "
+						+ "'openssl rand -base64 32'. To use TLS certificates instead, set %s. If you trust every "
+						+ "host that can reach the port, you can disable authentication by setting %s=none on "
+						+ "every server.")
+					.formatted(property("secret"), property("ssl.bundle"), property("mode")));
+	}
+
+	/**
+	 * Returns whether the host resolves only to loopback addresses. Returns {@code false}
+	 * for a host that cannot be resolved yet, because it may resolve to a reachable
+	 * address by the time the port is opened.
+	 */
+	private static boolean isLoopback(String host) {
+		List<InetAddress> addresses = HostNames.lookUp(host);
+		return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+	}
+
+	private String property(String property) {
+		return this.name.property("security." + property);
+	}
+
+}

@@ -1,0 +1,329 @@
+package io.submarine.cluster.internal.setup;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.server.storage.DataRecency;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.StoredServer;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.LockFile;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Chooses the data directory of this instance's server, depending on the configuration.
+ *
+ * <pre>
+ * data-dir is set:      (data-dir)/(cluster)
+ * server list:          ~/.submarine-cluster/(cluster)/(host)_(port)
+ * database mode:        ~/.submarine-cluster/(cluster)/database-(name)
+ * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
+ * </pre>
+ *
+ * The "embedded" directory is locked by the first application context that uses it. If
+ * the same application is started a second time while the first instance is running,
+ * whether in the same JVM or not, the additional instance gets a temporary directory that
+ * is deleted at shutdown.
+ */
+public final class DataDirectoryChoice implements AutoCloseable {
+
+	/**
+	 * Name of the file that records which application owns an "embedded" directory.
+	 */
+	private static final String APPLICATION = "application";
+
+	private static final Logger log = Loggers.get(DataDirectoryChoice.class);
+
+	private final Path path;
+
+	private final @Nullable LockFile claim;
+
+	private final boolean temporary;
+
+	private DataDirectoryChoice(Path path, @Nullable LockFile claim, boolean temporary) {
+		this.path = path;
+		this.claim = claim;
+		this.temporary = temporary;
+	}
+
+	static DataDirectoryChoice forDatabase(ClusterName name, String qualifiedName, @Nullable Path configured) {
+		return mostRecentFree((configured != null) ? configured.resolve(name.cluster())
+				: defaultRoot(name.cluster()).resolve("database-" + fileName(qualifiedName)), configured != null);
+	}
+
+	static DataDirectoryChoice forServerList(ClusterName name, ProcessRole role, ClusterProperties properties,
+			String application) {
+		Path configured = properties.dataDir();
+		ServerAddress self = role.self();
+		if (self == null) {
+			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
+					: claim(embedded(defaultRoot(name.cluster()), application), application);
+		}
+		Path path = path(name.cluster(), self, configured);
+		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
+			checkOtherDirectories(name, role.servers(), self, path);
+			String grow = (role.servers().size() == 1) ? ""
+					: " Then start this server once as the only entry in the server list. Afterwards, add the "
+							+ "other servers with empty data directories.";
+			ranAlone(role.cluster(), application).forEach(
+					(old) -> log.warn("Server {} is starting without data. If this application previously ran as a "
+							+ "single-instance cluster, its data is in {}. To keep using that data, stop this server "
+							+ "and replace {} with that directory.{}", self, old, path, grow));
+		}
+		return new DataDirectoryChoice(path, null, false);
+	}
+
+	/**
+	 * Claims the given directory for database mode, or one of its numbered siblings.
+	 * Releases that overlap alternate between two directories, so the unused directory
+	 * with the most recent data is preferred. The lock files are outside the directories,
+	 * whose content a takeover replaces. Containers often have no writable home
+	 * directory, in which case a temporary directory is sufficient, because the database
+	 * stores the backups.
+	 */
+	private static DataDirectoryChoice mostRecentFree(Path preferred, boolean configured) {
+		try {
+			Path parent = Objects.requireNonNull(preferred.toAbsolutePath().getParent());
+			if (!Files.isDirectory(parent)) {
+				Files.createDirectories(parent);
+			}
+			for (Path existing : mostRecentFirst(parent, String.valueOf(preferred.getFileName()))) {
+				LockFile claim = LockFile.tryLock(parent, existing.getFileName() + ".lock");
+				if (claim != null) {
+					return new DataDirectoryChoice(existing, claim, false);
+				}
+			}
+			for (int number = 1;; number++) {
+				String directory = preferred.getFileName() + ((number > 1) ? "+" + number : "");
+				LockFile claim = LockFile.tryLock(parent, directory + ".lock");
+				if (claim != null) {
+					return new DataDirectoryChoice(parent.resolve(directory), claim, false);
+				}
+			}
+		}
+		catch (IOException ex) {
+			if (!configured) {
+				try {
+					Path temporary = Files.createTempDirectory("submarine-cluster-");
+					log.warn(
+							"The default data directory {} is not writable, so this instance uses the temporary directory "
+									+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.",
+							preferred, temporary);
+					return new DataDirectoryChoice(temporary, null, true);
+				}
+				catch (IOException second) {
+					ex.addSuppressed(second);
+				}
+			}
+			// The server reports an unusable directory when it starts.
+			log.debug("Cannot lock the data directory {}", preferred, ex);
+			return new DataDirectoryChoice(preferred, null, false);
+		}
+	}
+
+	private static List<Path> mostRecentFirst(Path parent, String name) throws IOException {
+		Pattern siblings = Pattern.compile(Pattern.quote(name) + "(\\+\\d+)?");
+		try (Stream<Path> files = Files.list(parent)) {
+			return files.filter((file) -> siblings.matcher(String.valueOf(file.getFileName())).matches())
+				.sorted()
+				.map((directory) -> Map.entry(directory, DataRecency.of(directory)))
+				.sorted(Map.Entry.comparingByValue(DataRecency.ORDER.reversed()))
+				.map(Map.Entry::getKey)
+				.toList();
+		}
+	}
+
+	/**
+	 * Returns the data directory of a server in a server list.
+	 */
+	public static Path path(String cluster, ServerAddress self, @Nullable Path configured) {
+		return (configured != null) ? configured.resolve(cluster)
+				: defaultRoot(cluster).resolve(fileName(self.toString()));
+	}
+
+	/**
+	 * Checks whether another default directory holds data that this server may have
+	 * written under a previous address. Default directories are named after the server
+	 * address, so a server whose address has changed would otherwise start empty without
+	 * notice.
+	 * <p>
+	 * Startup fails if such a directory exists, unless its address is a different port of
+	 * this machine. That directory may belong to another application, so we only log a
+	 * warning.
+	 */
+	private static void checkOtherDirectories(ClusterName name, List<ServerAddress> listed, ServerAddress self,
+			Path path) {
+		for (StoredServer old : stored(name.cluster(), null)) {
+			if (old.voters().isEmpty() || !Collections.disjoint(old.voters(), listed)) {
+				continue;
+			}
+			String problem = ("Server %s has no data, but the directory %s contains the data of a cluster with the "
+					+ "servers %s. None of those servers is listed in %s, so the server addresses may have "
+					+ "changed.")
+				.formatted(self, old.directory(), old.voters(), name.addressProperty());
+			String action = ("To keep using that data at the new addresses, set %s on each server to its old data "
+					+ "directory (on this server, %s).")
+				.formatted(name.property("restore-from"), old.directory());
+			if (old.address().port() == self.port() || !LocalAddresses.ofThisMachine().isLocal(old.address().host())) {
+				throw new ClusterStartException(problem,
+						action + " To start without that data, move the old directory out of %s, or set %s."
+							.formatted(path.getParent(), name.property("data-dir")));
+			}
+			if (!old.wasAlone()) {
+				log.warn("{} {} Before you do so, delete the new data directory of each server (on this server, {}).",
+						problem, action, path);
+			}
+		}
+	}
+
+	/**
+	 * Returns the existing default directories that may hold data from a single-instance
+	 * cluster. These are the directories of servers that were the only server of their
+	 * cluster, and the "embedded" directory of this application.
+	 */
+	private static Stream<Path> ranAlone(String cluster, String application) {
+		return Stream.concat(stored(cluster, null).stream().filter(StoredServer::wasAlone).map(StoredServer::directory),
+				Stream.of(embedded(defaultRoot(cluster), application)).filter(Files::exists));
+	}
+
+	private static Path defaultRoot(String cluster) {
+		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
+	}
+
+	/**
+	 * Returns the servers whose data is found in the configured data directory or, if
+	 * none is configured, in any of the cluster's default directories.
+	 */
+	static List<StoredServer> stored(String cluster, @Nullable Path configured) {
+		if (configured != null) {
+			return StoredServer.read(configured.resolve(cluster)).stream().toList();
+		}
+		File[] directories = defaultRoot(cluster).toFile().listFiles();
+		return (directories != null)
+				? Stream.of(directories).sorted().flatMap((directory) -> storedByDefault(directory).stream()).toList()
+				: List.of();
+	}
+
+	private static Optional<StoredServer> storedByDefault(File directory) {
+		try {
+			// Skip directories that are not named after the stored address. They are
+			// copies, or belong to single-instance clusters that have no configured
+			// address.
+			return StoredServer.read(directory.toPath())
+				.filter((server) -> directory.getName().equals(fileName(server.address().toString())));
+		}
+		catch (ServerStartException ex) {
+			// The unreadable directory may belong to another application, so it must not
+			// prevent this application from starting.
+			log.warn("Cannot determine which server the data directory {} belongs to, so the directory is "
+					+ "ignored. Cause: {}", directory, ex.getMessage());
+			return Optional.empty();
+		}
+	}
+
+	/**
+	 * Returns the "embedded" directory of an application. Two application names can map
+	 * to the same file name because unsupported characters are replaced. In that case, a
+	 * hash of the name is appended so that the applications do not share a directory.
+	 */
+	private static Path embedded(Path root, String application) {
+		Path plain = root.resolve("embedded-" + fileName(application));
+		Path unique = plain.resolveSibling(
+				plain.getFileName() + "-" + UUID.nameUUIDFromBytes(application.getBytes(StandardCharsets.UTF_8)));
+		if (Files.exists(unique) || !StandardCharsets.US_ASCII.newEncoder().canEncode(application)) {
+			return unique;
+		}
+		String owner = owner(plain);
+		return (owner.isEmpty() || owner.equals(application)) ? plain : unique;
+	}
+
+	private static String fileName(String text) {
+		return text.replaceAll("[^A-Za-z0-9._-]+", "_");
+	}
+
+	private static DataDirectoryChoice claim(Path path, String application) {
+		LockFile claim = null;
+		try {
+			claim = LockFile.tryLock(Files.createDirectories(path), "claim");
+			if (claim != null) {
+				if (owner(path).isEmpty()) {
+					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
+				}
+				return new DataDirectoryChoice(path, claim, false);
+			}
+			return temporary(path);
+		}
+		catch (IOException ex) {
+			// Do not fail here. The server runs into the same error when it starts, and
+			// reports it with instructions for the user.
+			log.debug("Cannot lock the data directory {} for this application", path, ex);
+			return new DataDirectoryChoice(path, claim, false);
+		}
+	}
+
+	/**
+	 * Returns the name of the application that owns the directory, or an empty string if
+	 * no owner has been recorded yet.
+	 */
+	private static String owner(Path directory) {
+		try {
+			return Files.readString(directory.resolve(APPLICATION));
+		}
+		catch (IOException ex) {
+			return "";
+		}
+	}
+
+	private static DataDirectoryChoice temporary(Path taken) {
+		try {
+			Path temporary = Files.createTempDirectory("submarine-cluster-");
+			log.warn("Another instance of this application is already using the data directory {}. This "
+					+ "instance starts without data and uses the temporary directory {}, which is deleted at "
+					+ "shutdown. To keep the data of this instance, set submarine.cluster.data-dir to a "
+					+ "separate directory.", taken, temporary);
+			return new DataDirectoryChoice(temporary, null, true);
+		}
+		catch (IOException ex) {
+			throw new ClusterStartException(
+					("The data directory %s is in use by another instance, and a temporary directory could "
+							+ "not be created instead. Cause: %s")
+						.formatted(taken, ex),
+					"Set submarine.cluster.data-dir to a writable directory that no other instance uses.", ex);
+		}
+	}
+
+	public Path path() {
+		return this.path;
+	}
+
+	@Override
+	public void close() throws IOException {
+		if (this.temporary) {
+			FileSystemUtils.deleteRecursively(this.path);
+		}
+		if (this.claim != null) {
+			this.claim.close();
+		}
+	}
+
+}

@@ -1,0 +1,143 @@
+package io.submarine.cluster.internal.setup;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties.Role;
+import io.submarine.cluster.internal.properties.ServerAddresses;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the role and address of this instance in database
+ * mode. Unless it is configured as a client, the instance gets the server role, which
+ * here means that it is either a server or a standby. {@link ServerListRoleResolver} handles
+ * server lists.
+ */
+final class DatabaseRoleResolver {
+
+	/**
+	 * Addresses that are reserved for documentation, and are therefore reached through
+	 * the default route. No packet is sent to them.
+	 */
+	private static final List<String> REMOTE = List.of("203.0.113.1", "2001:db8::1");
+
+	/**
+	 * The names of the interfaces through which a machine reaches only its own containers
+	 * and virtual machines.
+	 */
+	private static final String HOST_ONLY_BRIDGES = "(docker|podman|cni-podman|virbr|lxcbr|lxdbr)\\d+|br-\\p{XDigit}{12}";
+
+	private final ClusterName name;
+
+	private final LocalAddresses local;
+
+	DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
+		this.name = name;
+		this.local = local;
+	}
+
+	ProcessRole resolve(Role role, @Nullable String self, @Nullable String bindAddress,
+			@Nullable String databaseHost) {
+		if (role == Role.CLIENT) {
+			return new ProcessRole(this.name.cluster(), List.of(), null, null, false,
+					"%s is 'client'".formatted(this.name.property("role")), false);
+		}
+		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress, databaseHost),
+				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
+		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
+		return new ProcessRole(this.name.cluster(), List.of(), own, bind, true,
+				"it discovers the other instances through the database", false);
+	}
+
+	private String advertisedHost(@Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
+		if (self == null) {
+			ServerAddress bind = (bindAddress != null)
+					? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
+			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost(databaseHost);
+		}
+		ServerAddress own = ServerAddresses.parse(this.name.property("self"), self);
+		if (isWildcard(own)) {
+			throw new ClusterStartException(
+					"%s is the wildcard address %s, which does not identify a single instance."
+						.formatted(this.name.property("self"), own.host()),
+					"Set the property to the address at which other instances reach this instance, or remove it.");
+		}
+		return own.host();
+	}
+
+	/**
+	 * Returns the port that is configured for database mode, or {@code null} if any free
+	 * port can be used.
+	 */
+	static @Nullable Integer configuredPort(ClusterName name, @Nullable String self, @Nullable String bindAddress) {
+		if (self != null && ServerAddresses.hasPort(self)) {
+			return ServerAddresses.parse(name.property("self"), self).port();
+		}
+		return (bindAddress != null && ServerAddresses.hasPort(bindAddress))
+				? ServerAddresses.parse(name.property("bind-address"), bindAddress).port() : null;
+	}
+
+	/**
+	 * Detects the address of this machine without knowing any other instance. The network
+	 * of the database is preferred, because all instances are known to reach it. A
+	 * database on the loopback interface is no hint, because it may be a proxy.
+	 */
+	String detectHost(@Nullable String databaseHost) {
+		return routeTo(addressesOf(databaseHost))
+			.or(() -> this.local.addresses(LocalAddresses.hostName()).stream().filter(this::isReachable).findFirst())
+			.orElseGet(this::defaultHost);
+	}
+
+	/**
+	 * Resolves the host of the database now, and returns a function that detects the
+	 * address of this machine again without a DNS lookup.
+	 */
+	Supplier<String> hostDetector(@Nullable String databaseHost) {
+		List<String> database = addressesOf(databaseHost);
+		return () -> routeTo(database).orElseGet(this::defaultHost);
+	}
+
+	private List<String> addressesOf(@Nullable String host) {
+		return (host != null) ? this.local.addresses(host) : List.of();
+	}
+
+	private Optional<String> routeTo(List<String> database) {
+		return Optional.of(this.local.sourceAddress(database, ServerAddress.DEFAULT_PORT))
+			.filter((source) -> isReachable(source) && !this.local.interfaceName(source).matches(HOST_ONLY_BRIDGES));
+	}
+
+	/**
+	 * Returns the address of the default route or of any network interface. A machine
+	 * without a network uses the loopback address, because its database must be local
+	 * too.
+	 */
+	private String defaultHost() {
+		return Stream.of(List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
+			.flatMap(List::stream)
+			.filter(this::isReachable)
+			.findFirst()
+			.orElse("127.0.0.1");
+	}
+
+	/**
+	 * Returns whether other machines can use this local address to reach this machine.
+	 * Loopback addresses are excluded. So are link-local addresses, which can be
+	 * identical on all machines.
+	 */
+	private boolean isReachable(String address) {
+		return !address.startsWith("fe80:") && !address.startsWith("169.254.") && this.local.isLocal(address)
+				&& !this.local.isLoopback(address);
+	}
+
+	private static boolean isWildcard(ServerAddress address) {
+		return address.host().equals("0.0.0.0") || address.host().equals("::");
+	}
+
+}

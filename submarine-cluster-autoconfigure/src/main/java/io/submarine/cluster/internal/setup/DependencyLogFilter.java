@@ -1,0 +1,86 @@
+package io.submarine.cluster.internal.setup;
+
+import java.time.Duration;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.LogMessage;
+import io.submarine.cluster.internal.support.concurrent.LogQueue;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/**
+ * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
+ * as gRPC, Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries
+ * create their own loggers, so only the logging system can intercept their messages.
+ * Requires Logback on the class path.
+ */
+public final class DependencyLogFilter extends TurboFilter implements AutoCloseable {
+
+	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	private final LoggerContext logback;
+
+	// The fields below are guarded by "this".
+
+	private Loop.Task check = Loop.Task.DROPPED;
+
+	private boolean closed;
+
+	private DependencyLogFilter(LoggerContext logback) {
+		this.logback = logback;
+	}
+
+	public static void install(ClusterCloser closer) {
+		if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+			closer.add(new DependencyLogFilter(logback)).keepInstalled();
+		}
+	}
+
+	/**
+	 * Adds this filter again if it is missing. Spring Boot removes all filters and
+	 * listeners when it reconfigures Logback, so a listener could not restore the filter.
+	 */
+	private synchronized void keepInstalled() {
+		if (!this.closed) {
+			this.logback.getTurboFilterList().addIfAbsent(this);
+			this.check = Scheduler.SYSTEM.schedule(this::keepInstalled, CHECK_INTERVAL, Runnable::run);
+		}
+	}
+
+	@Override
+	public FilterReply decide(@Nullable Marker marker, Logger logger, Level level, @Nullable String pattern,
+			Object @Nullable [] arguments, @Nullable Throwable cause) {
+		// Methods such as isDebugEnabled call the filter without a message.
+		if ((pattern == null && cause == null) || !level.isGreaterOrEqual(logger.getEffectiveLevel())
+				|| !isFromEngine(logger) || LogQueue.isBypassed() || LogQueue.SHARED.isWriterThread()) {
+			return FilterReply.NEUTRAL;
+		}
+		LogQueue.SHARED
+			.add(LogMessage.of(logger, org.slf4j.event.Level.intToLevel(Level.toLocationAwareLoggerInteger(level)),
+					marker, pattern, arguments, cause));
+		return FilterReply.DENY;
+	}
+
+	private static boolean isFromEngine(Logger logger) {
+		// JRaft creates some of its threads itself, and calls the transport on them.
+		String thread = Thread.currentThread().getName();
+		return DaemonThreads.isEngineThread() || logger.getName().startsWith("com.alipay.sofa.jraft.")
+				|| thread.startsWith("JRaft-") || thread.startsWith("Append-Entries-Thread");
+	}
+
+	@Override
+	public synchronized void close() {
+		this.closed = true;
+		this.check.cancel();
+		this.logback.getTurboFilterList().remove(this);
+	}
+
+}

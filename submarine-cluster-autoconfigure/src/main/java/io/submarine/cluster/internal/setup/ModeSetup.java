@@ -1,0 +1,114 @@
+package io.submarine.cluster.internal.setup;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.check.DeploymentCheck;
+import io.submarine.cluster.internal.instance.InstanceMode;
+import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.server.ServerSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.env.Environment;
+
+/**
+ * The steps in the setup of a cluster that differ between a server list and database
+ * mode. {@link #of} selects the mode. The core module receives that selection as an
+ * {@link InstanceMode}, which creates the matching server and client.
+ */
+public interface ModeSetup {
+
+	static ModeSetup of(ClusterName name, Environment environment, ClusterProperties properties) {
+		String property = name.addressProperty();
+		String database = databaseName(environment, property);
+		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
+				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
+	}
+
+	/**
+	 * Returns the name after {@code database:}, or {@code null} if the property does not
+	 * select database mode.
+	 */
+	private static @Nullable String databaseName(Environment environment, String property) {
+		String prefix = "database:";
+		if (!ServerAddresses.hasPrefix(environment, property, prefix)) {
+			return null;
+		}
+		List<String> listed = ServerAddresses.list(environment, property);
+		String text = String.join(", ", listed).strip();
+		String name = text.substring(prefix.length()).strip();
+		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
+			// The value may be a JDBC URL that contains a password.
+			throw new ClusterStartException(
+					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
+							+ "'.', '_' and '-'.")
+						.formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
+					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
+							+ "the application's DataSource.");
+		}
+		return name;
+	}
+
+	/**
+	 * Returns whether this instance is a server or a client, and its address.
+	 */
+	ProcessRole role();
+
+	/**
+	 * Returns the role for the creation of the cluster. This may reserve a free port,
+	 * which later calls of {@link #role} also return.
+	 */
+	ProcessRole claimRole(ClusterCloser closer);
+
+	/**
+	 * Chooses the data directory of a server. The caller must close the result.
+	 */
+	DataDirectoryChoice dataDirectory(ProcessRole role, String application);
+
+	/**
+	 * Returns whether the {@code self} property of the submarine cluster is also valid in
+	 * this cluster.
+	 */
+	boolean canInheritSelf(String self);
+
+	/**
+	 * Detects the host at which other instances can reach a client.
+	 */
+	String clientHost();
+
+	/**
+	 * Creates what the core module needs for this mode, without starting anything.
+	 */
+	Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database);
+
+	/**
+	 * Completes the settings of a server.
+	 * @throws IllegalArgumentException if a property is invalid
+	 */
+	void configure(ServerSettings.Builder server);
+
+	/**
+	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
+	 * is {@code null} if this instance is a client.
+	 */
+	void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment);
+
+	/**
+	 * The parts of a cluster that depend on the mode.
+	 *
+	 * @param mode the lifecycle steps of the instance
+	 * @param seeds the server addresses that are known at startup
+	 * @param security the mechanism with which the instances authenticate each other
+	 * @param takeoverTime the time that is added to the startup timeout
+	 */
+	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security, Duration takeoverTime) {
+	}
+
+}

@@ -1,0 +1,69 @@
+package io.submarine.cluster.internal.test;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import io.submarine.cluster.internal.check.PropertyCheck;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.InterpreterProperties;
+
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Provides property overrides that isolate a test or a build step from production. Each
+ * configured cluster is replaced by an empty single-instance cluster on the loopback
+ * interface. The application then needs no production-only settings, and does not access
+ * the configured servers, data directories or secrets.
+ */
+public final class IsolatedCluster {
+
+	private static final List<String> CLEARED = List.of("security.secret",
+			"security.secret-file", "security.ssl.bundle", "security.ssl.server-names");
+
+	/**
+	 * Properties that keep their configured values because tests may assert on them. They
+	 * are only cleared if they contain a placeholder that cannot be resolved.
+	 */
+	private static final List<String> NAMES = List.of("environment", "member.id", "member.host", "member.port");
+
+	private final Path directory = Path.of(System.getProperty("java.io.tmpdir"),
+			"submarine-cluster-" + UUID.randomUUID());
+
+	/**
+	 * Returns the temporary directory in which the isolated servers store their data. The
+	 * directory is not created until a server starts.
+	 */
+	public Path directory() {
+		return this.directory;
+	}
+
+	public MapPropertySource properties(ConfigurableEnvironment environment) {
+		Map<String, Object> properties = new HashMap<>();
+		List<String> names = new ArrayList<>();
+		names.add(InterpreterProperties.PREFIX + ".group-id");
+		NAMES.forEach((name) -> names.add(ClusterProperties.PREFIX + "." + name));
+		CLEARED.forEach((name) -> properties.put(ClusterProperties.PREFIX + "." + name, ""));
+		properties.put(ClusterProperties.PREFIX + ".security.mode", "auto");
+		for (ClusterName cluster : ClusterName.values()) {
+			if (cluster.isListed(environment)) {
+				properties.put(cluster.property(ClusterName.ISOLATED), true);
+			}
+			properties.put(cluster.addressProperty(), "");
+			properties.put(cluster.property("role"), "auto");
+			properties.put(cluster.property("bind-address"), "127.0.0.1");
+			properties.put(cluster.property("data-dir"), this.directory.toString());
+			properties.put(cluster.property("self"), "");
+			properties.put(cluster.property("restore-from"), "");
+		}
+		PropertyCheck check = new PropertyCheck(environment);
+		names.stream().filter((name) -> check.unresolved(name) != null).forEach((name) -> properties.put(name, ""));
+		return new MapPropertySource("submarineIsolatedCluster", properties);
+	}
+
+}

@@ -1,0 +1,10 @@
+/**
+ * Rate limits that all instances of an application share. If Bucket4j is on the class
+ * path, you can inject the thread-safe
+ * {@link io.submarine.cluster.ratelimit.ClusterProxyManager} to create buckets. By
+ * default, each instance falls back to local buckets while the cluster is unavailable.
+ */
+@NullMarked
+package io.submarine.cluster.ratelimit;
+
+import org.jspecify.annotations.NullMarked;

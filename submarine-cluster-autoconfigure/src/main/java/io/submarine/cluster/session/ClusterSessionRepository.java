@@ -1,0 +1,86 @@
+package io.submarine.cluster.session;
+
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.SessionRepository;
+
+/**
+ * A Spring Session repository that stores the sessions of a servlet application in the
+ * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and
+ * the application has no other {@link SessionRepository}.
+ * <p>
+ * The bean is thread-safe. Its methods block, and each access to the cluster is limited
+ * by {@code submarine.cluster.operation-timeout}. They do not take part in database
+ * transactions. A {@code null} session ID, index name or user name matches no session.
+ * <p>
+ * If the cluster fails, a method throws a {@link SessionUnavailableException}, whose
+ * cause tells you whether a change may have been applied. The current HTTP request then
+ * receives status 503 even if you catch the exception, unless its response has been
+ * committed.
+ * <p>
+ * Applications must not implement this interface, because it can gain methods.
+ */
+public interface ClusterSessionRepository extends FindByIndexNameSessionRepository<Session> {
+
+	/**
+	 * Creates a session with the configured timeout. The session is not stored until you
+	 * save it or, with the flush mode {@code IMMEDIATE}, change it.
+	 * @return the new session
+	 */
+	@Override
+	Session createSession();
+
+	/**
+	 * Saves the changes to a session. By default, a change inside an attribute is saved
+	 * only if you have called {@code setAttribute} since the previous save. Concurrent
+	 * changes to other attributes are preserved. If only the time of the last access has
+	 * changed, this method returns immediately, and the session is renewed in the
+	 * background when that is due. A session that has been deleted or has expired is not
+	 * restored.
+	 * @param session a session that this repository has created or loaded
+	 * @throws IllegalArgumentException if the session comes from another kind of
+	 * repository, is too large, or has an attribute that cannot be serialized and read
+	 * again. Nothing was saved
+	 * @throws SessionUnavailableException if the cluster is unavailable or the session
+	 * exceeds the application's share of the quota
+	 */
+	@Override
+	void save(Session session);
+
+	/**
+	 * Loads a session. The result contains all completed changes, except that it can be
+	 * outdated by up to {@code submarine.cluster.sessions.max-staleness} while there is
+	 * no quorum. The session of the current HTTP request is loaded only once, and further
+	 * calls on the request's thread return the same object. An attribute that cannot be
+	 * deserialized has the value {@code null}, but remains stored.
+	 * @param id the session ID
+	 * @return the session, or {@code null} if it does not exist or has expired
+	 * @throws SessionUnavailableException if the cluster is unavailable
+	 */
+	@Override
+	@Nullable Session findById(@Nullable String id);
+
+	/**
+	 * Deletes a session, if it exists, and publishes a {@code SessionDeletedEvent} on
+	 * every instance.
+	 * @param id the session ID
+	 * @throws SessionUnavailableException if the cluster is unavailable
+	 */
+	@Override
+	void deleteById(@Nullable String id);
+
+	/**
+	 * Loads all sessions of a user. This method requires a quorum.
+	 * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}. All other indexes are empty
+	 * @param indexValue the name of the user
+	 * @return the sessions by their IDs
+	 * @throws SessionUnavailableException if the cluster is unavailable
+	 */
+	@Override
+	Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue);
+
+}

@@ -1,0 +1,346 @@
+package io.submarine.cluster.internal.actuator.endpoint;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.member.ClusterMembers;
+import io.submarine.cluster.member.MemberReport;
+import io.submarine.cluster.metadata.ClusterLeases;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+
+/** The answers of the endpoint over HTTP, as JSON. */
+class ClusterEndpointTests {
+
+	private static final RetryQueueView QUEUE = new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2);
+
+	private static final String NAME = "submarine-server";
+
+	private static final ServerAddress SELF = new ServerAddress("a", 1);
+
+	private static final ServerAddress PEER = new ServerAddress("b", 2);
+
+	private static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
+
+	/** Configured as Spring Boot configures that of its endpoints. */
+	private final JsonMapper json = JsonMapper.builder()
+		.changeDefaultPropertyInclusion((value) -> value.withValueInclusion(JsonInclude.Include.NON_NULL)
+			.withContentInclusion(JsonInclude.Include.NON_NULL))
+		.disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS, DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+		.build();
+
+	private final Cluster cluster = mock(Cluster.class);
+
+	private final MonitoredServer server = mock(MonitoredServer.class);
+
+	private final ReplicaView replica = mock(ReplicaView.class);
+
+	private final ClusterMembers members = mock(ClusterMembers.class);
+
+	private ClusterEndpoint endpoint;
+
+	private ClusterEndpointWebExtension web;
+
+	@BeforeEach
+	void run() {
+		ClusterView view = view(RaftRole.LEADER, SELF);
+		given(this.cluster.name()).willReturn(NAME);
+		given(this.cluster.view()).willReturn(view);
+		given(this.cluster.members()).willReturn(this.members);
+		given(this.server.cluster()).willReturn(NAME);
+		given(this.server.address()).willReturn(SELF);
+		given(this.server.view()).willReturn(view);
+		given(this.server.voters()).willReturn(VotersView.NONE);
+		given(this.server.stats()).willReturn(new ServerStats(12, 10, 7, 1, Map.of(PEER, 5L),
+				new ServerStats.Writes(4, 400), new ServerStats.Feed(6, 60),
+				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
+				new ServerStats.Disk(40_000, 41, 42, TIME), new ServerStats.Port(50, Map.of(), 52, 53)));
+		given(this.server.replica()).willReturn(Optional.of(this.replica));
+		given(this.replica.revision()).willReturn(42L);
+		createEndpoint(this.server);
+	}
+
+	private void createEndpoint(@Nullable MonitoredServer own) {
+		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, null, () -> QUEUE, null)),
+				ClusterEndpoint.ShowEntries.KEYS);
+		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of);
+	}
+
+	private static ClusterView view(RaftRole role, @Nullable ServerAddress leader) {
+		return new ClusterView(NAME, SELF.toString(), role, ClusterStatus.AVAILABLE, leader, 3, 42, 7,
+				List.of(SELF, PEER), Duration.ofMillis(1_500), null);
+	}
+
+	@Test
+	void statusOfEachClusterIsShown() {
+		String status = """
+				{"cluster":"submarine-server","self":"a:1","role":"LEADER","status":"AVAILABLE","leader":"a:1","term":3,\
+				"revision":42,"staleness":"PT1.5S","drained":false,"server":{"lastIndex":12,"committedIndex":10,\
+				"appliedIndex":7,"waitingChanges":4,"feedReaders":6,"entries":20,"storeBytes":2000,"maxStoreBytes":9000,\
+				"logBytes":41,"diskFreeBytes":40000,"lastSnapshot":"2026-01-02T03:04:05Z","connections":50}}""";
+		assertThat(this.json.writeValueAsString(this.endpoint.clusters()))
+			.isEqualTo("{\"clusters\":{\"submarine-server\":" + status + "}}");
+		assertAnswer(this.web.status(NAME), 200, status);
+		assertShown("status", status);
+	}
+
+	@Test
+	void clientHasNoFigures() {
+		createEndpoint(null);
+		given(this.cluster.view()).willReturn(view(RaftRole.CLIENT, null));
+		assertShown("status", """
+				{"cluster":"submarine-server","self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
+				"staleness":"PT1.5S","drained":false}""");
+		assertShown("servers",
+				"""
+						{"servers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
+		assertProblem(look("leases"), 409, "This instance is not a server of cluster 'submarine-server'");
+		assertProblem(operate("snapshot", null), 409, "This instance is not a server of cluster 'submarine-server'");
+	}
+
+	@Test
+	void serverShowsHowPeersFollowAndWhatTheClusterWaitsFor() {
+		given(this.server.voters())
+			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null, false, null),
+					new VotersView.Server(PEER, 12, false, false, 5L, false, null)), "start b:2"));
+		assertShown("servers", """
+				{"leader":"a:1","waitingFor":"start b:2","servers":[\
+				{"address":"a:1","self":true,"leader":true,"id":11,"voter":true,"reachable":true},\
+				{"address":"b:2","self":false,"leader":false,"id":12,"voter":false,"reachable":false,"lag":5}]}""");
+		assertThat(look("status").getBody()).extracting("waitingFor").isEqualTo("start b:2");
+	}
+
+	@Test
+	void serverWithoutAVoteShowsNoEntries() {
+		given(this.server.view()).willReturn(view(RaftRole.CLIENT, null));
+		assertProblem(look("entries"), 503, "Send the request to another server");
+		assertProblem(look("tree"), 503, "Send the request to another server");
+		assertProblem(look("changes"), 503, "Send the request to another server");
+	}
+
+	@Test
+	void recoveryNeedsValidAddressesAndReportsItsOutcome() {
+		assertProblem(operate("recover", null), 400, "The parameter 'lost'");
+		assertProblem(operate("recover", "b:2,c:x"), 400, "c:x");
+		verify(this.server, never()).recover(any());
+		given(this.server.recover(List.of(PEER, new ServerAddress("c", 3)))).willReturn("start them empty")
+			.willThrow(new IllegalStateException("a:1 leads"), new UncheckedIOException(new IOException("disk full")));
+		assertDone("recover", "b:2, c:3", "start them empty");
+		assertProblem(operate("recover", "b:2,c:3"), 409, "a:1 leads");
+		assertProblem(operate("recover", "b:2,c:3"), 503, "disk full", "UNKNOWN");
+	}
+
+	@Test
+	void membersAreShownWithTheirLastHeartbeats() {
+		given(this.members.list()).willReturn(List.of(member("a:1")));
+		given(this.members.reports()).willReturn(Map.of("a:1", new MemberReport(TIME, Map.of("CPU_USED", 0.5))));
+		assertShown("members", """
+				{"revision":42,"current":true,"staleness":"PT1.5S","total":1,"suspect":0,\
+				"members":[{"id":"a:1","kind":"SERVER","state":"UP",\
+				"host":"a","port":8080,"incarnation":9,"startedAt":"2026-01-02T03:04:05Z",\
+				"heartbeat":"2026-01-02T03:04:05Z","attributes":{"zone":"x"},"usage":{"CPU_USED":0.5}}]}""");
+	}
+
+	@Test
+	void membersAreAllShownOrSearchedInPages() {
+		given(this.members.list()).willReturn(IntStream.range(0, 150).mapToObj((i) -> member("Web-" + i)).toList());
+		assertThat(((ClusterDescriptors.Members) look("members").getBody()).members()).hasSize(150);
+		ClusterDescriptors.Members page = (ClusterDescriptors.Members) this.web
+			.look(NAME, "members", 2, "Web-14", null, "wEB-14")
+			.getBody();
+		assertThat(page.members()).extracting("id").containsExactly("Web-140", "Web-141");
+		assertThat(page.total()).isEqualTo(11);
+		assertThat(page.next()).isEqualTo("Web-141");
+	}
+
+	@Test
+	void quorumCountsTheVoteOfALostDisk() {
+		given(this.server.voters())
+			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, 0L, false, null),
+					new VotersView.Server(PEER, 12, false, true, null, false, null)), null));
+		assertThat(look("status").getBody()).extracting("quorum").isEqualTo(new ClusterDescriptors.Quorum(2, 1, 2));
+	}
+
+	@Test
+	void operationForAnotherProcessIsRefused() {
+		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, null, "b:2"), 409,
+				"The request is intended for instance b:2, but was received by a:1");
+		verify(this.cluster, never()).drain(any());
+	}
+
+	private static ClusterMember member(String id) {
+		return new ClusterMember(id, ClusterMember.Kind.SERVER, NAME, "a", 8080, null,
+				ClusterMember.State.UP, 9, TIME, Map.of("zone", "x"));
+	}
+
+	@Test
+	void leasesAreShownInPages() {
+		ReplicaView.Lease lease = new ReplicaView.Lease(8, Duration.ofSeconds(9), false, 1, List.of("notes/7"));
+		given(this.replica.leaseCount()).willReturn(2);
+		given(this.replica.leases(7, 2)).willReturn(List.of(lease, lease));
+		given(this.replica.leases(8, 101)).willReturn(List.of(lease));
+		String shown = "{\"id\":8,\"ttl\":\"PT9S\",\"session\":false,\"entries\":1,\"keys\":[\"notes/7\"]}";
+		assertAnswer(this.web.look(NAME, "leases", 1, "7", null, null), 200,
+				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "],\"next\":8}");
+		assertAnswer(this.web.look(NAME, "leases", null, "8", null, null), 200,
+				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "]}");
+	}
+
+	@Test
+	void queueChangesAndLimitsAreShown() {
+		given(this.replica.feedFirstRevision()).willReturn(5L);
+		given(this.replica.recentChanges(100))
+			.willReturn(List.of(new ReplicaView.Change(42, TIME, "PUT", "notes/7", Map.of())));
+		given(this.replica.limits()).willReturn(new ReplicaView.Limits(1, 2, 3, 4, 5, 6, 7));
+		assertShown("queue", "{\"depth\":7,\"bytes\":900,\"oldestAge\":\"PT3S\",\"rejected\":1,\"retried\":2}");
+		assertShown("changes", """
+				{"firstRevision":5,"revision":42,"changes":[{"revision":42,"time":"2026-01-02T03:04:05Z","kind":"PUT",\
+				"about":"notes/7","details":{}}]}""");
+		assertShown("quotas", "{\"quotas\":[]}");
+		assertShown("local-state", "{\"checked\":false,\"findings\":[]}");
+		assertShown("limits", """
+				{"limits":{"maxValueBytes":1,"maxStoreBytes":2,"maxTransactionOperations":3,"maxLeases":4,\
+				"maxSessionWindow":5,"feedMaxItems":6,"feedMaxBytes":7}}""");
+	}
+
+	private WebEndpointResponse<?> look(String part) {
+		return this.web.look(NAME, part, null, null, null, null);
+	}
+
+	private void assertShown(String part, String body) {
+		assertAnswer(look(part), 200, body);
+	}
+
+	private void assertAnswer(WebEndpointResponse<?> answer, int status, String body) {
+		assertThat(this.json.writeValueAsString(answer.getBody())).isEqualTo(body);
+		assertThat(answer.getStatus()).isEqualTo(status);
+	}
+
+	@Test
+	void wrongRequestIsAProblem() {
+		assertProblem(this.web.status("other"), 404, "This instance does not belong to a cluster named 'other'");
+		assertProblem(look("nothing"), 404, "Unknown part 'nothing'");
+		assertProblem(this.web.look(NAME, "changes", 0, null, null, null), 400, "between 1 and 1000");
+		assertProblem(operate("dance", null), 404, "Unknown operation 'dance'");
+		assertProblem(operate("transfer-leadership", "a:b"), 400, "a:b");
+		assertProblem(operate("transfer-leadership", "c:3"), 404, "c:3 is not a server of cluster 'submarine-server'");
+		assertProblem(operate("transfer-leadership", "a:1"), 400,
+				"a:1 because that is the server that received the request");
+		assertProblem(operate("expel", null), 400, "The parameter 'member'");
+		given(this.server.view()).willReturn(view(RaftRole.FOLLOWER, PEER));
+		assertProblem(operate("transfer-leadership", null), 409, "b:2");
+	}
+
+	private WebEndpointResponse<?> operate(String operation, @Nullable String target) {
+		return this.web.operate(NAME, operation, target, target, target, null, null, null, null, null, null);
+	}
+
+	private void assertProblem(WebEndpointResponse<?> answer, int status, String detail) {
+		assertProblem(answer, status, detail, "NOT_APPLIED");
+	}
+
+	private void assertProblem(WebEndpointResponse<?> answer, int status, String detail, String outcome) {
+		assertThat(answer.getStatus()).isEqualTo(status);
+		assertThat(answer.getContentType()).hasToString("application/problem+json");
+		assertThat(this.json.writeValueAsString(answer.getBody()))
+			.startsWith("{\"status\":%s,\"detail\":\"".formatted(status))
+			.contains(detail)
+			.endsWith("\",\"outcome\":\"%s\"}".formatted(outcome));
+	}
+
+	@Test
+	void leadershipIsTransferredAndSnapshotsAreWritten() {
+		given(this.server.transferLeadership(any(Duration.class))).willReturn(CompletableFuture.completedFuture(null));
+		given(this.server.transferLeadership(any(), any())).willReturn(CompletableFuture.completedFuture(null));
+		given(this.server.takeSnapshot()).willReturn(CompletableFuture.completedFuture(null));
+		assertDone("transfer-leadership", null, "This server is no longer the Raft leader.");
+		assertDone("transfer-leadership", "b:2", "This server is no longer the Raft leader.");
+		verify(this.server).transferLeadership(PEER, Duration.ofSeconds(5));
+		assertDone("snapshot", null, "An up-to-date snapshot is on disk.");
+		given(this.server.takeSnapshot())
+			.willReturn(CompletableFuture.failedFuture(new IllegalStateException("disk full")));
+		assertProblem(operate("snapshot", null), 409, "disk full");
+	}
+
+	private void assertDone(String operation, @Nullable String target, String outcome) {
+		assertAnswer(operate(operation, target), 200,
+				"{\"cluster\":\"submarine-server\",\"operation\":\"%s\",\"outcome\":\"%s\"}".formatted(operation,
+						outcome));
+	}
+
+	@Test
+	void interruptedOperationMayStillTakeEffect() {
+		given(this.server.takeSnapshot()).willReturn(new CompletableFuture<>());
+		Thread.currentThread().interrupt();
+		assertProblem(operate("snapshot", null), 503, "interrupted", "UNKNOWN");
+		assertThat(Thread.interrupted()).isTrue();
+	}
+
+	@Test
+	void memberIsExpelledByItsLease() {
+		given(this.members.find("m")).willReturn(Optional.of(member("m")));
+		ClusterMetadataTemplate metadata = mock(ClusterMetadataTemplate.class);
+		ClusterLeases leases = mock(ClusterLeases.class);
+		given(this.cluster.metadata()).willReturn(metadata);
+		given(metadata.leases()).willReturn(leases);
+		assertProblem(operate("expel", "nobody"), 404, "No member with the ID 'nobody'");
+		assertDone("expel", "m",
+				"Member 'm' (incarnation 9) was removed. If the instance is still running, it registers again with a new incarnation.");
+		verify(leases).revoke(9);
+		willThrow(new NotAppliedException(Reason.LEASE_NOT_FOUND, "gone", null)).given(leases).revoke(anyLong());
+		assertProblem(operate("expel", "m"), 404, "'m' (incarnation 9)");
+		willThrow(new NotAppliedException(Reason.NO_QUORUM, "no quorum", null)).given(leases).revoke(anyLong());
+		assertProblem(operate("expel", "m"), 503, "no quorum");
+	}
+
+	@Test
+	void processIsDrained() {
+		assertDone("drain", null,
+				"This instance is drained and has left the cluster directory. It remains the Raft leader until another server can take over.");
+		given(this.cluster.view()).willReturn(view(RaftRole.FOLLOWER, PEER));
+		assertDone("drain", null,
+				"This instance is drained and has left the cluster directory. It is not the Raft leader.");
+		assertDone("undrain", null, "This instance is in service.");
+		verify(this.cluster).undrain();
+		willThrow(new IllegalStateException("no server")).given(this.cluster).drain(any());
+		assertProblem(operate("drain", null), 409, "could not be drained. Cause: no server");
+	}
+
+}

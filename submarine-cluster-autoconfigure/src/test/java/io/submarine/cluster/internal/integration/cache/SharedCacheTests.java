@@ -1,0 +1,414 @@
+package io.submarine.cluster.internal.integration.cache;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Primary;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+@Tag("server")
+class SharedCacheTests {
+
+	@RegisterExtension
+	final Instances instances = new Instances(SharedCacheAutoConfiguration.class, CacheAutoConfiguration.class,
+			CacheMetricsAutoConfiguration.class);
+
+	private Instance start(Class<?> beans, String... properties) {
+		return new Instance(this.instances.start(beans,
+				Stream.concat(Stream.of("submarine.cluster.caches[0]=prices", "submarine.cluster.caches[1]=marks",
+						"spring.cache.cache-names=prices,marks,private", "spring.cache.caffeine.spec=recordStats"),
+						Stream.of(properties))
+					.toArray(String[]::new)));
+	}
+
+	/** Waits until the evictions of one instance so far have reached the other. */
+	private static void sync(Instance from, Instance to) {
+		sync(from, to, "prices");
+	}
+
+	/** Only the evictions of one cache keep their order. */
+	private static void sync(Instance from, Instance to, String cache) {
+		String mark = UUID.randomUUID().toString();
+		to.cache(cache).putIfAbsent(mark, "");
+		from.cache(cache).evict(mark);
+		await().until(() -> !to.keys(cache).contains(mark));
+	}
+
+	@Test
+	void updatesAndEvictionsReachOthersButLoadsDoNot() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		for (Instance each : List.of(b, a)) {
+			Stream.of("tea", "milk", "salt").forEach((key) -> each.prices().find(key, () -> 1));
+			each.prices().findOnce("rice", () -> 1);
+			each.cache("private").put("tea", 1);
+		}
+		a.prices().update("tea", 2);
+		a.prices().remove("milk");
+		sync(a, b);
+		sync(b, a);
+		assertThat(b.keys("prices")).containsOnly("salt", "rice");
+		assertThat(b.keys("private")).containsOnly("tea");
+		assertThat(a.prices().find("tea", () -> 0)).isEqualTo(2);
+		a.cache("prices").clear();
+		await().until(() -> b.keys("prices").isEmpty());
+		assertThat(a.context()
+			.getBean(MeterRegistry.class)
+			.get("cache.gets")
+			.tags("cache", "prices", "result", "hit")
+			.functionCounter()
+			.count()).isOne();
+		assertThat(a.context().getBean(CacheManager.class)).isInstanceOf(CaffeineCacheManager.class);
+		b.prices().find("tea", () -> 1);
+		a.context().getBean(CacheManager.class).resetCaches();
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void simpleKeysAreEvictedOneByOneAndOthersClearTheCache() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		List<Object> keys = List.of(7, 7L, true, "long:8", UUID.randomUUID(), new SimpleKey("a", 7L), SimpleKey.EMPTY);
+		Stream.concat(keys.stream(), Stream.of("7", 8L)).forEach((key) -> b.prices().find(key, () -> 1));
+		keys.forEach(a.prices()::remove);
+		sync(a, b);
+		assertThat(b.keys("prices")).containsOnly("7", 8L);
+		for (Object other : List.of(Duration.ZERO, "x".repeat(100_000), new SimpleKey("a", null))) {
+			b.prices().find(other, () -> 1);
+			a.prices().remove(other);
+			await().until(() -> b.keys("prices").isEmpty());
+		}
+	}
+
+	@Test
+	void valueThatChangesWhileItIsLoadedIsNotKept() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().find("tea", () -> {
+			a.prices().update("tea", 2);
+			sync(a, b);
+			return 1;
+		});
+
+		assertThat(b.keys("prices")).doesNotContain("tea");
+	}
+
+	@Test
+	void evictionIsRepeatedAfterTheTransaction() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		TransactionSynchronizationManager.initSynchronization();
+		try {
+			a.prices().remove("tea");
+			sync(a, b);
+			b.prices().find("tea", () -> 1);
+			TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_COMMITTED);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void writerKeepsNoValueThatWasLoadedBeforeItsCommitOrPutBeforeItsRollback() {
+		Instance writer = start(Prices.class);
+		inTransaction(TransactionSynchronization.STATUS_COMMITTED, () -> {
+			writer.prices().remove("tea");
+			writer.prices().update("milk", 2);
+			writer.prices().update("rice", 2);
+			CompletableFuture.runAsync(() -> {
+				writer.prices().remove("rice");
+				Stream.of("tea", "rice").forEach((key) -> writer.prices().find(key, () -> 1));
+			}).join();
+		});
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> writer.prices().update("salt", 2));
+		assertThat(writer.keys("prices")).containsOnly("milk");
+	}
+
+	@Test
+	void uncommittedValuesAreEvictedAfterAFullOrPartialRollback() {
+		Instance writer = start(Prices.class);
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> writer.prices().find("tea", () -> 1));
+		inTransaction(TransactionSynchronization.STATUS_COMMITTED, () -> {
+			writer.prices().update("milk", 2);
+			TransactionSynchronizationManager.getSynchronizations()
+				.forEach((callback) -> callback.savepointRollback("savepoint"));
+		});
+		assertThat(writer.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void evictionPrecedesOtherCompletionCallbacksSuchAsTheReleaseOfALock() {
+		Instance writer = start(Prices.class);
+		CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void afterCompletion(int status) {
+					evicted.complete(writer.keys("prices").isEmpty());
+				}
+
+			});
+			writer.prices().update("milk", 2);
+		});
+		assertThat(evicted).isCompletedWithValue(true);
+	}
+
+	private static void inTransaction(int outcome, Runnable work) {
+		TransactionSynchronizationManager.initSynchronization();
+		try {
+			work.run();
+			TransactionSynchronizationUtils.triggerAfterCompletion(outcome);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+	}
+
+	@Test
+	void valueThatThisInstanceChangesWhileItIsLoadedIsNotKept() {
+		Instance writer = start(Prices.class);
+		writer.prices().find("tea", () -> {
+			writer.prices().remove("tea");
+			return 1;
+		});
+		assertThat(writer.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void slowLoadInOneCacheDelaysNoEvictionInAnother() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().findOnce("tea", () -> {
+			a.prices().remove("tea");
+			sync(a, b, "marks");
+			return 1;
+		});
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void valueThatIsStoredAtTheCommitIsNotKeptIfItHasChangedSince() {
+		Instance a = start(Prices.class);
+		Instance b = start(Transactional.class);
+		TransactionSynchronizationManager.initSynchronization();
+		try {
+			b.prices().find("tea", () -> 1);
+			CompletableFuture.runAsync(() -> a.prices().remove("tea")).join();
+			sync(a, b);
+			TransactionSynchronizationUtils.triggerAfterCommit();
+			TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_COMMITTED);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+		assertThat(b.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void evictionsOutlastALostQuorumAndTheStopOfTheirInstance() {
+		Instance server = start(Prices.class);
+		Instance client = start(Prices.class, "submarine.cluster.operation-timeout=1s");
+		server.prices().find("tea", () -> 1);
+		server.context().stop();
+		IntStream.range(0, 20_000).forEach(client.cache("prices")::evict);
+		server.context().start();
+		sync(client, server);
+		assertThat(server.keys("prices")).as("so many clear the cache").isEmpty();
+		server.prices().find("tea", () -> 1);
+		client.prices().remove("tea");
+		client.context().close();
+		await().until(() -> server.keys("prices").isEmpty());
+	}
+
+	@Test
+	void gapClearsTheListedCaches() {
+		Instance server = start(Prices.class, "submarine.cluster.feed.max-items=1000");
+		Instance away = start(Prices.class);
+		away.prices().find("tea", () -> 1);
+		away.cache("private").put("tea", 1);
+		away.context().stop();
+		Transaction many = Transaction.create();
+		IntStream.range(0, 100).forEach((i) -> many.thenPut("k" + i, i));
+		IntStream.range(0, 30).forEach((i) -> server.context().getBean(Cluster.class).metadata().commit(many));
+		away.context().start();
+		await().until(() -> away.keys("prices").isEmpty());
+		assertThat(away.keys("private")).containsOnly("tea");
+	}
+
+	@Test
+	void managerThatWrapsAnotherSendsNoEvictionBack() {
+		Instance a = start(TwoManagers.class);
+		Instance b = start(TwoManagers.class);
+		a.prices().update("tea", 2);
+		sync(a, b);
+		b.prices().find("tea", () -> 2);
+		sync(b, a);
+		assertThat(a.keys("prices")).containsOnly("tea");
+	}
+
+	@Test
+	void managerThatFailsKeepsNoEvictionFromAnother() {
+		Instance a = start(Prices.class);
+		Instance b = start(BrokenManager.class);
+		b.prices().find("tea", () -> 1);
+		a.prices().remove("tea");
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void outboxGoesOnAfterAnyFailureAndKeepsTheOrder() {
+		List<Eviction> sent = IntStream.range(0, 1000).mapToObj((i) -> Eviction.of("prices", i)).toList();
+		List<Eviction> published = new CopyOnWriteArrayList<>();
+		AtomicInteger attempts = new AtomicInteger();
+		EvictionQueue outbox = new EvictionQueue();
+		sent.forEach(outbox::add);
+		outbox.start("outbox", (batch) -> {
+			if (attempts.incrementAndGet() == 2) {
+				throw new IllegalStateException("an observation handler failed");
+			}
+			published.addAll(batch);
+		});
+		outbox.stop();
+		assertThat(attempts).hasValueGreaterThan(2);
+		assertThat(published).isEqualTo(sent);
+	}
+
+	private record Instance(ConfigurableApplicationContext context) {
+
+		Prices prices() {
+			return this.context.getBean(Prices.class);
+		}
+
+		Cache cache(String name) {
+			return this.context.getBean(CacheManager.class).getCache(name);
+		}
+
+		Set<Object> keys(String name) {
+			return Set.copyOf(
+					((com.github.benmanes.caffeine.cache.Cache<?, ?>) cache(name).getNativeCache()).asMap().keySet());
+		}
+
+	}
+
+	@EnableCaching
+	static class Prices {
+
+		@Bean
+		static MeterRegistry meters() {
+			return new SimpleMeterRegistry();
+		}
+
+		@Cacheable(cacheNames = "prices", key = "#key")
+		public int find(Object key, IntSupplier database) {
+			return database.getAsInt();
+		}
+
+		@Cacheable(cacheNames = "prices", key = "#key", sync = true)
+		public int findOnce(Object key, IntSupplier database) {
+			return database.getAsInt();
+		}
+
+		@CachePut(cacheNames = "prices", key = "#key")
+		public int update(Object key, int price) {
+			return price;
+		}
+
+		@CacheEvict("prices")
+		public void remove(Object key) {
+		}
+
+	}
+
+	static class Transactional extends Prices {
+
+		@Bean
+		static CacheManager manager() {
+			return new TransactionAwareCacheManagerProxy(new CaffeineCacheManager());
+		}
+
+	}
+
+	static class BrokenManager extends Prices {
+
+		@Bean
+		static CacheManager broken() {
+			return new Unreachable();
+		}
+
+		@Bean
+		@Primary
+		@DependsOn("broken")
+		static CacheManager working() {
+			return new CaffeineCacheManager();
+		}
+
+	}
+
+	static class Unreachable extends CaffeineCacheManager {
+
+		@Override
+		public Collection<String> getCacheNames() {
+			if (Thread.currentThread().getName().startsWith("cluster-")) {
+				throw new IllegalStateException("cannot be reached");
+			}
+			return List.of();
+		}
+
+	}
+
+	static class TwoManagers extends Prices {
+
+		@Bean
+		static CaffeineCacheManager inner() {
+			return new CaffeineCacheManager();
+		}
+
+		@Bean
+		@Primary
+		static CacheManager outer(CaffeineCacheManager inner) {
+			return new TransactionAwareCacheManagerProxy(inner);
+		}
+
+	}
+
+}

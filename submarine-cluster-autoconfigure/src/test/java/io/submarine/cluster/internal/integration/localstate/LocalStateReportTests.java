@@ -1,0 +1,194 @@
+package io.submarine.cluster.internal.integration.localstate;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.github.bucket4j.Bucket;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.member.MemberEvent;
+import io.submarine.cluster.testing.Instances;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.security.web.server.MatcherSecurityWebFilterChain;
+import org.springframework.security.web.server.context.NoOpServerSecurityContextRepository;
+import org.springframework.security.web.server.context.ReactorContextWebFilter;
+import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatchers;
+import org.springframework.stereotype.Component;
+import org.springframework.web.server.session.DefaultWebSessionManager;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The compatibility tests cover the checks that need further libraries. */
+@Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
+class LocalStateReportTests {
+
+	private static final String SHOP = "spring.application.name=shop";
+
+	private static final String WARNING = "is still local to each instance";
+
+	@RegisterExtension
+	final Instances instances = new Instances(LocalStateAutoConfiguration.class);
+
+	@Test
+	void secondInstanceOfTheSameApplicationCausesOneWarning(CapturedOutput log) {
+		ConfigurableApplicationContext first = this.instances.start(Shop.class, SHOP,
+				"submarine.cluster.caches=listed");
+		this.instances.start(Shop.class, "spring.application.name=billing");
+		deliverMembers(first, 2);
+		assertThat(first.getBean(LocalStateReport.class).findings()).isEmpty();
+		assertThat(awaitIds(this.instances.start(Object.class, SHOP))).isEmpty();
+		assertThat(awaitIds(first)).containsExactly("scheduled:shop.local", "cache:prices", "rate-limiter:bucket");
+		assertThat(this.instances.start(Shop.class, SHOP, "submarine.cluster.local-state.enabled=false")
+			.getBeansOfType(LocalStateReport.class)).isEmpty();
+		deliverMembers(first, 4);
+		assertThat(log).containsOnlyOnce(WARNING)
+			.contains("[cache:prices]", "submarine.cluster.caches", "may be incomplete");
+		assertThat(first.getBean(CacheManager.class).getCacheNames()).isEmpty();
+		assertThat(first.getBeanFactory().containsSingleton("unused")).isFalse();
+	}
+
+	@Test
+	void findingsCanBeIgnoredByIdOrByKind(CapturedOutput log) {
+		this.instances.start(Object.class, SHOP);
+		assertThat(awaitIds(this.instances.start(Shop.class, SHOP,
+				"submarine.cluster.local-state.ignore=scheduled,cache:prices,rate-limiter,quarz")))
+			.containsExactly("cache:listed");
+		assertThat(log).contains("unknown IDs [quarz]");
+	}
+
+	@Test
+	void onlyCachesInMemoryAreReported() {
+		NoOpCacheManager disabled = new NoOpCacheManager();
+		disabled.getCache("disabled");
+		assertThat(inspect(disabled, new ConcurrentMapCacheManager("a"), new CaffeineCacheManager("b")))
+			.containsExactly("cache:a", "cache:b");
+	}
+
+	@Test
+	void reactiveSessionsAreReportedUnlessSecurityIsStateless() {
+		assertThat(inspect(new DefaultWebSessionManager())).containsExactly("http-sessions");
+		assertThat(inspect(new DefaultWebSessionManager(),
+				new MatcherSecurityWebFilterChain(ServerWebExchangeMatchers.anyExchange(),
+						List.of(new ReactorContextWebFilter(NoOpServerSecurityContextRepository.getInstance())))))
+			.isEmpty();
+	}
+
+	@Test
+	void failedCheckIsReportedAndDoesNotHideOtherFindings() {
+		CacheManager broken = new NoOpCacheManager() {
+			@Override
+			public Collection<String> getCacheNames() {
+				throw new IllegalStateException("unavailable");
+			}
+		};
+		assertThat(inspect(broken, new DefaultWebSessionManager())).containsExactly("http-sessions", "cache");
+	}
+
+	@Test
+	void guideListsEveryCheck() throws IOException {
+		assertThat(Files.readString(Path.of("../docs/local-state.md")))
+			.contains(Checks.all(Set.of()).stream().map((check) -> "**`" + check.id()).toList());
+	}
+
+	/**
+	 * Delivers the events synchronously, so that a test can assert that they have no
+	 * effect.
+	 */
+	private static void deliverMembers(ConfigurableApplicationContext context, int count) {
+		await().until(context.getBean(Cluster.class).members()::list, (members) -> members.size() == count)
+			.forEach((member) -> context.publishEvent(new MemberEvent(MemberEvent.Kind.JOINED, member, 1)));
+	}
+
+	private static List<String> awaitIds(ConfigurableApplicationContext context) {
+		return await().until(context.getBean(LocalStateReport.class)::findings, Optional::isPresent)
+			.orElseThrow()
+			.stream()
+			.map(Finding::id)
+			.toList();
+	}
+
+	private static List<String> inspect(Object... beans) {
+		DefaultListableBeanFactory factory = new DefaultListableBeanFactory();
+		Stream.of(beans).forEach((bean) -> factory.registerSingleton(bean.getClass().getName(), bean));
+		return new LocalStateReport(factory, null, Set.of(), Set.of()).inspect().stream().map(Finding::id).toList();
+	}
+
+	@Component("shop")
+	@EnableCaching
+	@EnableScheduling
+	static class Shop {
+
+		@Bean
+		static CacheManager cacheManager() {
+			return new CaffeineCacheManager();
+		}
+
+		@Bean
+		static Bucket bucket() {
+			return Bucket.builder().addLimit((limit) -> limit.capacity(1).refillGreedy(1, Duration.ofHours(1))).build();
+		}
+
+		@Bean
+		@Lazy
+		static DefaultWebSessionManager unused() {
+			return new DefaultWebSessionManager();
+		}
+
+		@Bean
+		static ThreadPoolTaskScheduler clusterScheduler() {
+			return new ThreadPoolTaskScheduler();
+		}
+
+		@Cacheable({ "prices", "listed" })
+		public int price() {
+			return 1;
+		}
+
+		@Scheduled(cron = "@yearly")
+		void local() {
+		}
+
+		@Scheduled(cron = "@yearly", scheduler = "${scheduler:clusterScheduler}")
+		void job() {
+		}
+
+		@Scheduled(cron = "${cron:-}")
+		void disabled() {
+		}
+
+		@Scheduled(cron = "@yearly")
+		@SchedulerLock(name = "locked")
+		void locked() {
+		}
+
+	}
+
+}

@@ -1,0 +1,566 @@
+package io.submarine.cluster.internal.integration.session;
+
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.session.ClusterSessionRepository;
+import io.submarine.cluster.session.ReactiveClusterSessionRepository;
+import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.HttpCookie;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.mock.web.server.MockServerWebExchange;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.MapSession;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.session.web.server.session.SpringSessionWebSessionStore;
+import org.springframework.web.server.session.DefaultWebSessionManager;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** Uses the repositories of a server and a client, which share a controllable clock. */
+@Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
+class ClusterSessionRepositoryTests {
+
+	private static final String PRINCIPAL = FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+
+	@RegisterExtension
+	final Instances instances = new Instances();
+
+	private volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
+
+	private ClusterInstance server;
+
+	private ClusterInstance client;
+
+	private ClusterSessionRepository first;
+
+	private ClusterSessionRepository second;
+
+	@BeforeEach
+	void start() {
+		this.server = this.instances
+			.start(Object.class, "submarine.cluster.sessions.max-size=1MB",
+					"submarine.cluster.sessions.anonymous-max-size=1MB")
+			.getBean(ClusterInstance.class);
+		this.client = this.instances.start().getBean(ClusterInstance.class);
+		this.first = new ServletSessionRepository(store(this.server, "shop"));
+		this.second = new ServletSessionRepository(store(this.client, "shop"));
+	}
+
+	@Test
+	void sessionsAreSharedWithinTheirNamespaceUnderHashedKeys() {
+		Session session = save(PRINCIPAL, "alice");
+		assertThat(load(session).getCreationTime()).isEqualTo(this.now);
+		assertThat(this.second.findByIndexNameAndIndexValue("other", "alice")).isEmpty();
+		ClusterSessionRepository other = new ServletSessionRepository(store(this.client, "shop/admin"));
+		assertThat(other.findById(session.getId())).isNull();
+		assertThat(other.findByPrincipalName("alice")).isEmpty();
+		assertThat(entries()).hasSize(2)
+			.allSatisfy((entry) -> assertThat(entry.getKey()).doesNotContain(session.getId(), "alice"));
+	}
+
+	@Test
+	void nullMatchesNoSession() {
+		Session anonymous = save("name", 1);
+		save(PRINCIPAL, "null");
+		assertThat(this.first.findByPrincipalName(null)).isEmpty();
+		assertThat(this.first.findByIndexNameAndIndexValue(null, "null")).isEmpty();
+		assertThat(this.first.findById(null)).isNull();
+		this.first.deleteById(null);
+		ReactiveClusterSessionRepository reactive = new WebFluxSessionRepository(store(this.client, "shop"));
+		assertThat(reactive.findByPrincipalName(null).block()).isEmpty();
+		assertThat(reactive.findById(null).block()).isNull();
+		reactive.deleteById(null).block();
+		assertThat(load(anonymous)).isNotNull();
+	}
+
+	@Test
+	void parallelSavesKeepAllChanges() {
+		Session session = save("removed", 1);
+		List<SessionStore> stores = List.of(store(this.server, "shop"), store(this.client, "shop"));
+		List<Session> copies = Stream.generate(() -> load(session)).limit(40).toList();
+		copies.get(3).removeAttribute("removed");
+		copies.get(4).setMaxInactiveInterval(Duration.ofHours(2));
+		copies.get(5).setAttribute(PRINCIPAL, "alice");
+		IntStream.range(0, 40).mapToObj((i) -> {
+			copies.get(i).setAttribute("a" + i, i);
+			return stores.get(i % 2).save(copies.get(i));
+		}).toList().forEach(CompletableFuture::join);
+		// A second save must not undo what the first save has merged.
+		copies.get(39).setAttribute("a39", "again");
+		this.first.save(copies.get(39));
+		assertThat(load(session).getAttributeNames()).hasSize(41).doesNotContain("removed");
+		assertThat(load(session).getMaxInactiveInterval()).hasHours(2);
+		assertThat(this.first.findByPrincipalName("alice")).containsOnlyKeys(session.getId());
+	}
+
+	@Test
+	void changesInsideAnAttributeAreSavedOnlyAfterSetAttribute() {
+		Session session = load(save("cart", new ArrayList<>()));
+		List<String> cart = session.getAttribute("cart");
+		cart.add("book");
+		this.second.save(session);
+		assertThat(load(session).<List<String>>getAttribute("cart")).isEmpty();
+		session.setAttribute("cart", cart);
+		this.second.save(session);
+		cart.clear();
+		this.second.save(session);
+		assertThat(load(session).<List<String>>getAttribute("cart")).containsExactly("book");
+	}
+
+	@Test
+	void scopedBeanIsSavedBeforeSpringPutsItBackAndOnlyIfItHasChanged() {
+		String name = "scopedTarget.cart";
+		Session reader = load(save(name, new ArrayList<>()));
+		Session writer = load(reader);
+		writer.<List<String>>getAttribute(name).add("book");
+		this.second.save(writer);
+		reader.setAttribute(name, reader.getAttribute(name));
+		this.second.save(reader);
+		assertThat(load(reader).<List<String>>getAttribute(name)).containsExactly("book");
+	}
+
+	@Test
+	void unchangedSessionIsWrittenOnlyWhenItsRenewalIsDue() {
+		// The capacity is serialized, but does not survive deserialization.
+		Map<String, String> map = new HashMap<>(1024);
+		map.put("key", "value");
+		Session session = save("map", map);
+		for (int second = 0; second < 60; second++) {
+			this.now = this.now.plusSeconds(1);
+			Session copy = load(session);
+			copy.setLastAccessedTime(this.now);
+			copy.setAttribute("map", copy.getAttribute("map"));
+			this.second.save(copy);
+			this.second.save(copy);
+		}
+		await().until(() -> load(session).getLastAccessedTime().equals(this.now));
+		assertThat(entries()).extracting(Entry::getVersion).containsExactly(2L);
+	}
+
+	@Test
+	void sessionExpiresOneRenewalIntervalAfterItsTimeout() {
+		Session session = save(PRINCIPAL, "alice");
+		Session permanent = save("name", 1);
+		permanent.setMaxInactiveInterval(Duration.ofSeconds(-1));
+		this.first.save(permanent);
+		this.now = this.now.plusSeconds(31 * 60 - 1);
+		assertThat(load(session).isExpired()).isFalse();
+		this.now = this.now.plusSeconds(1);
+		assertThat(load(session)).isNull();
+		assertThat(this.first.findByPrincipalName("alice")).isEmpty();
+		assertThat(load(permanent)).isNotNull();
+	}
+
+	@Test
+	void applicationCanExpireASession() {
+		Session backdated = save(PRINCIPAL, "alice");
+		backdated.setLastAccessedTime(this.now.minusSeconds(30 * 60));
+		this.first.save(backdated);
+		Session shortened = save(PRINCIPAL, "alice");
+		shortened.setMaxInactiveInterval(Duration.ZERO);
+		this.first.save(shortened);
+		assertThat(entries()).isEmpty();
+	}
+
+	@Test
+	void longRequestDoesNotExpireASessionThatOtherRequestsHaveRenewed() {
+		Session slow = save("name", 1);
+		this.now = this.now.plusSeconds(20 * 60);
+		Session fast = load(slow);
+		fast.setLastAccessedTime(this.now);
+		fast.setAttribute("fast", 1);
+		this.second.save(fast);
+		this.now = this.now.plusSeconds(20 * 60);
+		slow.setAttribute("slow", 1);
+		this.first.save(slow);
+		assertThat(load(slow).getAttributeNames()).contains("fast", "slow");
+	}
+
+	@Test
+	void saveDoesNotUndoALogout() {
+		Session session = save(PRINCIPAL, "alice");
+		this.second.deleteById(session.getId());
+		session.setAttribute("late", 1);
+		this.first.save(session);
+		session.changeSessionId();
+		this.first.save(session);
+		assertThat(entries()).isEmpty();
+	}
+
+	@Test
+	void lateSaveDoesNotReachASessionThatItsUserHasLeft() {
+		for (String next : new String[] { null, "bob" }) {
+			Session slow = save(PRINCIPAL, "alice");
+			Session logout = load(slow);
+			logout.setAttribute(PRINCIPAL, next);
+			this.second.save(logout);
+			slow.setAttribute("private", 1);
+			this.first.save(slow);
+			slow.setAttribute(PRINCIPAL, "impersonated");
+			this.first.save(slow);
+			assertThat(load(slow).<String>getAttribute(PRINCIPAL)).isEqualTo(next);
+			assertThat(load(slow).getAttributeNames()).doesNotContain("private");
+		}
+	}
+
+	@Test
+	void bothLoginsOfADoubleClickSucceed() {
+		Session anonymous = save("token", 1);
+		for (Session copy : List.of(load(anonymous), load(anonymous))) {
+			copy.changeSessionId();
+			copy.setAttribute(PRINCIPAL, "alice");
+			this.second.save(copy);
+			assertThat(load(copy).getAttributeNames()).containsOnly("token", PRINCIPAL);
+		}
+		assertThat(load(anonymous)).isNull();
+		ClusterSession ended = (ClusterSession) this.first.findByPrincipalName("alice").values().iterator().next();
+		this.first.deleteById(ended.getId());
+		store(this.client, "shop").delete(ended.stored().record()).join();
+		assertThat(this.first.findByPrincipalName("alice")).as("the other login after a repeated logout").hasSize(1);
+	}
+
+	@Test
+	void loginInSeveralSavesSurvivesTheLossOfTheAnonymousSession() {
+		Session login = load(save("token", 1));
+		this.first.deleteById(login.getId());
+		login.changeSessionId();
+		login.removeAttribute("token");
+		this.second.save(login);
+		assertThat(load(login)).isNull();
+		login.setAttribute(PRINCIPAL, "alice");
+		this.second.save(login);
+		assertThat(load(login).getAttributeNames()).containsOnly(PRINCIPAL);
+	}
+
+	@Test
+	void directUpdateFindsARenamedSessionByItsIndexedNameAndRunsOnACallbackThread() {
+		Session renamed = save(PRINCIPAL, "tenant/alice");
+		ClusterSession own = (ClusterSession) load(renamed);
+		own.setLastAccessedTime(this.now);
+		SessionRequest request = new SessionRequest();
+		request.remember(own);
+		renamed.changeSessionId();
+		this.first.save(renamed);
+		StoredAttributes.Key key = new StoredAttributes.Key(own.getId(), "alice", "alice", this.now.toEpochMilli(),
+				"thread")
+			.inRequest(Map.of(SessionRequest.ATTRIBUTE, request)::get);
+		new StoredAttributes(store(this.client, "shop"), ClusterParts.of(this.client, List.of(this.client)).services())
+			.update(key, (current) -> Optional.of(Thread.currentThread().getName()))
+			.join();
+		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-callback-session-");
+	}
+
+	@Test
+	void indexFollowsTheIdAndThePrincipal() {
+		Session session = save(PRINCIPAL, "alice");
+		session.changeSessionId();
+		this.first.save(session);
+		assertThat(this.second.findByPrincipalName("alice")).containsOnlyKeys(session.getId());
+		session.setAttribute(PRINCIPAL, "bob");
+		this.first.save(session);
+		assertThat(this.second.findByPrincipalName("bob")).containsOnlyKeys(session.getId());
+		assertThat(entries()).hasSize(2);
+		session.removeAttribute(PRINCIPAL);
+		this.first.save(session);
+		assertThat(entries()).hasSize(1);
+	}
+
+	@Test
+	void reactiveIndexNameIsSupported() {
+		Session session = save(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
+		assertThat(
+				new WebFluxSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
+			.containsOnlyKeys(session.getId());
+	}
+
+	@Test
+	void unreadableAttributeIsAbsentButKept(CapturedOutput output) {
+		Session saved = save("profile", new Unreadable());
+		SessionStore store = store(this.client, "shop");
+		Session session = new ServletSessionRepository(store).findById(saved.getId());
+		assertThat(store.unreadable()).isZero();
+		assertThat(session.<Object>getAttribute("profile")).isNull();
+		assertThat(store.unreadable()).isOne();
+		assertThat(output).contains("Cannot deserialize the session attribute 'profile'")
+			.doesNotContain(saved.getId(), "confidential");
+		session.setAttribute("other", 1);
+		this.second.save(session);
+		assertThat(load(saved).getAttributeNames()).containsOnly("profile", "other");
+	}
+
+	@Test
+	void invalidAttributesAreNamed() {
+		for (int size : List.of(100_000, 20_000_000)) {
+			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size]))
+				.withMessageContainingAll("'upload'", "max-value-size");
+		}
+		assertThatIllegalArgumentException().isThrownBy(() -> save("cart", List.of(new Object())))
+			.withMessageContainingAll("'cart'", "java.lang.Object");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.first.save(new MapSession()));
+	}
+
+	@Test
+	void oneAccountCannotBlockOrEndTheLoginsOfOthers(CapturedOutput output) {
+		Session existing = save(PRINCIPAL, "alice");
+		String mallory = "x".repeat(10_000);
+		IntStream.range(0, 60).forEach((i) -> save(PRINCIPAL, mallory));
+		assertThat(load(save(PRINCIPAL, "bob"))).isNotNull();
+		assertThat(load(existing)).isNotNull();
+		assertThat(this.second.findByPrincipalName(mallory)).hasSize(entries().size() / 2 - 2);
+		assertThat(output).containsOnlyOnce("The quota 'sessions' has reached its limit of 1048576 bytes");
+	}
+
+	@Test
+	void replacedSessionsDoNotAccumulate() {
+		SpringSessionBackedSessionRegistry<?> registry = new SpringSessionBackedSessionRegistry<>(this.second);
+		List<String> ids = new ArrayList<>();
+		for (int i = 0; i < 20; i++) {
+			this.now = this.now.plusSeconds(1);
+			registry.getAllSessions("mallory", false).forEach((session) -> session.expireNow());
+			ids.add(save(PRINCIPAL, "mallory").getId());
+		}
+		assertThat(this.first.findByPrincipalName("mallory")).containsOnlyKeys(ids.subList(9, 20));
+		assertThat(entries()).hasSize(2 * 11);
+	}
+
+	@Test
+	void floodEvictsOnlyAnonymousSessionsThatResembleItsOwn() {
+		Session small = save("token", 1);
+		Session returned = save("request", new byte[50_000]);
+		returned.setAttribute("token", 1);
+		this.first.save(returned);
+		Session similar = save("request", new byte[50_000]);
+		IntStream.range(0, 30).forEach((i) -> save("request", new byte[50_000]));
+		assertThat(load(similar)).isNull();
+		assertThat(load(small)).isNotNull();
+		assertThat(load(returned)).isNotNull();
+	}
+
+	@Test
+	void sizeLimitOfASessionDoesNotPreventItsRevocation() {
+		Session revoked = save(PRINCIPAL, "alice");
+		growUntilRejected(revoked, IllegalArgumentException.class);
+		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
+		assertThat(load(revoked)).isNull();
+	}
+
+	@Test
+	void fullQuotaEvictsRevokedSessionsBeforeIdleSessions() {
+		List<Session> sessions = IntStream.range(0, 20)
+			.mapToObj((i) -> save(PRINCIPAL, i + "x".repeat(25_000)))
+			.toList();
+		Session revoked = sessions.get(10);
+		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
+		save(PRINCIPAL, "y".repeat(25_000));
+		assertThat(sessions).filteredOn((session) -> load(session) == null).containsExactly(revoked);
+	}
+
+	@Test
+	void logoutEndsASessionWhoseIdAParallelRequestHasChanged() {
+		Session otherDevice = save(PRINCIPAL, "alice");
+		this.now = this.now.plusSeconds(1);
+		for (boolean delete : List.of(true, false)) {
+			Session renamed = save(PRINCIPAL, "alice");
+			ClusterSession logout = (ClusterSession) load(renamed);
+			renamed.changeSessionId();
+			this.first.save(renamed);
+			if (delete) {
+				store(this.client, "shop").delete(logout.stored().record()).join();
+			}
+			else {
+				logout.removeAttribute(PRINCIPAL);
+				this.second.save(logout);
+			}
+			assertThat(this.first.findByPrincipalName("alice")).containsOnlyKeys(otherDevice.getId());
+		}
+	}
+
+	@Test
+	void invalidatingAWebSessionEndsItAfterAParallelRequestHasChangedItsId() {
+		Session renamed = save(PRINCIPAL, "alice");
+		DefaultWebSessionManager manager = new DefaultWebSessionManager();
+		manager.setSessionStore(
+				new SpringSessionWebSessionStore<>(new WebFluxSessionRepository(store(this.client, "shop"))));
+		MockServerWebExchange logout = MockServerWebExchange
+			.builder(MockServerHttpRequest.post("/logout").cookie(new HttpCookie("SESSION", renamed.getId())))
+			.sessionManager(manager)
+			.build();
+		new ClusterSessionWebFilter().filter(logout, (exchange) -> exchange.getSession().flatMap((session) -> {
+			assertThat(session.getId()).isEqualTo(renamed.getId());
+			renamed.changeSessionId();
+			this.first.save(renamed);
+			return session.invalidate();
+		})).block();
+		assertThat(load(renamed)).isNull();
+	}
+
+	@Test
+	void floodOfSessionsDoesNotDisplaceTheEventsOfOtherUsers() {
+		CompletableFuture<Boolean> released = new CompletableFuture<>();
+		List<String> delayed = new CopyOnWriteArrayList<>();
+		new SessionEvents(store(this.server, "shop"), this, (event) -> {
+			released.join();
+			delayed.add(event.getClass().getSimpleName() + " "
+					+ ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL));
+		}).start();
+		try {
+			List<String> events = listen(this.server);
+			this.first.deleteById(save(PRINCIPAL, "alice").getId());
+			Session expiring = save(PRINCIPAL, "bob");
+			expiring.setMaxInactiveInterval(Duration.ofSeconds(1));
+			this.first.save(expiring);
+			await().until(() -> events.contains("SessionExpiredEvent bob"));
+			for (int i = 0; i < 120; i++) {
+				Session session = this.first.createSession();
+				session.setAttribute(PRINCIPAL, (i % 2 == 0) ? "mallory" : null);
+				session.setAttribute("data", new byte[50_000]);
+				this.first.save(session);
+				this.first.deleteById(session.getId());
+			}
+			save(PRINCIPAL, "last");
+		}
+		finally {
+			released.complete(true);
+		}
+		await().until(() -> delayed.contains("SessionCreatedEvent last"));
+		assertThat(delayed).contains("SessionDeletedEvent alice", "SessionExpiredEvent bob");
+	}
+
+	@Test
+	void everyInstanceReceivesEventsWithAttributes() {
+		List<List<String>> received = List.of(listen(this.server), listen(this.client));
+		this.first.deleteById(save(PRINCIPAL, "alice").getId());
+		Session brief = save(PRINCIPAL, "bob");
+		brief.setMaxInactiveInterval(Duration.ofMillis(100));
+		this.first.save(brief);
+		await().untilAsserted(() -> assertThat(received)
+			.allSatisfy((events) -> assertThat(events).filteredOn((event) -> !event.endsWith("null"))
+				.containsExactlyInAnyOrder("SessionCreatedEvent alice", "SessionDeletedEvent alice",
+						"SessionCreatedEvent bob", "SessionExpiredEvent bob")));
+	}
+
+	@Test
+	void floodEvictsOnlyAnonymousSessions() {
+		List<String> events = listen(this.client);
+		Session login = save(PRINCIPAL, "alice");
+		IntStream.range(0, 25).forEach((i) -> save("data", new byte[50_000]));
+		await().until(() -> events.contains("SessionExpiredEvent null"));
+		assertThat(load(login)).isNotNull();
+	}
+
+	@Test
+	void requestLoadsItsSessionOnceAndCanDeleteItAfterChangingTheId() throws Exception {
+		String id = save(PRINCIPAL, "alice").getId();
+		new ClusterSessionFilter().doFilter(new MockHttpServletRequest(), new MockHttpServletResponse(),
+				(request, response) -> {
+					Session own = this.first.findById(id);
+					own.setLastAccessedTime(this.now);
+					assertThat(this.first.findById(id)).isSameAs(own);
+					this.first.deleteById(own.changeSessionId());
+					assertThat(this.first.findById(id)).isNull();
+				});
+		assertThat(SessionRequest.CURRENT.get()).isNull();
+	}
+
+	/** Stores the largest attribute that the cluster accepts for the session. */
+	private void growUntilRejected(Session session, Class<?> rejection) {
+		int size = 0;
+		for (int step = 1 << 15; step > 0; step /= 2) {
+			session.setAttribute("data", new byte[size + step]);
+			try {
+				this.first.save(session);
+				size += step;
+			}
+			catch (RuntimeException ex) {
+				assertThat(ex).isInstanceOf(rejection);
+			}
+		}
+	}
+
+	private List<String> listen(ClusterInstance instance) {
+		List<String> events = new CopyOnWriteArrayList<>();
+		new SessionEvents(store(instance, "shop"), this, (event) -> events.add(event.getClass().getSimpleName() + " "
+				+ ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL)))
+			.start();
+		// The subscription connects in the background.
+		await().until(() -> save("probe", 1) != null && !events.isEmpty());
+		return events;
+	}
+
+	private Session save(String name, Object value) {
+		Session session = this.first.createSession();
+		session.setAttribute(name, value);
+		this.first.save(session);
+		return session;
+	}
+
+	private Session load(Session session) {
+		return this.second.findById(session.getId());
+	}
+
+	private List<Entry> entries() {
+		return this.server.transientEntries().list("list", Keys.TRANSIENT, Duration.ofSeconds(30)).join();
+	}
+
+	private SessionStore store(ClusterInstance instance, String namespace) {
+		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO,
+				UuidSessionIdGenerator.getInstance(), new AttributeSerializer(getClass().getClassLoader()));
+		return new SessionStore(instance.transientEntries(), instance.topics(), settings, new Clock() {
+
+			@Override
+			public long nanoTime() {
+				return System.nanoTime();
+			}
+
+			@Override
+			public long wallMillis() {
+				return ClusterSessionRepositoryTests.this.now.toEpochMilli();
+			}
+
+		});
+	}
+
+	static final class Unreadable implements Serializable {
+
+		private void readObject(ObjectInputStream input) throws IOException {
+			throw new IOException("confidential");
+		}
+
+	}
+
+}

@@ -1,0 +1,78 @@
+package io.submarine.cluster.internal.properties;
+
+import java.nio.file.Path;
+
+import io.submarine.cluster.internal.properties.ClusterProperties.Role;
+import io.submarine.cluster.internal.setup.PropertyBinder;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.mock.env.MockEnvironment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ClusterPropertiesTests {
+
+	private final MockEnvironment environment = new MockEnvironment();
+
+	@Test
+	void heartbeatIntervalDefaultsToOneThirdOfTheTimeout() {
+		assertThat(submarine().effectiveHeartbeatInterval()).hasSeconds(3);
+		this.environment.setProperty("submarine.cluster.heartbeat-timeout", "1500ms");
+		assertThat(submarine().effectiveHeartbeatInterval()).hasMillis(500);
+		this.environment.setProperty("submarine.cluster.heartbeat-interval", "100ms");
+		assertThat(submarine().effectiveHeartbeatInterval()).hasMillis(100);
+	}
+
+	@Test
+	void workbenchClusterUsesTheSharedValuesByDefault() {
+		this.environment.withProperty("submarine.cluster.enabled", "false")
+			.withProperty("submarine.cluster.role", "server")
+			.withProperty("submarine.cluster.data-dir", "data")
+			.withProperty("submarine.cluster.zone", "a")
+			.withProperty("submarine.cluster.environment", "staging")
+			.withProperty("submarine.cluster.stall-timeout", "11s");
+		assertThat(workbench()).isEqualTo(submarine());
+		assertThat(ClusterName.WORKBENCH.isEnabled(this.environment)).isFalse();
+	}
+
+	@Test
+	void workbenchPropertiesAffectOnlyTheWorkbenchCluster() {
+		this.environment.setProperty("submarine.cluster.enabled", "false");
+		ClusterProperties before = submarine();
+		this.environment.withProperty("workbench.cluster.enabled", "true")
+			.withProperty("workbench.cluster.role", "server")
+			.withProperty("workbench.cluster.self", "a:1")
+			.withProperty("workbench.cluster.bind-address", "b:2")
+			.withProperty("workbench.cluster.data-dir", "data")
+			.withProperty("workbench.cluster.restore-from", "backup");
+		assertThat(workbench()).extracting("enabled", "role", "self", "bindAddress", "dataDir", "restoreFrom")
+			.containsExactly(true, Role.SERVER, "a:1", "b:2", Path.of("data"), Path.of("backup"));
+		assertThat(ClusterName.WORKBENCH.isEnabled(this.environment)).isTrue();
+		assertThat(submarine()).isEqualTo(before);
+	}
+
+	@Test
+	void workbenchClusterInheritsSelfOnlyIfItsServerListContainsTheAddress() {
+		this.environment.withProperty("submarine.server.addr", "a:1")
+			.withProperty("submarine.cluster.self", "a:1")
+			.withProperty("workbench.server.addr", "a:2");
+		assertThat(workbench().self()).isNull();
+		this.environment.setProperty("submarine.cluster.self", "a:2");
+		assertThat(workbench().self()).isEqualTo("a:2");
+	}
+
+	@Test
+	void messagesAboutTheWorkbenchClusterNameOnlyPropertiesThatExist() {
+		assertThat(ClusterName.WORKBENCH.property("self")).isEqualTo("workbench.cluster.self");
+		assertThat(ClusterName.WORKBENCH.property("security.secret")).isEqualTo("submarine.cluster.security.secret");
+	}
+
+	private ClusterProperties submarine() {
+		return PropertyBinder.bind(ClusterName.SUBMARINE, this.environment);
+	}
+
+	private ClusterProperties workbench() {
+		return PropertyBinder.bind(ClusterName.WORKBENCH, this.environment);
+	}
+
+}

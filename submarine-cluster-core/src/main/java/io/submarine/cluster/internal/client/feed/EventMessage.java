@@ -1,0 +1,57 @@
+package io.submarine.cluster.internal.client.feed;
+
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.EventContent;
+
+/**
+ * A serialized event that is ready to be published. After it has been published, readers
+ * of the change feed receive the event as an {@link EventPublished} item.
+ *
+ * @param id the ID of the event, which stays the same if the event is published twice
+ * @param type the registered name of the event type
+ * @param origin the ID of the member that publishes the event
+ * @param bytes the serialized payload
+ * @param target the ID of the member that the event is addressed to, or an empty string
+ * for all members
+ * @param headers the event headers, such as a trace context
+ */
+public record EventMessage(String id, String type, String origin, ByteString bytes, String target,
+		Map<String, String> headers) implements EventContent {
+
+	/**
+	 * Creates an event that is addressed to all members and has no headers.
+	 * @param id the ID of the event
+	 * @param type the registered name of the event type
+	 * @param origin the ID of the member that publishes the event
+	 * @param payload the serialized payload, which is copied
+	 */
+	public EventMessage(String id, String type, String origin, byte[] payload) {
+		this(id, type, origin, ByteString.copyFrom(payload), "", Map.of());
+	}
+
+	/**
+	 * Returns a copy of this event that is addressed to the given member.
+	 * @param memberId the ID of the target member, or an empty string for all members
+	 * @return the new event
+	 */
+	public EventMessage withTarget(String memberId) {
+		return new EventMessage(this.id, this.type, this.origin, this.bytes, memberId, this.headers);
+	}
+
+	/**
+	 * Returns a copy of this event with the given headers instead of the current ones.
+	 * @param newHeaders the headers of the copy
+	 * @return the new event
+	 */
+	public EventMessage withHeaders(Map<String, String> newHeaders) {
+		return new EventMessage(this.id, this.type, this.origin, this.bytes, this.target, newHeaders);
+	}
+
+	@Override
+	public byte[] payload() {
+		return this.bytes.toByteArray();
+	}
+
+}

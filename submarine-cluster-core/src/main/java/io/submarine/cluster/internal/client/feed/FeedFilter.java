@@ -1,0 +1,80 @@
+package io.submarine.cluster.internal.client.feed;
+
+import java.util.List;
+
+import io.submarine.cluster.internal.protocol.FeedRequest;
+
+/**
+ * Selects the changes that a reader of the change feed wants to receive. The server
+ * applies the filter, so other changes are not sent over the network. Filters are
+ * immutable, and each {@code with...} method returns a modified copy.
+ */
+public final class FeedFilter {
+
+	private final FeedRequest wanted;
+
+	private FeedFilter(FeedRequest.Builder wanted) {
+		this.wanted = wanted.build();
+	}
+
+	/**
+	 * Returns a filter that selects no changes. Use the {@code with...} methods to add
+	 * the changes that you want.
+	 * @return an empty filter
+	 */
+	public static FeedFilter nothing() {
+		return new FeedFilter(FeedRequest.newBuilder());
+	}
+
+	/**
+	 * Selects changes to the entries whose keys start with one of the given prefixes.
+	 * @param prefixes the key prefixes, where an empty prefix matches all entries
+	 * @return a modified copy of this filter
+	 */
+	public FeedFilter withEntries(String... prefixes) {
+		return new FeedFilter(this.wanted.toBuilder().clearPrefixes().addAllPrefixes(List.of(prefixes)));
+	}
+
+	/**
+	 * Asks the server to send only the deletions of the selected entries and to omit the
+	 * puts. The reader must still tolerate puts, because an older server ignores this
+	 * option.
+	 * @return a modified copy of this filter
+	 */
+	public FeedFilter withoutPuts() {
+		return new FeedFilter(this.wanted.toBuilder().setWithoutPuts(true));
+	}
+
+	/**
+	 * Selects all events, regardless of which member they are addressed to.
+	 * @return a modified copy of this filter
+	 */
+	public FeedFilter withEvents() {
+		return withEventsFor("", "");
+	}
+
+	/**
+	 * Selects the events that are addressed to the given member, to all members of its
+	 * kind, or to all members.
+	 * @param memberId the ID of the member
+	 * @param memberKind the kind of the member
+	 * @return a modified copy of this filter
+	 */
+	public FeedFilter withEventsFor(String memberId, String memberKind) {
+		return new FeedFilter(this.wanted.toBuilder().setEvents(true).setMemberId(memberId).setMemberKind(memberKind));
+	}
+
+	/**
+	 * Selects member changes, which report that a member has joined or left, or that its
+	 * heartbeats have stopped or resumed.
+	 * @return a modified copy of this filter
+	 */
+	public FeedFilter withMemberChanges() {
+		return new FeedFilter(this.wanted.toBuilder().setMemberChanges(true));
+	}
+
+	FeedRequest request(FeedCursor cursor) {
+		return this.wanted.toBuilder().setFromDataSet(cursor.dataSet()).setFromRevision(cursor.nextRevision()).build();
+	}
+
+}

@@ -1,0 +1,160 @@
+package io.submarine.cluster.internal.client.feed;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads all entries or members under a key prefix as a consistent snapshot at a single
+ * revision, without blocking a thread. The reader first tries a single query. If the
+ * result does not fit into one response, it falls back to a scan, which streams the
+ * result in pages.
+ */
+public final class PrefixReader {
+
+	private final Scheduler scheduler;
+
+	private final QuerySender queries;
+
+	private final BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans;
+
+	public PrefixReader(ClusterClient client) {
+		this(client.scheduler(), client::query, client::scan);
+	}
+
+	/**
+	 * Creates a reader that sends its queries and scans through the given functions, for
+	 * example to prefer the Raft leader.
+	 */
+	public PrefixReader(Scheduler scheduler, QuerySender queries,
+			BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {
+		this.scheduler = scheduler;
+		this.queries = queries;
+		this.scans = scans;
+	}
+
+	/**
+	 * Reads all results of the given query.
+	 * @param what a description of the operation and its target, for messages
+	 * @param query a list query or a members query that sets neither {@code limit} nor
+	 * {@code after}
+	 * @param timeout the timeout for the entire read, including all pages
+	 * @return a future for a single reply that contains all results, regardless of their
+	 * size
+	 */
+	public CompletableFuture<QueryReply> read(String what, Query query, Duration timeout) {
+		long deadline = this.scheduler.clock().nanoTime() + timeout.toNanos();
+		// With the maximum limit, the server returns either all entries or, if they do
+		// not fit into one response, none. This avoids transferring entries that the
+		// scan would read again.
+		Query whole = query.hasList()
+				? query.toBuilder().setList(query.getList().toBuilder().setLimit(Integer.MAX_VALUE)).build() : query;
+		CompletableFuture<QueryReply> result = new CompletableFuture<>();
+		var unused = this.queries.query(what, whole, timeout).whenComplete((reply, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(failure);
+			}
+			else if (reply.getList().getMore() || reply.getMembers().getMore()) {
+				new Scan(what, query, reply, result).begin(deadline);
+			}
+			else {
+				result.complete(reply);
+			}
+		});
+		return result;
+	}
+
+	/**
+	 * Sends a query with the same contract as {@link ClusterClient#query}.
+	 */
+	@FunctionalInterface
+	public interface QuerySender {
+
+		CompletableFuture<QueryReply> query(String what, Query query, Duration timeout);
+
+	}
+
+	private final class Scan implements StreamReceiver<ScanPage> {
+
+		private final String what;
+
+		private final Query query;
+
+		private final QueryReply.Builder all;
+
+		private final CompletableFuture<QueryReply> result;
+
+		private volatile @Nullable StreamCall pages;
+
+		Scan(String what, Query query, QueryReply first, CompletableFuture<QueryReply> result) {
+			this.what = what;
+			this.query = query;
+			this.all = first.toBuilder().clearResult();
+			this.result = result;
+		}
+
+		void begin(long deadline) {
+			StreamCall opened = PrefixReader.this.scans.apply(ScanRequest.newBuilder()
+				.setMembers(this.query.hasMembers())
+				.setPrefix(this.query.hasMembers() ? this.query.getMembers().getPrefix()
+						: this.query.getList().getPrefix())
+				.setConsistency(this.query.getConsistency())
+				.setMinRevision(this.query.getMinRevision())
+				.build(), this);
+			this.pages = opened;
+			Scheduler timer = PrefixReader.this.scheduler;
+			Loop.Task end = timer.schedule(() -> {
+				if (fail("the timeout expired before all entries were received", null)) {
+					opened.cancel();
+				}
+			}, Duration.ofNanos(Math.max(1_000_000, deadline - timer.clock().nanoTime())), Runnable::run);
+			var unused = this.result.whenComplete((found, failure) -> end.cancel());
+			opened.request(1);
+		}
+
+		@Override
+		public void onNext(ScanPage page) {
+			// The data may have been replaced since the initial query.
+			this.all.setRevision(page.getRevision()).setDataSet(page.getDataSet());
+			if (this.query.hasMembers()) {
+				this.all.getMembersBuilder().addAllMembers(page.getMembersList());
+			}
+			else {
+				this.all.getListBuilder().addAllEntries(page.getEntriesList());
+			}
+			StreamCall opened = this.pages;
+			if (opened != null) {
+				opened.request(1);
+			}
+		}
+
+		@Override
+		public void onEnd() {
+			this.result.complete(this.all.build());
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			fail(failure.getMessage(), failure);
+		}
+
+		private boolean fail(@Nullable String why, @Nullable Throwable cause) {
+			return this.result.completeExceptionally(new ReadFailedException(this.what + " failed: " + why, cause));
+		}
+
+	}
+
+}

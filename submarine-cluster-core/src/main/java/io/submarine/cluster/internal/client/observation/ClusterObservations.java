@@ -1,0 +1,88 @@
+package io.submarine.cluster.internal.client.observation;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+import io.micrometer.common.KeyValues;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.Query;
+
+/**
+ * Creates the Micrometer observations that are documented in {@code docs/tracing.md}. The
+ * trace context is propagated in headers: the tracer injects it into the headers of an
+ * outgoing call, and extracts it from the headers of a received event.
+ */
+public final class ClusterObservations {
+
+	private ClusterObservations() {
+	}
+
+	static Observation read(ObservationRegistry registry, String cluster, String operation,
+			Query.Consistency consistency) {
+		return create(registry, "submarine.cluster.client.read", "cluster " + operation,
+				sender(Kind.CLIENT, cluster, new HashMap<>()),
+				KeyValues.of("cluster", cluster, "operation", operation, "consistency", consistency.name()));
+	}
+
+	static Observation write(ObservationRegistry registry, String cluster, String operation,
+			Map<String, String> headers) {
+		return create(registry, "submarine.cluster.client.write", "cluster " + operation,
+				sender(Kind.CLIENT, cluster, headers), KeyValues.of("cluster", cluster, "operation", operation));
+	}
+
+	static Observation publish(ObservationRegistry registry, String cluster, Event event, Map<String, String> headers) {
+		String target = event.getTarget().isEmpty() ? event.getTargetKind() : event.getTarget();
+		return create(registry, "submarine.cluster.event.publish", event.getType() + " publish",
+				sender(Kind.PRODUCER, cluster, headers), KeyValues.of("cluster", cluster, "type", event.getType()))
+			.highCardinalityKeyValue("event.id", event.getId())
+			.highCardinalityKeyValue("event.target", target.isEmpty() ? "all" : target);
+	}
+
+	/**
+	 * Creates the observation for an invocation of an event listener. The observation
+	 * continues the trace of the event's publisher.
+	 * @param registry the observation registry
+	 * @param cluster the name of the cluster
+	 * @param listener the ID of the listener
+	 * @param event the received event
+	 * @return an observation that has not been started, or {@link Observation#NOOP} if
+	 * the registry has no handlers
+	 */
+	public static Observation listen(ObservationRegistry registry, String cluster, String listener,
+			EventPublished event) {
+		if (registry.isNoop()) {
+			return Observation.NOOP;
+		}
+		ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
+		context.setCarrier(event.headers());
+		context.setRemoteServiceName(cluster);
+		return create(registry, "submarine.cluster.event.listen", event.type() + " process", context,
+				KeyValues.of("cluster", cluster, "listener", listener, "type", event.type()))
+			.highCardinalityKeyValue("event.id", event.id())
+			.highCardinalityKeyValue("event.origin", event.origin().isEmpty() ? "none" : event.origin())
+			.highCardinalityKeyValue("revision", Long.toString(event.revision()));
+	}
+
+	private static SenderContext<Map<String, String>> sender(Kind kind, String cluster, Map<String, String> headers) {
+		SenderContext<Map<String, String>> context = new SenderContext<>(
+				(carrier, name, value) -> Objects.requireNonNull(carrier).put(name, value), kind);
+		context.setCarrier(headers);
+		context.setRemoteServiceName(cluster);
+		return context;
+	}
+
+	private static Observation create(ObservationRegistry registry, String name, String spanName,
+			Observation.Context context, KeyValues tags) {
+		context.setContextualName(spanName);
+		context.addLowCardinalityKeyValues(tags);
+		return Observation.createNotStarted(name, () -> context, registry);
+	}
+
+}

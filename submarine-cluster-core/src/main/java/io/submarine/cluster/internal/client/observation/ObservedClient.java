@@ -1,0 +1,134 @@
+package io.submarine.cluster.internal.client.observation;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.RequestId;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.ObservedReply;
+import io.submarine.cluster.internal.client.feed.PrefixReader;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.Reply;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a {@link ClusterClient} to record a Micrometer observation for each operation
+ * that the application performs. Each method except {@link #listAll} delegates to the
+ * {@code ClusterClient} method of the same name. If the registry has no handlers, this
+ * wrapper does not allocate any objects.
+ */
+public final class ObservedClient {
+
+	private final ClusterClient client;
+
+	private final ObservationRegistry registry;
+
+	public ObservedClient(ClusterClient client, ObservationRegistry registry) {
+		this.client = client;
+		this.registry = registry;
+	}
+
+	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
+		if (this.registry.isNoop()) {
+			return this.client.write(what, command, timeout);
+		}
+		Map<String, String> headers = new HashMap<>();
+		Observation observation = command.hasPublish() ? ClusterObservations.publish(this.registry,
+				this.client.cluster(), command.getPublish().getEvent(), headers)
+				: writeObservation(operation(command), headers);
+		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
+				Reply::getRevision);
+	}
+
+	private static String operation(Command command) {
+		return switch (command.getOperationCase()) {
+			case PUT -> "put";
+			case INCREMENT -> "increment";
+			case DELETE -> "delete";
+			case TRANSACTION -> "commit";
+			case LEASE_GRANT -> "grant";
+			case LEASE_REVOKE -> "revoke";
+			default -> "other";
+		};
+	}
+
+	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
+		return this.registry.isNoop() ? this.client.enqueue(what, change, replaceable)
+				: observe(writeObservation("submit", new HashMap<>()),
+						() -> this.client.enqueue(what, change, replaceable), Long::longValue);
+	}
+
+	public CompletableFuture<Reply> resubmit(RequestId request, Duration timeout) {
+		return this.registry.isNoop() ? this.client.resubmit(request, timeout)
+				: observe(writeObservation("resubmit", new HashMap<>()), () -> this.client.resubmit(request, timeout),
+						Reply::getRevision);
+	}
+
+	private Observation writeObservation(String operation, Map<String, String> headers) {
+		return ClusterObservations.write(this.registry, this.client.cluster(), operation, headers);
+	}
+
+	public CompletableFuture<QueryReply> query(String what, Query query, Duration timeout) {
+		return this.registry.isNoop() ? this.client.query(what, query, timeout)
+				: observe(read(query.hasGet() ? "get" : "list", query.getConsistency()),
+						() -> this.client.query(what, query, timeout), QueryReply::getRevision);
+	}
+
+	/**
+	 * Reads all results of a list query with a {@link PrefixReader}. One observation
+	 * covers all pages, because further pages are requested on an engine thread.
+	 */
+	public CompletableFuture<QueryReply> listAll(String what, Query query, Duration timeout) {
+		PrefixReader reader = new PrefixReader(this.client);
+		return this.registry.isNoop() ? reader.read(what, query, timeout) : observe(
+				read("list", query.getConsistency()), () -> reader.read(what, query, timeout), QueryReply::getRevision);
+	}
+
+	private Observation read(String operation, Query.Consistency consistency) {
+		return ClusterObservations.read(this.registry, this.client.cluster(), operation, consistency);
+	}
+
+	/**
+	 * Observes an asynchronous call. The observation is stopped when a
+	 * {@code ReplyReader} reads the returned future.
+	 */
+	private <R> CompletableFuture<R> observe(Observation observation, Supplier<CompletableFuture<R>> call,
+			ToLongFunction<R> revision) {
+		return new ObservedReply<>(start(observation, call),
+				(answer, failure) -> end(observation, (failure == null) ? revision.applyAsLong(answer) : 0, failure),
+				(task) -> this.client.callbacks().execute(task));
+	}
+
+	/**
+	 * Starts the observation and then makes the call. The order matters because the
+	 * tracer injects its headers when the observation starts.
+	 */
+	private static <R> R start(Observation observation, Supplier<R> call) {
+		observation.start();
+		try {
+			return call.get();
+		}
+		catch (RuntimeException ex) {
+			end(observation, 0, ex);
+			throw ex;
+		}
+	}
+
+	private static void end(Observation observation, long revision, @Nullable Throwable failure) {
+		observation.highCardinalityKeyValue("revision", Long.toString(revision));
+		if (failure != null) {
+			observation.error(failure);
+		}
+		observation.stop();
+	}
+
+}

@@ -1,0 +1,627 @@
+package io.submarine.cluster.internal.instance;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.internal.client.CallbackPool;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
+import io.submarine.cluster.internal.event.EventSource;
+import io.submarine.cluster.internal.job.JobControl;
+import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.member.ClusterRegistration;
+import io.submarine.cluster.internal.member.ClusterRegistration.Registrant;
+import io.submarine.cluster.internal.member.FeedClusterMembers;
+import io.submarine.cluster.internal.member.HeartbeatSettings;
+import io.submarine.cluster.internal.member.UsageSampler;
+import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.RetryQueueView;
+import io.submarine.cluster.internal.store.TransientEntries;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.topic.Topics;
+import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.job.ClusterJobs;
+import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.member.MemberEvent;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Represents this instance in one cluster. It creates the components (server, client,
+ * locks and so on), and starts, drains and stops them in the order that the package
+ * documentation describes. This class is thread-safe.
+ */
+public final class ClusterInstance implements EventSource {
+
+	private static final Logger log = Loggers.get(ClusterInstance.class);
+
+	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
+
+	private final InstanceMode mode;
+
+	private final Application application;
+
+	private final ProcessRole role;
+
+	private final QuorumWait quorumWait;
+
+	private final StartupTimeout startupTimeout;
+
+	private final @Nullable JRaftClusterServer server;
+
+	private final RoutedClusterClient client;
+
+	private final ClusterRegistration registration;
+
+	private final FeedClusterMembers members;
+
+	private final ClusterMetadataTemplate metadata;
+
+	private final ClusterEventTemplate events;
+
+	private final Topics topics;
+
+	private final TicketLocks locks;
+
+	private final TransientEntries transientEntries;
+
+	private final Jobs jobs;
+
+	private final ClusterJobs jobControl;
+
+	private boolean publishing;
+
+	private volatile boolean applicationReady;
+
+	/**
+	 * Whether {@link #isReady} has ever returned {@code true}.
+	 */
+	private volatile boolean ready;
+
+	/**
+	 * Whether the application has started and is not shutting down. Guarded by the
+	 * monitor of the {@code locks} field.
+	 */
+	private boolean joined;
+
+	/**
+	 * Creates the components without starting them.
+	 * @param closeLater receives each component as soon as it has been created. The
+	 * caller must close the components in reverse order, because the client needs the
+	 * server to close its session
+	 */
+	public ClusterInstance(Settings settings, InstanceMode mode, Application application, Consumer<AutoCloseable> closeLater) {
+		this.application = application;
+		this.role = settings.role();
+		this.mode = mode;
+		closeLater.accept(mode::afterStop);
+		this.quorumWait = new QuorumWait(settings.awaitQuorum());
+		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport())
+				: null;
+		if (this.server != null) {
+			closeLater.accept(this.server);
+		}
+		String cluster = this.role.cluster();
+		GrpcConnector connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
+		closeLater.accept(connector);
+		this.client = mode.newClient(settings.client(), connector,
+				(this.server != null) ? this.server.local() : null);
+		closeLater.accept(this.client);
+		this.topics = application.topics(this.client);
+		this.client.addTopics(this.topics);
+		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
+				() -> !this.client.isRefused() && QuorumWait.pause());
+		this.client.setStartupWait(this.startupTimeout);
+		// The registration and the readiness also depend on status changes, and must not
+		// wait for a listener of the application.
+		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
+		publishViews(this.server, this.client, (before, now) -> {
+			if (this.applicationReady) {
+				// Check now, because the quorum may be lost again before the next probe.
+				checkReadiness();
+			}
+			statusEvents.execute(() -> application.viewChanged(before, now));
+		});
+
+		Registrant self = application.member(this.server);
+		CompletableFuture<Void> accepted = accepted(this.server);
+		HeartbeatSettings heartbeats = settings.heartbeats();
+		this.registration = new ClusterRegistration(this.client, self, heartbeats, settings.usage(),
+				settings.registered(), application::orphaned,
+				() -> CompletableFuture.allOf(application.listenersPositioned(), accepted));
+		Duration timeout = settings.client().operationTimeout();
+		this.members = new FeedClusterMembers(this.client, this.registration::id, heartbeats.interval(), timeout);
+		closeLater.accept(this.members::stop);
+		this.locks = new TicketLocks(this.client, self::id, heartbeats.timeout(), timeout,
+				application::leadershipChanged);
+		closeLater.accept(this.locks::stop);
+		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
+				settings.longRunThreshold());
+		mode.configure(this.jobs);
+		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
+		this.jobControl = new JobControl(this.jobs);
+		this.events = application.events(this.client, self::id);
+		this.metadata = application.metadata(this.client);
+	}
+
+	private WaitLog newWaitLog() {
+		return new WaitLog(this.client::view, this.client::unreached);
+	}
+
+	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
+			BiConsumer<ClusterView, ClusterView> listener) {
+		if (server == null) {
+			client.addListener(listener);
+			return;
+		}
+		ServerProcessViews views = new ServerProcessViews(client::view, listener);
+		server.addListener(views::serverChanged);
+		client.addListener((before, now) -> views.clientChanged());
+	}
+
+	/**
+	 * Returns a future that completes when the local server has finished starting and has
+	 * been accepted by its cluster. Registration waits for this future. Until then,
+	 * another process may be the legitimate server for this address, and this instance
+	 * must not take over the registration of that process.
+	 */
+	private static CompletableFuture<Void> accepted(@Nullable JRaftClusterServer server) {
+		if (server == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		CompletableFuture<Void> accepted = new CompletableFuture<>();
+		server.addListener((before, now) -> {
+			if (now.status() != ClusterStatus.STARTING && now.status() != ClusterStatus.STOPPED) {
+				accepted.complete(null);
+			}
+		});
+		return accepted;
+	}
+
+	@Override
+	public String name() {
+		return this.client.cluster();
+	}
+
+	@Override
+	public ClusterView view() {
+		return this.client.view();
+	}
+
+	RetryQueueView retryQueue() {
+		return this.client.retryQueue();
+	}
+
+	@Override
+	public Optional<ClusterMember> self() {
+		return this.members.self();
+	}
+
+	@Override
+	public ClusterMetadataTemplate metadata() {
+		return this.metadata;
+	}
+
+	@Override
+	public TicketLocks locks() {
+		return this.locks;
+	}
+
+	@Override
+	public ClusterJobs jobs() {
+		return this.jobControl;
+	}
+
+	public TransientEntries transientEntries() {
+		return this.transientEntries;
+	}
+
+	public Jobs localJobs() {
+		return this.jobs;
+	}
+
+	/**
+	 * Returns the application name, which is used as the prefix of this application's job
+	 * names.
+	 */
+	public String applicationName() {
+		return this.application.name();
+	}
+
+	@Override
+	public ClusterEventTemplate events() {
+		return this.events;
+	}
+
+	@Override
+	public Topics topics() {
+		return this.topics;
+	}
+
+	@Override
+	public FeedClusterMembers members() {
+		return this.members;
+	}
+
+	@Override
+	public void refreshAttributes() {
+		this.registration.refresh();
+	}
+
+	@Override
+	public Optional<ClusterServer> server() {
+		return Optional.ofNullable(this.server);
+	}
+
+	/**
+	 * Returns the server implementation, which exposes internal methods, or {@code null}
+	 * if this instance is a client.
+	 */
+	public @Nullable JRaftClusterServer raftServer() {
+		return this.server;
+	}
+
+	/**
+	 * Starts the server and the client on a separate thread and returns immediately, so
+	 * that this instance joins the cluster while the application creates its beans. If
+	 * the attempt fails, {@link #start} or the first call repeats it and throws the
+	 * exception. Closing the components waits for the attempt to finish. Does nothing in database mode.
+	 */
+	public void startInBackground() {
+		this.mode.startInBackground(() -> {
+			try {
+				this.client.startIfNew();
+			}
+			catch (RuntimeException ex) {
+				log.debug("Cluster '{}' could not be started in the background. Cause: {}", name(), ex.getMessage());
+			}
+		});
+	}
+
+	/**
+	 * Starts the server, the client and the member directory.
+	 * @throws ClusterStartException if startup is configured to wait for a quorum and the
+	 * cluster does not become available
+	 */
+	public void start() {
+		if (this.server != null) {
+			this.server.start();
+		}
+		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
+			.log((this.server != null) ? this.mode.describe(this.role, this.server.address()) + ". The data directory is "
+					+ this.server.dataDirectory() + "." : this.mode.describe(this.role, null));
+		String warning = this.role.warning();
+		if (warning != null) {
+			log.warn(warning);
+		}
+		this.locks.start();
+		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
+		this.quorumWait.await(this.client, newWaitLog());
+		this.mode.awaitJoin(this.role, this::hasJoined, this::view);
+		awaitWatches(watches);
+		this.members.start();
+		if (!this.publishing) {
+			this.publishing = true;
+			this.members.listen(this.application::memberChanged);
+		}
+	}
+
+	/**
+	 * Returns the source of the state of database mode, or {@code null} with a server list.
+	 */
+	@Nullable Supplier<DatabaseView> databaseView() {
+		return this.mode.databaseView(this.server);
+	}
+
+	/**
+	 * Waits up to {@link #WATCH_LIMIT} for the given watches to open. If the cluster
+	 * responds in time, beans that cache entries have therefore loaded them before the
+	 * application receives its first request.
+	 */
+	private static void awaitWatches(Map<String, CompletableFuture<?>> watches) {
+		long begun = Clock.SYSTEM.nanoTime();
+		while (!watches.values().stream().allMatch(CompletableFuture::isDone)) {
+			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
+				log.warn("The watches {} are not open yet, because no server responded within {} s. The "
+						+ "application continues to start without them. The watches will open as soon as a server "
+						+ "responds.", watches.keySet(), WATCH_LIMIT.toSeconds());
+				return;
+			}
+			if (!QuorumWait.pause()) {
+				return;
+			}
+		}
+	}
+
+	/**
+	 * Prepares for the application context to close. This method is called instead of
+	 * {@link #stop}, because application beans may use the cluster until they are
+	 * destroyed. The components are closed after those beans.
+	 * <p>
+	 * Member listeners are application beans that are about to be destroyed, so they are
+	 * no longer called. Calls that are waiting for a lock fail.
+	 */
+	public void prepareToClose() {
+		this.startupTimeout.end();
+		this.members.listen(null);
+		this.locks.endWaits();
+	}
+
+	/**
+	 * Stops all components in a way that allows them to be started again.
+	 */
+	public void stop() {
+		this.members.stop();
+		this.locks.stop();
+		try {
+			// Stop the client first, because it needs the server to close its session.
+			this.client.stop();
+		}
+		finally {
+			if (this.server != null) {
+				this.server.stop();
+			}
+			this.mode.afterStop();
+		}
+	}
+
+	/**
+	 * Signals that the application has finished starting. In database mode, this makes
+	 * the instance eligible for promotion to server.
+	 */
+	public void applicationReady() {
+		this.startupTimeout.end();
+		this.applicationReady = true;
+		checkReadiness();
+		if (this.server != null) {
+			this.server.applicationReady();
+		}
+	}
+
+	/**
+	 * Returns whether the cluster allows this instance to report readiness. A server or
+	 * standby must first join the cluster, because a rolling update stops the next server
+	 * as soon as this instance is ready. From then on, the result is always {@code true},
+	 * so that a lost quorum does not take the whole application offline. Clients and
+	 * single-instance clusters are always ready.
+	 * <p>
+	 * Do not call this method before the application itself is ready. An instance that
+	 * joined early during a long startup may have lost contact again in the meantime.
+	 */
+	public boolean isReady() {
+		checkReadiness();
+		return this.ready;
+	}
+
+	private void checkReadiness() {
+		if (!this.ready && (this.server == null || this.role.embedded() || hasJoined())) {
+			this.ready = true;
+		}
+	}
+
+	private boolean hasJoined() {
+		return view().status() == ClusterStatus.AVAILABLE
+				&& (this.server == null || !this.server.isStandbyDuringCopy());
+	}
+
+	/**
+	 * Registers this instance as a member and, unless it is drained, makes it a candidate
+	 * in its leader elections.
+	 */
+	public synchronized void join() {
+		this.registration.start();
+		synchronized (this.locks) {
+			this.joined = true;
+			if (!isDrained()) {
+				this.locks.joinElections();
+			}
+		}
+	}
+
+	/**
+	 * Reverses {@link #join} by resigning from all leader elections and ending the member
+	 * registration. In database mode, a server also starts to hand over its voter role
+	 * to another instance.
+	 * @return a future that completes when this instance has resigned
+	 */
+	public CompletableFuture<?> leave() {
+		this.startupTimeout.end();
+		if (this.server != null) {
+			this.server.applicationStopping();
+		}
+		CompletableFuture<?> resigned;
+		synchronized (this.locks) {
+			this.joined = false;
+			resigned = this.locks.resign();
+		}
+		this.registration.stop();
+		return resigned;
+	}
+
+	/**
+	 * Returns a future that completes when the running jobs have finished. After this
+	 * instance has resigned, a job that is still running keeps only its own lock.
+	 */
+	public CompletableFuture<?> runsEnded() {
+		return this.jobs.runsEnded();
+	}
+
+	@Override
+	public synchronized void drain(Duration timeout) {
+		if (isDrained()) {
+			return;
+		}
+		if (this.server != null) {
+			this.server.avoidLeadership(true);
+		}
+		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), runsEnded());
+		this.registration.drain();
+		awaitJobs(resigned, timeout);
+		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
+				+ "and does not take part in leader elections.", name());
+		if (this.server != null && this.server.view().role() == RaftRole.LEADER) {
+			handOver(this.server, timeout);
+		}
+	}
+
+	private void awaitJobs(Future<?> resigned, Duration timeout) {
+		try {
+			resigned.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			log.info("Jobs of cluster '{}' are still running on this instance while it is being drained. "
+					+ "Other instances will take over these jobs when the current runs have finished.", name());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void handOver(ClusterServer leader, Duration timeout) {
+		if (leader.reachableServers().size() < 2) {
+			log.info("This instance is drained but remains the Raft leader of cluster '{}', because no other "
+					+ "server is responding", name());
+			return;
+		}
+		try {
+			leader.transferLeadership(timeout).join();
+		}
+		catch (CompletionException ex) {
+			log.info("This instance is drained but remains the Raft leader of cluster '{}' until another "
+					+ "server can take over. Cause: {}", name(), ex.getMessage());
+		}
+	}
+
+	@Override
+	public synchronized void undrain() {
+		if (!isDrained()) {
+			return;
+		}
+		if (this.server != null && this.server.isRunning()) {
+			this.server.avoidLeadership(false);
+		}
+		this.registration.undrain();
+		synchronized (this.locks) {
+			if (this.joined) {
+				this.locks.joinElections();
+			}
+		}
+		log.info("This instance is no longer drained and is back in service in cluster '{}'", name());
+	}
+
+	@Override
+	public boolean isDrained() {
+		return this.registration.isDrained();
+	}
+
+	/**
+	 * The settings of a {@code ClusterInstance}, as derived from the configuration
+	 * properties.
+	 *
+	 * @param role whether this instance is a server or a client, and why
+	 * @param server the server settings, or {@code null} if this instance is a client
+	 * @param client the client settings
+	 * @param transport the transport settings, which apply to both the server and the
+	 * client
+	 * @param registered whether this instance registers as a member
+	 * @param heartbeats the heartbeat settings for the member registration, the member
+	 * directory and the locks
+	 * @param usage creates a resource usage sampler for each registration
+	 * @param awaitQuorum how long startup waits for a Raft leader before it fails, or
+	 * zero to start without waiting
+	 * @param startupTimeout how long the calls of a starting application wait for the
+	 * cluster
+	 * @param maxJobDelay the longest delay with which a missed run of a job is still
+	 * caught up
+	 * @param longRunThreshold the duration after which a run of a job is reported as
+	 * long-running
+	 */
+	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
+			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
+			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay, Duration longRunThreshold) {
+	}
+
+	/**
+	 * The callbacks through which a {@code ClusterInstance} obtains information from the
+	 * surrounding application and notifies it of events.
+	 */
+	public interface Application {
+
+		/**
+		 * Returns the application name, which must be the same on all instances and
+		 * across restarts.
+		 */
+		String name();
+
+		/**
+		 * Returns the description with which this instance registers as a member. The
+		 * given server is {@code null} if this instance is a client.
+		 */
+		Registrant member(@Nullable ClusterServer server);
+
+		/**
+		 * Creates the template for the key-value store, using the application's
+		 * serializer.
+		 */
+		ClusterMetadataTemplate metadata(ClusterClient client);
+
+		/**
+		 * Creates the template for publishing events, using the application's event
+		 * types.
+		 */
+		ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId);
+
+		/**
+		 * Creates the topics, using the application's serializer.
+		 */
+		Topics topics(ClusterClient client);
+
+		/**
+		 * Returns a future that completes when the application's event listeners have
+		 * their starting positions, so that they receive every event published afterward.
+		 */
+		CompletableFuture<Void> listenersPositioned();
+
+		void viewChanged(ClusterView before, ClusterView now);
+
+		void memberChanged(MemberEvent event);
+
+		void leadershipChanged(LeadershipEvent event);
+
+		/**
+		 * Notifies the application that it must exit, because another process has taken
+		 * over its interpreter group or is going to. Must not block.
+		 */
+		void orphaned();
+
+	}
+
+}

@@ -1,0 +1,164 @@
+package io.submarine.cluster.internal.member;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterMember.State;
+import io.submarine.cluster.internal.client.feed.EntryDeleted;
+import io.submarine.cluster.internal.client.feed.EntryPut;
+import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.client.feed.MemberChanged;
+import io.submarine.cluster.internal.protocol.Deletion;
+import io.submarine.cluster.internal.protocol.MemberChange;
+import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.member.MemberEvent;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * An immutable snapshot of all members at one revision, keyed by the key of each member's
+ * entry. Applying changes from the change feed produces a new table and the corresponding
+ * member events.
+ */
+record MemberTable(String cluster, TreePMap<String, Known> members, long revision) {
+
+	static MemberTable empty(String cluster) {
+		return new MemberTable(cluster, TreePMap.empty(), 0);
+	}
+
+	@Nullable Known find(String id) {
+		Known server = find(ClusterMember.Kind.SERVER, id);
+		return (server != null) ? server : find(ClusterMember.Kind.CLIENT, id);
+	}
+
+	@Nullable Known find(ClusterMember.Kind kind, String id) {
+		return this.members.get(((kind == ClusterMember.Kind.SERVER) ? MemberKeys.SERVERS : MemberKeys.CLIENTS) + id);
+	}
+
+	/**
+	 * Returns the table that results from applying the given changes, which must be in
+	 * revision order. Passes the resulting member events to {@code events}.
+	 */
+	MemberTable after(List<FeedItem> items, Consumer<MemberEvent> events) {
+		TreePMap<String, Known> next = this.members;
+		long newest = this.revision;
+		for (FeedItem item : items) {
+			newest = Math.max(newest, item.revision());
+			if (item instanceof EntryPut put && MemberKeys.isMember(put.key())) {
+				next = put(next, put, events);
+			}
+			else if (item instanceof EntryDeleted deleted) {
+				next = deleted(next, deleted, events);
+			}
+			else if (item instanceof MemberChanged changed) {
+				next = reported(next, changed, events);
+			}
+		}
+		return new MemberTable(this.cluster, next, newest);
+	}
+
+	private TreePMap<String, Known> put(TreePMap<String, Known> present, EntryPut put, Consumer<MemberEvent> events) {
+		Known before = present.get(put.key());
+		State state = State.UP;
+		MemberEvent.Kind kind = MemberEvent.Kind.JOINED;
+		if (before != null && before.member().incarnation() == put.entry().getLeaseId()) {
+			state = before.member().state();
+			kind = MemberEvent.Kind.CHANGED;
+		}
+		Known after = Known.of(this.cluster, put.key(), put.entry().getValue(), put.entry().getLeaseId(), put.time(),
+				state);
+		events.accept(new MemberEvent(kind, after.member(), put.revision()));
+		return present.plus(put.key(), after);
+	}
+
+	private static TreePMap<String, Known> deleted(TreePMap<String, Known> present, EntryDeleted deleted,
+			Consumer<MemberEvent> events) {
+		Known before = present.get(deleted.key());
+		if (before == null) {
+			return present;
+		}
+		MemberEvent.Kind kind = (deleted.cause() == Deletion.Cause.LEASE_EXPIRED) ? MemberEvent.Kind.LOST
+				: MemberEvent.Kind.LEFT;
+		events.accept(new MemberEvent(kind, before.member(), deleted.revision()));
+		return present.minus(deleted.key());
+	}
+
+	/**
+	 * Applies a {@code SUSPECT} or {@code RECOVERED} change. Other kinds of member
+	 * changes are ignored, because their events are derived from the put or deletion of
+	 * the member's entry.
+	 */
+	private static TreePMap<String, Known> reported(TreePMap<String, Known> present, MemberChanged changed,
+			Consumer<MemberEvent> events) {
+		boolean suspect = changed.kind() == MemberChange.Kind.SUSPECT;
+		Known before = present.get(changed.key());
+		if ((!suspect && changed.kind() != MemberChange.Kind.RECOVERED) || before == null
+				|| before.member().incarnation() != changed.leaseId()) {
+			return present;
+		}
+		Known after = before.with(suspect ? State.SUSPECT : State.UP);
+		events.accept(new MemberEvent(suspect ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED, after.member(),
+				changed.revision()));
+		return present.plus(changed.key(), after);
+	}
+
+	/**
+	 * Emits the member events that describe the differences between two tables. All
+	 * events carry the revision of the {@code after} table.
+	 */
+	static void difference(MemberTable before, MemberTable after, Consumer<MemberEvent> events) {
+		for (Known old : before.members.values()) {
+			if (!after.members.containsKey(old.key())) {
+				events.accept(new MemberEvent(MemberEvent.Kind.LOST, old.member(), after.revision));
+			}
+		}
+		for (Known now : after.members.values()) {
+			changes(before.members.get(now.key()), now)
+				.forEach((kind) -> events.accept(new MemberEvent(kind, now.member(), after.revision)));
+		}
+	}
+
+	private static Collection<MemberEvent.Kind> changes(@Nullable Known before, Known now) {
+		State state = now.member().state();
+		if (before == null || !before.isSameIncarnation(now)) {
+			return (state == State.UP) ? List.of(MemberEvent.Kind.JOINED)
+					: List.of(MemberEvent.Kind.JOINED, MemberEvent.Kind.SUSPECT);
+		}
+		boolean sameState = before.member().state() == state;
+		boolean sameRecord = before.record().equals(now.record());
+		MemberEvent.Kind newState = (state == State.UP) ? MemberEvent.Kind.RECOVERED : MemberEvent.Kind.SUSPECT;
+		if (sameState) {
+			return sameRecord ? List.of() : List.of(MemberEvent.Kind.CHANGED);
+		}
+		return sameRecord ? List.of(newState) : List.of(MemberEvent.Kind.CHANGED, newState);
+	}
+
+	/**
+	 * A member together with its JSON record. The JSON object is shared and must never be
+	 * modified.
+	 */
+	record Known(String key, ClusterMember member, ObjectNode record) {
+
+		static Known of(String cluster, String key, ByteString json, long lease, Instant registeredAt, State state) {
+			ObjectNode record = MemberRecord.parse(key, json);
+			return new Known(key, MemberRecord.member(cluster, key, record, state, lease, registeredAt), record);
+		}
+
+		private Known with(State state) {
+			ClusterMember old = this.member;
+			return new Known(this.key, new ClusterMember(old.id(), old.kind(), old.cluster(), old.host(), old.port(),
+					old.uri(), state, old.incarnation(), old.startedAt(), old.attributes()), this.record);
+		}
+
+		private boolean isSameIncarnation(Known other) {
+			return this.member.incarnation() == other.member.incarnation();
+		}
+
+	}
+
+}

@@ -1,0 +1,257 @@
+package io.submarine.cluster.internal.member;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Supplier;
+
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Samples the resource usage of this process once per heartbeat and reports it as JSON.
+ * The report contains averages over a sliding window, and the most recent sample in a
+ * nested object named {@code last}. For example:
+ * <pre>{"CPU_USED": 0.7, ..., "last": {"CPU_USED": 1.3, ...}}</pre> {@code CPU_CAPACITY}
+ * and {@code CPU_USED} are measured in cores, and {@code MEMORY_CAPACITY} and
+ * {@code MEMORY_USED} in bytes. For the other gauges, the name indicates the unit.
+ * <p>
+ * This class is thread-safe. Because a disk can be unresponsive for minutes, samples are
+ * taken on dedicated threads that are allowed to block, and a source is not read again
+ * until its previous read has returned.
+ */
+public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
+
+	/**
+	 * The period over which an instance averages the resource usage that it reports.
+	 */
+	public static final Duration WINDOW = Duration.ofMinutes(5);
+
+	private static final Logger logger = Loggers.get(UsageSampler.class);
+
+	private static final int MAX_SAMPLES = 10_000;
+
+	private static final Duration IDLE = Duration.ofSeconds(10);
+
+	private final List<Source> sources;
+
+	private final ThreadPoolExecutor executor;
+
+	/**
+	 * Creates a sampler and immediately starts taking the first sample.
+	 * @param interval the time between two heartbeats
+	 * @param window the period over which averages are computed
+	 * @param directory a directory on the disk to measure, or {@code null} to omit disk
+	 * usage
+	 */
+	public UsageSampler(Duration interval, Duration window, @Nullable Path directory) {
+		this(interval, window, (directory != null) ? List.of(UsageSampler::process, new Disk(directory))
+				: List.of(UsageSampler::process));
+	}
+
+	UsageSampler(Duration interval, Duration window, List<Supplier<Map<String, Double>>> gauges) {
+		// The average covers another period if the heartbeat interval is extreme.
+		long samples = Math.max(1, Math.min(MAX_SAMPLES, window.toNanos() / interval.toNanos()));
+		this.sources = gauges.stream().map((source) -> new Source(source, (int) samples)).toList();
+		// Each source can block one thread. The additional thread detects blocked
+		// sources and reads the remaining ones.
+		this.executor = BoundedPool.withoutQueue("cluster-usage", gauges.size() + 1, IDLE);
+		sample();
+	}
+
+	/**
+	 * Returns the samples collected so far as JSON, and starts taking the next sample in
+	 * the background.
+	 */
+	@Override
+	public byte[] get() {
+		Map<String, Object> usage = new TreeMap<>();
+		Map<String, Double> last = new TreeMap<>();
+		this.sources.forEach((source) -> source.report(usage, last));
+		sample();
+		usage.put("last", last);
+		return JsonMapper.shared().writeValueAsBytes(usage);
+	}
+
+	/**
+	 * Reads all sources in order on a background thread. If a source blocks, the next
+	 * sample skips that source and continues with the remaining sources.
+	 */
+	private void sample() {
+		this.executor.execute(() -> this.sources.forEach(Source::read));
+	}
+
+	/**
+	 * Stops sampling. A thread that is blocked in a source is interrupted, but this
+	 * method does not wait for the thread to exit.
+	 */
+	@Override
+	public void close() {
+		this.executor.shutdownNow();
+	}
+
+	/**
+	 * Measures the resource usage of this process and its machine. In a container, the
+	 * CPU and memory values refer to the container. Values that the operating system does
+	 * not provide are omitted.
+	 */
+	private static Map<String, Double> process() {
+		Map<String, Double> gauges = new HashMap<>();
+		double cores = Runtime.getRuntime().availableProcessors();
+		gauges.put("CPU_CAPACITY", cores);
+		if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+			gauges.put("CPU_USED", system.getCpuLoad() * cores);
+			gauges.put("PROCESS_CPU_USED", system.getProcessCpuLoad() * cores);
+			gauges.put("LOAD_AVERAGE", system.getSystemLoadAverage());
+			gauges.put("MEMORY_CAPACITY", (double) system.getTotalMemorySize());
+			gauges.put("MEMORY_USED", (double) (system.getTotalMemorySize() - system.getFreeMemorySize()));
+			if (system instanceof UnixOperatingSystemMXBean unix) {
+				gauges.put("OPEN_FILES", (double) unix.getOpenFileDescriptorCount());
+				gauges.put("MAX_OPEN_FILES", (double) unix.getMaxFileDescriptorCount());
+			}
+		}
+		MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+		gauges.put("HEAP_USED_BYTES", (double) heap.getUsed());
+		gauges.put("HEAP_MAX_BYTES", (double) heap.getMax());
+		gauges.values().removeIf((value) -> !(value >= 0));
+		return gauges;
+	}
+
+	/**
+	 * Measures the free and total space of a disk. The {@link FileStore} is cached,
+	 * because looking it up reads the entire mount table.
+	 */
+	private static final class Disk implements Supplier<Map<String, Double>> {
+
+		private final Path directory;
+
+		private volatile @Nullable FileStore store;
+
+		Disk(Path directory) {
+			this.directory = directory;
+		}
+
+		@Override
+		public Map<String, Double> get() {
+			try {
+				FileStore known = this.store;
+				FileStore found = (known != null) ? known : Files.getFileStore(this.directory);
+				this.store = found;
+				return Map.of("DISK_FREE_BYTES", (double) found.getUsableSpace(), "DISK_TOTAL_BYTES",
+						(double) found.getTotalSpace());
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
+		}
+
+	}
+
+	/**
+	 * A group of gauges that are read together, and the recent samples of each gauge.
+	 */
+	private static final class Source {
+
+		private final Supplier<Map<String, Double>> gauges;
+
+		private final int capacity;
+
+		private final Map<String, Deque<Double>> samples = new TreeMap<>();
+
+		private boolean reading;
+
+		/**
+		 * Whether the last read succeeded. If it did not, the samples are stale and are
+		 * omitted from the report.
+		 */
+		private boolean present;
+
+		private boolean warned;
+
+		Source(Supplier<Map<String, Double>> gauges, int capacity) {
+			this.gauges = gauges;
+			this.capacity = capacity;
+		}
+
+		/**
+		 * Marks this source as being read and returns {@code true}. If the previous read
+		 * has not returned yet, records a failure and returns {@code false}.
+		 */
+		private synchronized boolean begin() {
+			if (this.reading) {
+				failed("has been blocked since the last heartbeat", null);
+				return false;
+			}
+			this.reading = true;
+			return true;
+		}
+
+		void read() {
+			if (!begin()) {
+				return;
+			}
+			try {
+				Map<String, Double> sample = this.gauges.get();
+				synchronized (this) {
+					this.reading = false;
+					this.present = true;
+					this.samples.keySet().retainAll(sample.keySet());
+					sample.forEach(this::add);
+				}
+			}
+			catch (Throwable ex) {
+				synchronized (this) {
+					this.reading = false;
+					failed("failed", ex);
+				}
+			}
+		}
+
+		private void add(String name, double value) {
+			Deque<Double> window = this.samples.computeIfAbsent(name, (key) -> new ArrayDeque<>());
+			if (window.size() == this.capacity) {
+				window.removeFirst();
+			}
+			window.addLast(value);
+		}
+
+		private void failed(String what, @Nullable Throwable failure) {
+			this.present = false;
+			if (!this.warned) {
+				logger.warn(
+						"Reading the resource usage of this instance {}. The affected values are omitted from "
+								+ "heartbeats until they can be read again. This warning is logged only once.",
+						what, failure);
+			}
+			this.warned = true;
+		}
+
+		synchronized void report(Map<String, Object> means, Map<String, Double> last) {
+			if (this.present) {
+				this.samples.forEach((name, window) -> {
+					means.put(name, window.stream().mapToDouble(Double::doubleValue).average().orElseThrow());
+					last.put(name, window.getLast());
+				});
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,78 @@
+package io.submarine.cluster.internal.support;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import org.slf4j.Logger;
+
+/**
+ * A rate-limited logger for warnings about failures that remote peers can trigger
+ * arbitrarily often. At most one warning is logged per minute, and an identical warning
+ * is not logged again for as long as it keeps recurring. This class is thread-safe.
+ */
+public final class RateLimitedLog {
+
+	private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+	/**
+	 * How long a warning must not have occurred before the same warning can be logged
+	 * again.
+	 */
+	private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+	private final Logger log;
+
+	private final LongSupplier clock;
+
+	/**
+	 * The time of the last occurrence of each logged message. The map stays small because
+	 * at most one entry is added per minute.
+	 */
+	private final Map<String, Long> lastOccurrences = new HashMap<>();
+
+	private long lastNanos;
+
+	private long suppressed;
+
+	/**
+	 * Creates a rate-limited log for one category of warnings.
+	 * @param log the logger to which the warnings are written
+	 */
+	public RateLimitedLog(Logger log) {
+		this(log, Clock.SYSTEM::nanoTime);
+	}
+
+	RateLimitedLog(Logger log, LongSupplier clock) {
+		this.log = log;
+		this.clock = clock;
+		this.lastNanos = clock.getAsLong() - INTERVAL_NANOS;
+	}
+
+	/**
+	 * Logs a warning unless it is suppressed as a duplicate or by the rate limit. A
+	 * logged warning includes the number of warnings that were suppressed since the
+	 * previous one.
+	 * @param message the warning, which must not contain any text that a remote peer sent
+	 */
+	public void warn(String message) {
+		long before;
+		synchronized (this) {
+			long now = this.clock.getAsLong();
+			this.lastOccurrences.values().removeIf((occurred) -> now - occurred > PAUSE_NANOS);
+			if (this.lastOccurrences.replace(message, now) != null || now - this.lastNanos < INTERVAL_NANOS) {
+				this.suppressed++;
+				return;
+			}
+			this.lastOccurrences.put(message, now);
+			this.lastNanos = now;
+			before = this.suppressed;
+			this.suppressed = 0;
+		}
+		this.log.warn("{}{}", message,
+				(before > 0) ? " (similar warnings suppressed since the previous one: %s)".formatted(before) : "");
+	}
+
+}

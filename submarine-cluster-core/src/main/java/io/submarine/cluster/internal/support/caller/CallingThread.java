@@ -1,0 +1,95 @@
+package io.submarine.cluster.internal.support.caller;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Provides information about the current thread: whether it may block, whether it is in a
+ * Spring transaction, and which cluster lock it is running under.
+ */
+public final class CallingThread {
+
+	private static final boolean REACTOR = isPresent("reactor.core.scheduler.Schedulers");
+
+	private static final boolean TRANSACTIONS = isPresent(
+			"org.springframework.transaction.support.TransactionSynchronizationManager");
+
+	/**
+	 * The lock under which the current thread runs. Declared as {@code AutoCloseable} to
+	 * avoid a package cycle: the lock type belongs to the public API, which depends on
+	 * this package.
+	 */
+	private static final ThreadLocal<@Nullable AutoCloseable> LOCK = new ThreadLocal<>();
+
+	private static final Set<AutoCloseable> HANDED_OVER = Collections
+		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+	private CallingThread() {
+	}
+
+	private static boolean isPresent(String type) {
+		return ClassUtils.isPresent(type, CallingThread.class.getClassLoader());
+	}
+
+	/**
+	 * Returns whether Reactor marks the current thread as non-blocking, as it does for
+	 * event loop threads.
+	 */
+	public static boolean isNonBlocking() {
+		return REACTOR && Schedulers.isInNonBlockingThread();
+	}
+
+	/**
+	 * Returns whether the current thread is in a Spring transaction that has not
+	 * completed yet. Both flags are checked because Spring still reports the actual
+	 * transaction as active during {@code afterCompletion}, when synchronization is no
+	 * longer active.
+	 */
+	public static boolean isInTransaction() {
+		return TRANSACTIONS && TransactionSynchronizationManager.isSynchronizationActive()
+				&& TransactionSynchronizationManager.isActualTransactionActive();
+	}
+
+	/**
+	 * Records that a lock acquired by the current thread will be closed by another
+	 * thread.
+	 */
+	public static void handOver(AutoCloseable lock) {
+		HANDED_OVER.add(lock);
+	}
+
+	public static boolean isHandedOver(AutoCloseable lock) {
+		return HANDED_OVER.contains(lock);
+	}
+
+	/**
+	 * Returns the lock of the innermost job or locked method that is running on the
+	 * current thread, or {@code null} if there is none.
+	 */
+	public static @Nullable AutoCloseable lock() {
+		return LOCK.get();
+	}
+
+	/**
+	 * Sets the lock that {@link #lock()} returns on the current thread. Returns the
+	 * previous lock, which the caller must restore afterward.
+	 */
+	public static @Nullable AutoCloseable setLock(@Nullable AutoCloseable lock) {
+		AutoCloseable before = LOCK.get();
+		if (lock != null) {
+			LOCK.set(lock);
+		}
+		else {
+			LOCK.remove();
+		}
+		return before;
+	}
+
+}

@@ -1,0 +1,77 @@
+package io.submarine.cluster.internal.support.concurrent;
+
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionHandler;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A thread pool with a limited number of threads, which are started on demand and exit
+ * when idle. Unlike a {@link Pool}, it allows its owner to limit the queue size and to
+ * handle rejected tasks. If a thread cannot be started, tasks stay queued until a retry
+ * succeeds.
+ */
+public class BoundedPool extends ThreadPoolExecutor {
+
+	private final ThreadStarter starter;
+
+	/**
+	 * Creates a pool with an unbounded queue. This constructor is intended for pools that
+	 * are never shut down.
+	 */
+	public BoundedPool(String name, int threads, Duration idle) {
+		this(new DaemonThreads(name), threads, idle, Integer.MAX_VALUE, new AbortPolicy());
+	}
+
+	/**
+	 * Creates a pool with a bounded queue.
+	 * @param onRejected the handler for tasks that are submitted while the queue is full
+	 * or after the pool has been shut down
+	 */
+	@SuppressWarnings("this-escape") // No subclass method is called during construction.
+	public BoundedPool(ThreadFactory factory, int threads, Duration idle, int queue,
+			RejectedExecutionHandler onRejected) {
+		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(queue), factory,
+				onRejected);
+		allowCoreThreadTimeOut(true);
+		this.starter = new ThreadStarter((factory instanceof DaemonThreads named) ? named.name() : "the cluster server",
+				ThreadLoop.TIMER, this::startThreads);
+	}
+
+	/**
+	 * Queues the task first and then starts a thread. The inherited method hands the task
+	 * directly to a new thread, and loses the task if that thread fails to start.
+	 */
+	@Override
+	public void execute(Runnable task) {
+		if (isShutdown() || !getQueue().offer(task) || (isShutdown() && remove(task))) {
+			getRejectedExecutionHandler().rejectedExecution(task, this);
+		}
+		else {
+			this.starter.start();
+		}
+	}
+
+	private void startThreads() {
+		// A retry stands in for all starts that were skipped while it was pending, so
+		// one thread may not be enough.
+		int wanted = getQueue().size();
+		while (wanted > 0 && prestartCoreThread()) {
+			wanted--;
+		}
+	}
+
+	/**
+	 * Creates a pool without a queue. Each task runs on an idle thread or on a new
+	 * thread. A task is silently discarded if the maximum number of threads are busy or
+	 * the pool has been shut down.
+	 */
+	public static ThreadPoolExecutor withoutQueue(String name, int threads, Duration idle) {
+		return new ThreadPoolExecutor(0, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(),
+				new DaemonThreads(name), new DiscardPolicy());
+	}
+
+}

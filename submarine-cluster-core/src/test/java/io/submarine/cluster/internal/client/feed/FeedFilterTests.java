@@ -1,0 +1,44 @@
+package io.submarine.cluster.internal.client.feed;
+
+import io.submarine.cluster.internal.protocol.FeedRequest;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class FeedFilterTests {
+
+	@Test
+	void selectsNothingAtFirst() {
+		assertThat(FeedFilter.nothing().request(FeedCursor.from(3)))
+			.isEqualTo(FeedRequest.newBuilder().setFromRevision(3).build());
+	}
+
+	@Test
+	void keepsWhatWasSelectedBefore() {
+		FeedRequest request = FeedFilter.nothing()
+			.withEntries("a/", "b/")
+			.withEventsFor("a:1", "SERVER")
+			.withMemberChanges()
+			.request(FeedCursor.from(7));
+		assertThat(request).isEqualTo(FeedRequest.newBuilder()
+			.setFromRevision(7)
+			.addPrefixes("a/")
+			.addPrefixes("b/")
+			.setEvents(true)
+			.setMemberId("a:1")
+			.setMemberKind("SERVER")
+			.setMemberChanges(true)
+			.build());
+	}
+
+	@Test
+	void allEventsIncludeThoseForOtherMembers() {
+		FeedRequest request = FeedFilter.nothing()
+			.withEventsFor("a:1", "SERVER")
+			.withEvents()
+			.request(FeedCursor.from(7));
+		assertThat(request.getEvents()).isTrue();
+		assertThat(request.getMemberId()).isEmpty();
+	}
+
+}

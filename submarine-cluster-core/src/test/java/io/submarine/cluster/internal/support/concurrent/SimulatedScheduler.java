@@ -1,0 +1,282 @@
+package io.submarine.cluster.internal.support.concurrent;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A scheduler without threads, whose clock the test moves. Tasks run on the test's thread
+ * in the order in which they are due, and what they throw fails the test. Not
+ * thread-safe.
+ */
+public final class SimulatedScheduler implements Scheduler, Clock {
+
+	/** Near the overflow, so that code fails which compares readings, not differences. */
+	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(20).toNanos();
+
+	private static final long WALL_ORIGIN = 1_700_000_000_000L;
+
+	private final Timeline timeline;
+
+	private final Loop timer = newLoop("timer");
+
+	/** What became due during a pause. */
+	private final List<Event> postponed = new ArrayList<>();
+
+	private long pausedUntil;
+
+	/** How long the machine has slept, which its monotonic clock has not counted. */
+	private long slept;
+
+	private long wallOffset;
+
+	public SimulatedScheduler() {
+		this(0);
+	}
+
+	public SimulatedScheduler(long seed) {
+		this(new Timeline(seed));
+	}
+
+	private SimulatedScheduler(Timeline timeline) {
+		this.timeline = timeline;
+	}
+
+	/** Another process in the same time, which can be paused by itself. */
+	public SimulatedScheduler newProcess() {
+		return new SimulatedScheduler(this.timeline);
+	}
+
+	/** Runs no task of this process for a while. Its clocks go on. */
+	public void pause(Duration duration) {
+		this.pausedUntil = Math.max(this.pausedUntil, this.timeline.now + duration.toNanos());
+	}
+
+	public boolean isPaused() {
+		return this.timeline.now < this.pausedUntil;
+	}
+
+	/** The true time since the beginning. */
+	public Duration elapsed() {
+		return Duration.ofNanos(this.timeline.now);
+	}
+
+	/** Moves the clock, and runs the tasks of all processes that become due. */
+	public void advance(Duration duration) {
+		advance(duration, () -> false);
+	}
+
+	/**
+	 * As {@link #advance(Duration)}, but ends as soon as a condition holds.
+	 * @param done asked first, and after each task
+	 * @return whether it holds
+	 */
+	public boolean advance(Duration limit, BooleanSupplier done) {
+		long end = this.timeline.now + limit.toNanos();
+		Queue<Event> events = this.timeline.events;
+		while (!done.getAsBoolean()) {
+			if (events.isEmpty() || events.peek().due > end) {
+				this.timeline.now = end;
+				return done.getAsBoolean();
+			}
+			Event next = events.remove();
+			this.timeline.now = next.due;
+			next.run();
+		}
+		return true;
+	}
+
+	/** Runs the tasks that are due now. */
+	public void runDueTasks() {
+		advance(Duration.ZERO);
+	}
+
+	@Override
+	public long nanoTime() {
+		return ORIGIN + (isPaused() ? this.pausedUntil : this.timeline.now) - this.slept;
+	}
+
+	@Override
+	public long wallMillis() {
+		return WALL_ORIGIN + this.timeline.now / 1_000_000 + this.wallOffset;
+	}
+
+	/** Sets the system clock of this process forward, or back if the step is negative. */
+	public void stepWallClock(Duration step) {
+		this.wallOffset += step.toMillis();
+	}
+
+	/** As a pause, but the monotonic clock of this process stands still meanwhile. */
+	public void sleep(Duration duration) {
+		if (!isPaused()) {
+			this.slept += duration.toNanos();
+			pause(duration);
+		}
+	}
+
+	@Override
+	public Clock clock() {
+		return this;
+	}
+
+	@Override
+	public void park(Duration duration) {
+		advance(duration);
+	}
+
+	@Override
+	public RandomGenerator newRandom() {
+		return this.timeline.random.split();
+	}
+
+	@Override
+	public Loop newLoop(String name) {
+		return new SimulatedLoop();
+	}
+
+	/** Does not catch what a task throws. */
+	@Override
+	public Loop newLoop(String name, Executor pool) {
+		return new SimulatedLoop();
+	}
+
+	@Override
+	public Pool newPool(String name, int maxThreads) {
+		return new Pool() {
+
+			@Override
+			public void execute(Runnable task) {
+				SimulatedScheduler.this.timer.execute(task);
+			}
+
+			@Override
+			public void stop(Duration limit) {
+				// No task can be running, and those that wait still run.
+			}
+
+		};
+	}
+
+	@Override
+	public Loop.Task schedule(Runnable task, Duration delay, Executor executor) {
+		return this.timer.schedule(() -> executor.execute(task), delay);
+	}
+
+	private void resume() {
+		if (isPaused()) {
+			this.timeline.add(this.pausedUntil, this::resume);
+			return;
+		}
+		// In their order, and before all else that is due now.
+		for (int i = this.postponed.size() - 1; i >= 0; i--) {
+			this.timeline.events.add(this.postponed.get(i).at(this.timeline.now, -++this.timeline.count));
+		}
+		this.postponed.clear();
+	}
+
+	private final class SimulatedLoop implements Loop {
+
+		private boolean closed;
+
+		@Override
+		public Clock clock() {
+			return SimulatedScheduler.this;
+		}
+
+		@Override
+		public Task schedule(Runnable task, long delayNanos) {
+			if (this.closed) {
+				return Task.DROPPED;
+			}
+			Timeline time = SimulatedScheduler.this.timeline;
+			long due = nanoTime() + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 4);
+			Event[] event = new Event[1];
+			event[0] = time.add(time.now + (due - nanoTime()), () -> {
+				List<Event> waiting = SimulatedScheduler.this.postponed;
+				if (isPaused() || !waiting.isEmpty()) {
+					if (waiting.isEmpty()) {
+						time.add(SimulatedScheduler.this.pausedUntil, SimulatedScheduler.this::resume);
+					}
+					waiting.add(event[0]);
+				}
+				else if (due - nanoTime() > 0) {
+					// The machine has slept since.
+					time.events.add(event[0].at(time.now + (due - nanoTime()), ++time.count));
+				}
+				else if (!this.closed) {
+					task.run();
+				}
+			});
+			return () -> event[0].cancelled = true;
+		}
+
+		@Override
+		public void close(Duration limit) {
+			this.closed = true;
+		}
+
+	}
+
+	private static final class Timeline {
+
+		private final Queue<Event> events = new PriorityQueue<>();
+
+		private long now;
+
+		private long count;
+
+		private final SplittableRandom random;
+
+		Timeline(long seed) {
+			this.random = new SplittableRandom(seed);
+		}
+
+		Event add(long due, Runnable task) {
+			Event event = new Event(task).at(due, ++this.count);
+			this.events.add(event);
+			return event;
+		}
+
+	}
+
+	private static final class Event implements Comparable<Event> {
+
+		private final Runnable task;
+
+		private long due;
+
+		private long number;
+
+		private boolean cancelled;
+
+		Event(Runnable task) {
+			this.task = task;
+		}
+
+		Event at(long time, long order) {
+			this.due = time;
+			this.number = order;
+			return this;
+		}
+
+		@Override
+		public int compareTo(Event other) {
+			return (this.due != other.due) ? Long.compare(this.due, other.due)
+					: Long.compare(this.number, other.number);
+		}
+
+		void run() {
+			if (!this.cancelled) {
+				this.task.run();
+			}
+		}
+
+	}
+
+}
