@@ -6,8 +6,10 @@
  * <ul>
  * <li>{@code metadata}: the key-value store, with transactions, leases and watches</li>
  * <li>{@code lock}: distributed locks, locked methods and leader elections</li>
+ * <li>{@code job}: inspection and control of scheduled jobs</li>
  * <li>{@code member}: the directory of members and their resource usage reports</li>
  * <li>{@code event}: events that are sent between members, and event listeners</li>
+ * <li>{@code topic}: messages that are delivered without being stored</li>
  * <li>{@code workbench}: features that are specific to Submarine, such as starting
  * interpreters</li>
  * <li>{@code internal}: the implementation, which is not part of the public API</li>
@@ -15,10 +17,8 @@
  * <p>
  * The packages that depend on Spring Boot are in the
  * {@code submarine-cluster-autoconfigure} module. There, {@code autoconfigure} creates
- * the beans, and {@code internal.actuator.health}, {@code internal.actuator.metrics} and
- * {@code internal.actuator.endpoint} provide Actuator support. The {@code bridge} package
- * integrates with Spring's scheduling, proxies and caching, as well as with ShedLock,
- * Spring Cloud and Spring Integration.
+ * the beans, {@code session} provides the repositories for HTTP sessions, and
+ * {@code ratelimit} provides rate limits.
  * <h2>Records</h2>
  * <p>
  * In all API packages, a record component that can be absent is {@code @Nullable} and
@@ -35,6 +35,12 @@
  * failed.
  * <h2>Guide to the implementation</h2>
  * <p>
+ * Most features are implemented in the package of the same name below {@code internal}.
+ * In the auto-configuration module, {@code internal.integration} connects the features to
+ * Spring and to other libraries, and {@code internal.actuator} provides health, metrics
+ * and the endpoints. The page {@code docs/architecture.md} lists all layers, and
+ * describes a write, a session save, a job run and a takeover step by step.
+ * <p>
  * <b>Writes.</b> {@code ClusterMetadataTemplate} passes a write to
  * {@code internal.client.WriteDispatcher}, which assigns it a sequence number within the
  * instance's session and sends it to the Raft leader. On the leader,
@@ -43,6 +49,12 @@
  * {@code internal.state.ClusterStateMachine} applies it on every server, and the leader
  * responds. The {@code internal.protocol} package documents what a client can conclude
  * from each response, what happens if a response is lost, and how to add a command.
+ * <p>
+ * <b>HTTP sessions.</b> Spring Session calls a repository in
+ * {@code internal.integration.session}, where {@code SessionStore} converts the changes
+ * of a request into a conditional transaction. {@code internal.store.TransientEntries}
+ * limits the number of such transactions in flight, and passes each of them to the client
+ * as a write.
  * <p>
  * <b>Events and the change feed.</b> Publishing an event is also a write. Applied changes
  * and events form the change feed, a single sequence ordered by revision
@@ -63,15 +75,28 @@
  * lock, {@code internal.lock.LockQueue} appends an entry and follows the change feed
  * until all older entries have been deleted.
  * <p>
- * <b>Jobs.</b> A scheduled job combines a lock with a record in the key-value store. See
- * the {@code internal.job} package.
+ * <b>Jobs.</b> {@code internal.integration.scheduling} registers the scheduled methods
+ * with {@code internal.job.Jobs}. On the elected instance, {@code JobTimer} waits until
+ * the time that {@code JobPlanner} has computed, and then dispatches an {@code Attempt}.
+ * The attempt acquires the job's lock, records the start of the run in the key-value
+ * store, calls the method, and records the outcome.
  * <p>
  * <b>Raft membership.</b> The {@code internal.server.voters} package decides which
  * servers vote. This covers bootstrapping a cluster, changes to the server list, the loss
  * of a disk, and recovery.
  * <p>
+ * <b>Takeovers.</b> In database mode, one instance takes over a cluster that has lost its
+ * quorum. {@code internal.server.voters.DataSetRules} makes that decision from the rows
+ * that were last read, and {@code VoterDriver} passes it to
+ * {@code internal.database.DatabaseDriver}, which runs {@code Takeover}.
+ * {@code internal.server.lifecycle.ServerLifecycle} stops the server, lets
+ * {@code Takeover} claim the cluster's row and install the data, and starts the server
+ * again.
+ * <p>
  * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
  * instance, and starts, drains and stops them in the required order.
+ * Before that, {@code internal.setup.ModeSetup} selects a server list or database mode.
+ * Only {@code ServerLifecycle} starts, stops and restarts the instance's server.
  */
 @NullMarked
 package io.submarine.cluster;
