@@ -141,10 +141,11 @@ class DatabaseMembershipTests extends DatabaseClusterUnderLoad {
 	@Test
 	void instanceWithACopiedDataDirectoryIsReportedAndNotPromoted() throws IOException {
 		List<Instance> servers = startCluster(2);
-		this.deployment.startWithCopyOfDisk(servers.get(1), this.url, LEASE);
+		Instance copy = this.deployment.startWithCopyOfDisk(servers.get(1), this.url, LEASE);
 		await("a report of the copy").until(() -> !this.deployment.logged("have the same server ID").isEmpty());
 		this.load.awaitProgress();
 		assertThat(this.deployment.awaitServers(2)).containsExactlyInAnyOrderElementsOf(servers);
+		kill(List.of(copy));
 		assertUninterrupted();
 	}
 
