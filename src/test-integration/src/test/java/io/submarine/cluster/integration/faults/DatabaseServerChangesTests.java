@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @LongFormOnly
 @EnabledIf(value = "io.submarine.cluster.testing.PostgresServer#isInstalled",
 		disabledReason = "PostgreSQL is not installed")
-class DatabaseMembershipTests extends DatabaseClusterUnderLoad {
+class DatabaseServerChangesTests extends DatabaseClusterUnderLoad {
 
 	@Test
 	void tenInstancesThatStartTogetherFormOneCluster() throws IOException {
