@@ -8,7 +8,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.StringUtils;
 import org.springframework.web.client.RestClient;
 
-/** Starts further instances of an example, and calls them. */
+/**
+ * Starts additional instances of an example application and creates HTTP clients for
+ * them.
+ */
 final class Instances {
 
 	private Instances() {

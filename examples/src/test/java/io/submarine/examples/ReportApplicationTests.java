@@ -30,7 +30,7 @@ class ReportApplicationTests {
 
 	@Test
 	@SuppressWarnings("try") // the second instance is observed by its log
-	void oneInstanceReportsUntilTheOtherTakesOver(CapturedOutput log) {
+	void reportJobMovesToTheSecondInstanceOnlyAfterTheFirstIsDrained(CapturedOutput log) {
 		await().atMost(WAIT).until(() -> log.getOut().contains("Report from first"));
 		try (var second = Instances.join(this.first, ReportApplication.class, "--report.sender=second",
 				"--report.cron=* * * * * *")) {

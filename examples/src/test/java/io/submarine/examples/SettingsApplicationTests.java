@@ -23,7 +23,7 @@ class SettingsApplicationTests {
 	private ApplicationContext application;
 
 	@Test
-	void newInstanceHasThePresentSettingsAndBothFollowChanges() {
+	void newInstanceLoadsExistingSettingsAndBothInstancesSeeLaterChanges() {
 		RestClient first = Instances.clientOf(this.application);
 		first.put().uri("/settings/colour?value=red").retrieve().toBodilessEntity();
 		try (var joined = Instances.join(this.application, SettingsApplication.class)) {

@@ -30,14 +30,15 @@ class StockApplicationTests {
 	private JdbcClient jdbc;
 
 	@Test
-	void concurrentCallersTakeTurns() {
+	void concurrentRestockRequestsLoseNoUpdate() {
 		assertThat(IntStream.range(0, 20).parallel().mapToObj((i) -> restock(1)))
 			.containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 20).boxed().toList());
 	}
 
 	@Test
-	void holderThatWasOvertakenWritesNothing() {
-		// Between this holder's read and its write, the next holder does its work.
+	void writeWithAStaleFencingTokenIsRejectedWith409() {
+		// Simulates the next lock holder updating the row between this holder's read and
+		// write.
 		willAnswer((call) -> {
 			this.jdbc.sql("update stock set fence = fence + 1, amount = 50 where item = 2").update();
 			return call.callRealMethod();

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import static io.submarine.sample.SampleServer.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /actuator/cluster} of one server, over HTTP. */
+/** Tests {@code /actuator/cluster} of a single server over HTTP. */
 @ExtendWith(SharedSampleServer.class)
 class ClusterEndpointTests {
 
@@ -40,7 +40,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void peersAreShown() {
+	void serversAreListedWithLeaderVoterAndReachabilityFlags() {
 		JsonNode servers = json(this.server.get(PATH + "/servers"));
 		assertThat(servers.get("servers")).hasSize(1);
 		JsonNode peer = servers.get("servers").get(0);
@@ -76,7 +76,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void queueAndLimitsAreShown() {
+	void writeQueueAgeAndClusterLimitsAreShown() {
 		assertThat(json(this.server.get(PATH + "/queue")).get("oldestAge").asString()).isEqualTo("PT0S");
 		assertThat(json(this.server.get(PATH + "/limits")).get("limits").get("maxTransactionOperations").asInt())
 			.isEqualTo(256);
@@ -89,14 +89,14 @@ class ClusterEndpointTests {
 			"submarine-server/leases?limit=1001, 400, between 1 and 1000",
 			"submarine-server/leases?after=x, 400, a numeric lease ID",
 			"submarine-server/entries, 403, management.endpoint.cluster.show-entries" })
-	void requestsThatCannotBeAnsweredAreProblems(String path, int status, String reason) {
+	void invalidOrForbiddenRequestReturnsAProblemDetail(String path, int status, String reason) {
 		JsonNode problem = json(this.server.get("/actuator/cluster/" + path));
 		assertThat(problem.get("status").asInt()).isEqualTo(status);
 		assertThat(problem.get("detail").asString()).contains(reason);
 	}
 
 	@Test
-	void nothingIsOperatedUnlessThatIsAllowed() {
+	void snapshotAndBackupOperationsAreDisabledByDefault() {
 		assertThat(this.server.post(PATH + "/snapshot", "{}", "Content-Type", "application/json").statusCode())
 			.isEqualTo(405);
 		assertThat(this.server.get("/actuator/clusterbackup/submarine-server").statusCode()).isEqualTo(404);

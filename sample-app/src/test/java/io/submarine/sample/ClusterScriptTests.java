@@ -51,7 +51,7 @@ class ClusterScriptTests {
 	}
 
 	@Test
-	void buildTakesNothingFromWhatRuns() throws Exception {
+	void rebuildDoesNotOverwriteTheJarOfARunningProcess() throws Exception {
 		build("one");
 		Path first = start();
 		build("two");

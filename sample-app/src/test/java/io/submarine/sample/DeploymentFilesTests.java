@@ -26,7 +26,10 @@ import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The files under {@code docs/deploy} fit the application. */
+/**
+ * Verifies that the files under {@code docs/deploy} are consistent with the sample
+ * application.
+ */
 @ExtendWith(SharedSampleServer.class)
 class DeploymentFilesTests {
 
@@ -41,7 +44,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void manifestHasAServerForEachAddressAndProbesThatAnswer() throws IOException {
+	void statefulSetListsOneAddressPerReplicaAndItsProbePathsReturn200() throws IOException {
 		List<Map<String, Object>> documents = documents("kubernetes.yml");
 		assertThat(documents).extracting((document) -> document.get("kind"))
 			.containsExactly("Service", "Service", "PodDisruptionBudget", "StatefulSet");
@@ -62,7 +65,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void serversStartTogetherAndAreEvictedOneByOne() throws IOException {
+	void serverPodsStartInParallelAndAreEvictedOneAtATime() throws IOException {
 		List<Map<String, Object>> documents = documents("kubernetes.yml");
 		assertThat(at(documents.get(0), "spec")).containsEntry("clusterIP", "None")
 			.containsEntry("publishNotReadyAddresses", true);
@@ -72,7 +75,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void clientsHaveTheImageListSecretAndProbesOfTheServers() throws IOException {
+	void clientPodsUseTheSameImageServerListSecretAndProbesAsServerPods() throws IOException {
 		Map<String, Object> servers = documents("kubernetes.yml").get(3);
 		Map<String, Object> clients = documents("kubernetes-clients.yml").get(0);
 		assertThat(clients).containsEntry("kind", "Deployment");
@@ -90,7 +93,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void clientsGetRequestsButDoNotCountAsServers() throws IOException {
+	void clientPodsMatchTheWebServiceSelectorButNotTheServerSelectors() throws IOException {
 		List<Map<String, Object>> documents = documents("kubernetes.yml");
 		Map<String, Object> clients = documents("kubernetes-clients.yml").get(0);
 		assertThat(documents).allMatch((document) -> selects(document, documents.get(3)));
@@ -100,7 +103,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void podsAreRestrictedAndPauseBeforeTheyStop() throws IOException {
+	void podsUseARestrictedSecurityContextAndAPreStopDelay() throws IOException {
 		for (Map<String, Object> workload : List.of(documents("kubernetes.yml").get(3),
 				documents("kubernetes-clients.yml").get(0))) {
 			Map<String, Object> pod = at(template(workload), "spec");
@@ -176,7 +179,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void propertiesThatAreSetExist() throws IOException {
+	void deploymentFilesSetOnlyKnownProperties() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
 		for (String file : List.of("deployment-database.yml", "compose.yaml", "kubernetes.yml",
@@ -189,7 +192,7 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void unitHasItsSectionsAndNoUnknownLine() throws IOException {
+	void systemdUnitContainsTheRequiredSectionsAndNoMalformedLines() throws IOException {
 		List<String> lines = Files.readAllLines(FILES.resolve("submarine-workbench.service"));
 		assertThat(lines).contains("[Unit]", "[Service]", "[Install]");
 		assertThat(lines).filteredOn((line) -> !line.isBlank() && !line.startsWith("#") && !line.startsWith("  "))

@@ -26,15 +26,15 @@ class DocumentedCommandsTests {
 
 	private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
 
-	/** Lines of an indented block, which has an empty line before it. */
+	/** Matches an indented code block that follows an empty line. */
 	private static final Pattern COMMANDS = Pattern.compile("(?<=\n\n)(?: {4}[^\n]+\n)+");
 
 	/** Commands that run on any machine. */
 	private static final Set<String> SHELL = Set.of("export", "openssl");
 
 	/**
-	 * Runs commands that send requests to a server; the others are scripts, Maven and
-	 * Java.
+	 * Runs the curl commands against a sample server, and also runs the portable shell
+	 * commands. All other commands must invoke an executable script, Maven or Java.
 	 */
 	@Test
 	void commandsRun(@TempDir Path folder) throws Exception {
@@ -63,7 +63,10 @@ class DocumentedCommandsTests {
 		}
 	}
 
-	/** A stream ({@code curl -N}) has no end: its timeout, status 28, is a success. */
+	/**
+	 * Runs a shell command. A streaming request ({@code curl -N}) never finishes, so a
+	 * timeout (exit code 28) is the expected result for it.
+	 */
 	private static void run(String command) throws IOException, InterruptedException {
 		boolean stream = command.contains(" -N ");
 		String options = "--silent --show-error --fail-with-body --noproxy '*' --max-time " + (stream ? 1 : 5);

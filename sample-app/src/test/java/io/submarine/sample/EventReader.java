@@ -71,7 +71,8 @@ final class EventReader implements AutoCloseable {
 			this.lines.forEach(this::line);
 		}
 		catch (RuntimeException ex) {
-			// The stream broke: who waits for an event will tell.
+			// The connection was lost. A test that is waiting for an event will fail with
+			// a timeout.
 		}
 	}
 

@@ -17,7 +17,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/events}. */
+/** Tests {@code /api/events}. */
 @ExtendWith(SharedSampleServer.class)
 class EventsTests {
 
@@ -37,7 +37,7 @@ class EventsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "message", "notice", "demo", "test" })
-	void streamFromNowSeesEachLaterEvent(String type) throws Exception {
+	void streamWithoutAStartRevisionReceivesNewlyPublishedEvents(String type) throws Exception {
 		try (EventReader events = EventReader.open(this.server, "/api/events")) {
 			JsonNode published = published("/api/events/" + type);
 			assertThat(published.propertyNames()).containsExactly("id", "revision");
@@ -58,13 +58,13 @@ class EventsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "null", "{ }", "[1.10, 1e400]", "\"text\"" })
-	void payloadIsAnyJson(String payload) {
+	void anyJsonValueIsAcceptedAsPayload(String payload) {
 		HttpResponse<String> answer = this.server.post("/api/events/message", payload);
 		assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
 	}
 
 	@Test
-	void streamFromARevisionBeginsWithItAndLastEventIdGoesOnAfterIt() throws Exception {
+	void streamStartsAtTheRequestedRevisionOrResumesAfterLastEventId() throws Exception {
 		String first = published("/api/events/message").get("revision").asString();
 		String second = published("/api/events/message").get("revision").asString();
 		try (EventReader events = EventReader.open(this.server, "/api/events?from=" + first)) {
@@ -77,7 +77,7 @@ class EventsTests {
 	}
 
 	@Test
-	void eventForAMemberNamesItAndIsRefusedWithoutOne() throws Exception {
+	void targetedEventCarriesTheMemberIdAndUnknownTargetReturns404() throws Exception {
 		String self = json(this.server.get("/api/cluster")).get("self").asString();
 		Awaitility.await().until(() -> this.server.get("/api/members/" + self).statusCode() == 200);
 		try (EventReader events = EventReader.open(this.server, "/api/events")) {
@@ -92,7 +92,7 @@ class EventsTests {
 	}
 
 	@Test
-	void unregisteredTypeIsRefusedAndTheRegisteredOnesAreNamed() {
+	void unregisteredEventTypeIsRejectedWithAListOfRegisteredTypes() {
 		JsonNode problem = problem(this.server.post("/api/events/java.lang.String", this.body), 400);
 		assertThat(problem.get("detail").asString()).contains("event type 'java.lang.String' is not registered")
 			.contains("message");
@@ -101,24 +101,24 @@ class EventsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "{", "{} {}" })
-	void bodyThatIsNoJsonIsRefused(String malformed) {
+	void invalidJsonBodyIsRejected(String malformed) {
 		problem(this.server.post("/api/events/message", malformed), 400);
 	}
 
 	@Test
-	void largeBodyIsRefused() {
+	void oversizedBodyIsRejectedWith413() {
 		problem(this.server.post("/api/events/message", "\"" + "x".repeat(70_000) + "\""), 413);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "from=-1", "from=x" })
-	void malformedRevisionIsRefused(String parameter) {
+	void malformedRevisionIsRejected(String parameter) {
 		problem(this.server.get("/api/events?" + parameter), 400);
 		problem(this.server.get("/api/events", "Last-Event-ID", parameter), 400);
 	}
 
 	@Test
-	void clusterThatThisProcessIsNotInIsRefused() {
+	void publishingToAnUnconfiguredClusterIsRejected() {
 		problem(this.server.post("/api/events/message?cluster=workbench-server", this.body), 400);
 	}
 

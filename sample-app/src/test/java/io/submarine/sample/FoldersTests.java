@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Changes of all notes of a folder, and the trash. */
+/** Tests operations that affect all notes in a folder or in the trash. */
 @ExtendWith(SharedSampleServer.class)
 class FoldersTests {
 
@@ -34,7 +34,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void folderIsRenamedWithThoseInIt() {
+	void renamingAFolderAlsoMovesItsNotesAndSubfolders() {
 		create("/a", "/sub/b", "-other/c");
 		assertThat(this.folders.rename(this.root, this.root + "2/new")).isEqualTo(2);
 		assertThat(names(false)).containsExactlyInAnyOrder("-other/c", "2/new/a", "2/new/sub/b");
@@ -44,7 +44,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void whatIsInTheNewFolderAlreadyKeepsItsName() {
+	void renamingAFolderSkipsNotesThatAreAlreadyInTheTargetFolder() {
 		create("/a", "/new/b");
 		assertThat(this.folders.rename(this.root, this.root + "/new")).isEqualTo(1);
 		assertThat(names(false)).containsExactlyInAnyOrder("/new/a", "/new/b");
@@ -53,7 +53,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void folderGoesToTheTrashAndBack() {
+	void trashedFolderCanBeRestoredOrDeleted() {
 		create("/a", "/sub/b");
 		assertThat(this.folders.moveToTrash(this.root)).isEqualTo(2);
 		assertThat(names(true)).containsExactlyInAnyOrder("/a", "/sub/b");
@@ -65,7 +65,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void emptyTrashLeavesWhatIsNotInIt() {
+	void emptyingTheTrashDeletesOnlyTrashedNotes() {
 		create("/kept", "/gone");
 		String gone = find("/gone").id();
 		this.notes.moveToTrash(gone);
@@ -76,7 +76,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void copyHasAllParagraphsAndItsOwnName() {
+	void copiedNoteContainsAllParagraphsAndGetsANewName() {
 		create("/a");
 		NoteSummary source = find("/a");
 		this.notes.paragraphs().insert(source.id(), "p", 0, "text");
@@ -88,7 +88,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void folderLargerThanATransactionIsChangedAndRemoved() {
+	void folderWithTooManyNotesForOneTransactionCanBeRenamedTrashedAndDeleted() {
 		for (int i = 0; i < 129; i++) {
 			create("/" + i);
 		}
@@ -103,7 +103,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void nameTooLongForOneNoteChangesNone() {
+	void folderRenameChangesNothingIfAnyNoteNameWouldBeTooLong() {
 		create("/a", "/" + "b".repeat(100));
 		assertThatExceptionOfType(BadRequestException.class)
 			.isThrownBy(() -> this.folders.rename(this.root, "c".repeat(120)));
@@ -111,7 +111,7 @@ class FoldersTests {
 	}
 
 	@Test
-	void noteWithAllTheParagraphsItMayHaveIsGivenOthersAndDeleted() {
+	void noteWithTheMaximumNumberOfParagraphsCanBeReplacedAndDeleted() {
 		create("/full");
 		String id = find("/full").id();
 		for (String text : List.of("first", "second")) {

@@ -15,7 +15,10 @@ import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A page of another site, open in a browser that can reach the sample. */
+/**
+ * Tests the protection against requests from another site's page in a browser that can
+ * reach the sample application.
+ */
 @ExtendWith(SharedSampleServer.class)
 class ForeignPagesTests {
 
@@ -27,7 +30,7 @@ class ForeignPagesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "https://example.com", "http://127.0.0.1:1", "http://localhost", "null" })
-	void changesNothingAndFollowsNothing(String origin) {
+	void crossOriginWritesAndEventStreamsAreRejectedWith403(String origin) {
 		assertThat(
 				problem(this.server.put("/api/metadata/foreign", "1", "Origin", origin), 403).get("detail").asString())
 			.contains("'" + origin + "'", "--sample.allowed-origins");
@@ -36,10 +39,13 @@ class ForeignPagesTests {
 		problem(this.server.get("/api/metadata-watch", "Origin", origin), 403);
 	}
 
-	/** Its owner points the name at this machine after the page is loaded. */
+	/**
+	 * In a DNS rebinding attack, the attacker points a host name at this machine after
+	 * the page has loaded.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "GET /api/notes", "POST /api/notes", "GET /ws", "GET /", "GET /actuator/health" })
-	void cannotUseAnotherNameOfThisMachine(String request) throws IOException {
+	void unknownHostHeaderIsRejectedToPreventDnsRebinding(String request) throws IOException {
 		for (String name : new String[] { "evil.example", "127.0.0.1.evil.example", "localhost.evil.example" }) {
 			assertThat(answer(request, name)).startsWith("HTTP/1.1 403")
 				.contains("application/problem+json", "'" + name + "'", "http://127.0.0.1:",
@@ -49,21 +55,21 @@ class ForeignPagesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "127.0.0.1", "10.1.2.3", "[::1]", "localhost", "LocalHost" })
-	void numbersAndOwnNamesAreAnswered(String host) throws IOException {
+	void ipAddressOrLocalhostIsAcceptedAsHostHeader(String host) throws IOException {
 		assertThat(answer("GET /api/notes", host)).startsWith("HTTP/1.1 200");
 	}
 
 	@Test
-	void thisMachinesNameIsAnswered() throws IOException {
+	void localMachineNameIsAcceptedAsHostHeader() throws IOException {
 		assertThat(answer("GET /api/notes", InetAddress.getLocalHost().getHostName())).startsWith("HTTP/1.1 200");
 	}
 
 	/**
-	 * All addresses that begin with 127 belong to this machine, but the server listens on
-	 * one of them.
+	 * All 127.x.x.x addresses belong to this machine, but by default the server listens
+	 * on only one. The test therefore uses 127.0.0.2 in place of an external address.
 	 */
 	@Test
-	void withoutALoginOthersReachItOnlyWhenItIsOpenedOnPurpose() throws IOException {
+	void unsecuredServerAcceptsOtherAddressesAndOriginsOnlyWhenConfigured() throws IOException {
 		InetAddress other = InetAddress.getByAddress(new byte[] { 127, 0, 0, 2 });
 		assertThatExceptionOfType(ConnectException.class)
 			.isThrownBy(() -> new Socket(other, this.server.uri("/").getPort()).close());
@@ -80,7 +86,10 @@ class ForeignPagesTests {
 		return answer(this.server, request, host);
 	}
 
-	/** The answer to a page that was loaded under this name. */
+	/**
+	 * Sends a request with the given host name in the Host and Origin headers, and
+	 * returns the raw HTTP response.
+	 */
 	static String answer(SampleServer server, String request, String host) throws IOException {
 		int port = server.uri("/").getPort();
 		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {

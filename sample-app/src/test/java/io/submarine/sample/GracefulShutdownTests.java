@@ -22,11 +22,11 @@ import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The steps of a graceful shutdown and their order. */
+/** Tests the order of the steps in a graceful shutdown. */
 class GracefulShutdownTests {
 
 	@Test
-	void leavesTheDirectoryThenDrainsRequestsThenHandsOverThenStops() throws Exception {
+	void leaderDeregistersAndFinishesHttpRequestsBeforeGivingUpLeadership() throws Exception {
 		List<Integer> ports = FreePorts.next(3);
 		List<SampleServer> servers = SampleServer.startTogether(SlowRequest.class, ports,
 				"submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s".formatted(ports.toArray()),
@@ -81,7 +81,7 @@ class GracefulShutdownTests {
 		return Awaitility.await().atMost(Duration.ofSeconds(60));
 	}
 
-	/** A request that lasts until the test ends it. */
+	/** A controller that blocks the request until the test releases it. */
 	@RestController
 	static class SlowRequest {
 

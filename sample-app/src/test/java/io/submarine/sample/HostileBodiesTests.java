@@ -17,9 +17,9 @@ import static io.submarine.sample.SampleServer.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Malformed bodies are accepted or rejected as an error of the client, and never cause an
- * error of the server. {@code -Dfuzz.seed=...} repeats a failure, {@code
- * -Dfuzz.millis=...} runs longer.
+ * Verifies that malformed bodies are either accepted or rejected as a client error, and
+ * never cause a server error. Use {@code -Dfuzz.seed=...} to reproduce a failure and
+ * {@code -Dfuzz.millis=...} to run longer.
  */
 @ExtendWith(SharedSampleServer.class)
 class HostileBodiesTests {
@@ -47,7 +47,7 @@ class HostileBodiesTests {
 					POST | /api/transactions       | {"compare":[{"key":"a","version":0}],"success":[{"put":{"key":"a","value":1}}]}
 					POST | /api/notes              | {"name":"a/b","paragraphs":[{"text":"1 + 1"}]}
 					""")
-	void areNeverAFaultOfTheServer(String method, String path, String sample) {
+	void fuzzedRequestBodiesNeverCauseA5xxResponse(String method, String path, String sample) {
 		long seed = Long.getLong("fuzz.seed", ThreadLocalRandom.current().nextLong(1_000_000_000_000L));
 		long end = System.nanoTime() + NANOS;
 		do {
@@ -67,7 +67,7 @@ class HostileBodiesTests {
 	}
 
 	@Test
-	void ofMessagesOverTheWebSocketAreAnsweredToo() {
+	void fuzzedWebSocketMessagesNeverCauseAnInternalError() {
 		long seed = Long.getLong("fuzz.seed", ThreadLocalRandom.current().nextLong(1_000_000_000_000L));
 		long end = System.nanoTime() + NANOS;
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
@@ -90,7 +90,7 @@ class HostileBodiesTests {
 	}
 
 	@Test
-	void textWithoutBytesInAnAnswerCostsOnlyThatText() {
+	void unpairedSurrogateInAWebSocketResponseIsReplacedWithAQuestionMark() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			browser.sendText("{\"op\":\"GET_CLUSTER\",\"msgId\":\"half \\ud800\"}");
 			assertThat(browser.answer().path("msgId").asString()).isEqualTo("half ?");

@@ -15,7 +15,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/leases}. */
+/** Tests {@code /api/leases}. */
 @ExtendWith(SharedSampleServer.class)
 class LeasesTests {
 
@@ -53,7 +53,7 @@ class LeasesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "", "{}", "{\"ttlMillis\":0}", "{\"ttlMillis\":-5}", "{\"ttlMillis\":\"long\"}",
 			"{\"ttlMillis\":1.5}", "{\"ttlMillis\":null}", "{\"ttl\":5000}", "5000" })
-	void malformedGrantIsRefused(String body) {
+	void malformedLeaseRequestIsRejected(String body) {
 		assertThat(problem(this.server.post("/api/leases", body), 400).get("outcome").asString())
 			.isEqualTo("NOT_APPLIED");
 	}

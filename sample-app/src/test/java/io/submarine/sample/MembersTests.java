@@ -18,13 +18,13 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/members}, of servers and interpreters. */
+/** Tests {@code /api/members} with servers and interpreters. */
 class MembersTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	@Test
-	void interpreterIsAMemberAtAPortThatAnswersUntilItStops() throws Exception {
+	void interpreterIsListedWithAReachablePortAndRemovedAfterShutdown() throws Exception {
 		String address = "127.0.0.1:" + FreePorts.next();
 		try (SampleServer server = SampleServer.start("submarine.server.addr=" + address)) {
 			try (SampleServer interpreter = SampleServer.start("submarine.server.addr=" + address,
@@ -66,7 +66,7 @@ class MembersTests {
 	}
 
 	@Test
-	void serverInBothClustersHasItsAddressesAndIsAMemberOfEach() {
+	void serverInTwoClustersIsListedInBothAndReportsBothAddresses() {
 		String submarine = "127.0.0.1:" + FreePorts.next();
 		String workbench = "127.0.0.1:" + FreePorts.next();
 		try (SampleServer server = SampleServer.start("submarine.server.addr=" + submarine,
@@ -89,7 +89,7 @@ class MembersTests {
 
 	@Test
 	@ExtendWith(SharedSampleServer.class)
-	void listHasEveryMemberAndSaysHowOldItIs(SampleServer server) {
+	void memberListContainsEveryMemberAndIncludesAStalenessHeader(SampleServer server) {
 		String self = json(server.get("/api/cluster")).get("self").asString();
 		JsonNode member = await(server, "/api/members/" + self);
 		HttpResponse<String> list = server.get("/api/members");
@@ -113,7 +113,7 @@ class MembersTests {
 
 	@Test
 	@ExtendWith(SharedSampleServer.class)
-	void usageIsReported(SampleServer server) {
+	void memberReportsCpuAndMemoryCapacity(SampleServer server) {
 		String self = json(server.get("/api/cluster")).get("self").asString();
 		Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
 			JsonNode member = await(server, "/api/members/" + self);

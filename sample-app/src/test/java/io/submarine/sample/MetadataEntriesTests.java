@@ -17,7 +17,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/metadata/{*key}}: one test per promise of the contract. */
+/** Tests each guarantee of {@code /api/metadata/{*key}}. */
 @ExtendWith(SharedSampleServer.class)
 class MetadataEntriesTests {
 
@@ -32,7 +32,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void entityTagHasTheSameDigitsInEveryLanguage() {
+	void etagUsesAsciiDigitsRegardlessOfTheDefaultLocale() {
 		Locale before = Locale.getDefault();
 		Locale.setDefault(Locale.forLanguageTag("ar-EG"));
 		try {
@@ -68,7 +68,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void versionStartsAgainWithTheKey() {
+	void versionRestartsAtOneWhenADeletedKeyIsRecreated() {
 		this.server.put(this.path, "1");
 		this.server.put(this.path, "2");
 		assertThat(this.server.delete(this.path).statusCode()).isEqualTo(204);
@@ -78,7 +78,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void getGivesTheEntryWithItsTag() {
+	void getReturnsTheEntryWithItsEtag() {
 		String entry = this.server.put(this.path, "\"x\"").body();
 		HttpResponse<String> got = this.server.get(this.path);
 		assertThat(got.statusCode()).isEqualTo(200);
@@ -88,7 +88,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void localGetSaysHowOldItMayBe() {
+	void localReadIncludesRevisionAndStalenessHeaders() {
 		JsonNode entry = json(this.server.put(this.path, "1"));
 		HttpResponse<String> got = this.server.get(this.path + "?consistency=LOCAL");
 		assertThat(got.statusCode()).isEqualTo(200);
@@ -99,7 +99,7 @@ class MetadataEntriesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "LINEARIZABLE", "LOCAL" })
-	void getOfNoKeyIsNotFound(String consistency) {
+	void readingAMissingKeyReturns404(String consistency) {
 		JsonNode problem = problem(this.server.get(this.path + "?consistency=" + consistency), 404);
 		assertThat(problem.get("detail").asString()).contains(this.key);
 		assertThat(problem.has("outcome")).isFalse();
@@ -115,13 +115,13 @@ class MetadataEntriesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "1.00", "{ \"b\" : 1e400 , \"a\" : [ ] }", "123456789012345678901234567890", "null",
 			"\"\\u00e4\"", "{\"a\":1,\"a\":2}", " true " })
-	void valueIsKeptAsSent(String value) {
+	void jsonValueIsStoredVerbatim(String value) {
 		this.server.put(this.path, value);
 		assertThat(this.server.get(this.path).body()).contains("\"value\":" + value + ",");
 	}
 
 	@Test
-	void bodyIsJsonWhateverTheClientCallsIt() {
+	void bodyIsParsedAsJsonRegardlessOfContentType() {
 		HttpResponse<String> put = this.server.put(this.path, "{\"a\":\"b=c&d\"}", "Content-Type",
 				"application/x-www-form-urlencoded");
 		assertThat(put.statusCode()).isEqualTo(201);
@@ -130,19 +130,19 @@ class MetadataEntriesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", " ", "{", "{\"a\":}", "abc", "1 2", "{}{}", "NaN", "'a'", "[1,]" })
-	void bodyThatIsNotOneJsonValueIsRefused(String body) {
+	void bodyThatIsNotExactlyOneJsonValueIsRejected(String body) {
 		JsonNode problem = problem(this.server.put(this.path, body), 400);
 		assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
 		assertThat(this.server.get(this.path).statusCode()).isEqualTo(404);
 	}
 
 	@Test
-	void bodyThatIsNoUtf8IsRefused() {
+	void invalidUtf8BodyIsRejected() {
 		problem(this.server.send("PUT", this.path, new byte[] { '"', (byte) 0xff, '"' }), 400);
 	}
 
 	@Test
-	void ifMatchReplacesOnlyThatVersion() {
+	void putWithIfMatchSucceedsOnlyIfTheVersionMatches() {
 		problemOfWrite(this.server.put(this.path, "1", "If-Match", "\"1\""), 412);
 		this.server.put(this.path, "1");
 		assertThat(this.server.put(this.path, "2", "If-Match", "\"1\"").statusCode()).isEqualTo(200);
@@ -153,12 +153,15 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void ifNoneMatchOnlyCreates() {
+	void putWithIfNoneMatchWildcardFailsIfTheKeyExists() {
 		assertThat(this.server.put(this.path, "1", "If-None-Match", "*").statusCode()).isEqualTo(201);
 		problemOfWrite(this.server.put(this.path, "2", "If-None-Match", "*"), 412);
 	}
 
-	/** The entry has version 2. A proxy that compresses makes tags weak. */
+	/**
+	 * The entry is at version 2. Weak ETags must match too, because compressing proxies
+	 * convert strong ETags to weak ones.
+	 */
 	@ParameterizedTest
 	@CsvSource(quoteCharacter = '\'', delimiter = '|',
 			value = { "If-Match | * | 200", "If-Match | W/\"2\" | 200", "If-Match | \"1\", W/\"2\" | 200",
@@ -166,7 +169,7 @@ class MetadataEntriesTests {
 					"If-Match | \"1\", \"3\" | 412", "If-Match | 2 | 400", "If-Match | \"2 | 400",
 					"If-Match | '' | 400", "If-None-Match | \"1\" | 200", "If-None-Match | W/\"2\" | 412",
 					"If-None-Match | \"1\", \"2\" | 412" })
-	void conditionsAreReadAsHttpHasThem(String header, String value, int status) {
+	void conditionalHeadersSupportWildcardsListsAndWeakEtags(String header, String value, int status) {
 		this.server.put(this.path, "1");
 		this.server.put(this.path, "2");
 		HttpResponse<String> put = this.server.put(this.path, "3", header, value);
@@ -180,7 +183,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void noConditionOnWhatThereIsHoldsForNothing() {
+	void missingKeyFailsIfMatchAndSatisfiesIfNoneMatch() {
 		problemOfWrite(this.server.put(this.path, "1", "If-Match", "*"), 412);
 		problemOfWrite(this.server.delete(this.path, "If-Match", "*"), 404);
 		problemOfWrite(this.server.put(this.path, "1", "If-Match", "\"1\"", "If-None-Match", "*"), 400);
@@ -188,7 +191,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void deleteDeletesOnce() {
+	void firstDeleteReturns204AndSecondDeleteReturns404() {
 		this.server.put(this.path, "1");
 		HttpResponse<String> deleted = this.server.delete(this.path);
 		assertThat(deleted.statusCode()).isEqualTo(204);
@@ -197,7 +200,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void ifMatchDeletesOnlyThatVersion() {
+	void deleteWithIfMatchSucceedsOnlyIfTheVersionMatches() {
 		problemOfWrite(this.server.delete(this.path, "If-Match", "\"1\""), 404);
 		this.server.put(this.path, "1");
 		this.server.put(this.path, "2");
@@ -208,7 +211,7 @@ class MetadataEntriesTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "a%20b/%C3%A4", "semi;colon=1", "slash%2Fencoded", "plus+plus", "q%3Fm", "100%25",
 			"%F0%9F%98%80" })
-	void keyMayHoldAnyCharacter(String encoded) {
+	void keyCanContainUrlEncodedSpecialCharacters(String encoded) {
 		String encodedPath = this.path + "/" + encoded;
 		assertThat(this.server.put(encodedPath, "1").statusCode()).isEqualTo(201);
 		JsonNode entry = json(this.server.get(encodedPath));
@@ -218,7 +221,7 @@ class MetadataEntriesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/", "//b", "/a//b", "/a/", "/%00", "/%0A", "/%FF" })
-	void malformedKeyIsRefused(String end) {
+	void malformedKeyIsRejected(String end) {
 		problemOfWrite(this.server.put(this.path + end, "1"), 400);
 	}
 
@@ -238,7 +241,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void valueOverTheLimitIsTooLargeAndNamesTheProperty() {
+	void oversizedValueIsRejectedWithA413ThatNamesTheLimitProperty() {
 		String largest = "\"" + "v".repeat(64 * 1024 - 2) + "\"";
 		assertThat(this.server.put(this.path, largest).statusCode()).isEqualTo(201);
 		JsonNode problem = problemOfWrite(this.server.put(this.path, " " + largest), 413);
@@ -247,7 +250,7 @@ class MetadataEntriesTests {
 	}
 
 	@Test
-	void entryIsBoundToItsLease() {
+	void entryIsDeletedWhenItsLeaseIsRevoked() {
 		long lease = json(this.server.post("/api/leases", "{\"ttlMillis\":60000}")).get("id").asLong();
 		HttpResponse<String> put = this.server.put(this.path + "?lease=" + lease, "1");
 		assertThat(json(put).get("leaseId").asLong()).isEqualTo(lease);
@@ -262,17 +265,17 @@ class MetadataEntriesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "x", "0", "-1" })
-	void malformedLeaseIsRefused(String lease) {
+	void malformedLeaseIdIsRejected(String lease) {
 		problemOfWrite(this.server.put(this.path + "?lease=" + lease, "1"), 400);
 	}
 
 	@Test
-	void otherMethodsAreRefused() {
+	void postToAnEntryIsRejectedWith405() {
 		problemOfWrite(this.server.post(this.path, "1"), 405);
 	}
 
 	@Test
-	void unknownClusterIsRefused() {
+	void unknownClusterNameIsRejected() {
 		assertThat(this.server.put(this.path + "?cluster=submarine-server", "1").statusCode()).isEqualTo(201);
 		JsonNode problem = problem(this.server.get(this.path + "?cluster=workbench-server"), 400);
 		assertThat(problem.get("detail").asString()).contains("workbench-server").contains("submarine-server");

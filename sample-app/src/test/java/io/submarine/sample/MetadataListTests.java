@@ -14,7 +14,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code GET /api/metadata}. */
+/** Tests {@code GET /api/metadata}. */
 @ExtendWith(SharedSampleServer.class)
 class MetadataListTests {
 
@@ -27,7 +27,7 @@ class MetadataListTests {
 	}
 
 	@Test
-	void pagesGoOnAfterTheLastKeyUntilThereIsNoNext() {
+	void followingTheNextCursorReturnsAllKeysInOrder() {
 		put("a", "b/1", "b/2", "c", "d");
 		List<String> keys = new ArrayList<>();
 		String after = "";
@@ -45,7 +45,7 @@ class MetadataListTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "LINEARIZABLE", "LOCAL" })
-	void listIsOfOneRevisionAndSeesWhatWasWritten(String consistency) {
+	void listIncludesAnEarlierWriteAndReportsARevisionAtLeastAsNew(String consistency) {
 		put("a");
 		JsonNode answer = json(
 				this.server.get("/api/metadata?consistency=%s&prefix=%s".formatted(consistency, this.prefix)));
@@ -55,7 +55,7 @@ class MetadataListTests {
 	}
 
 	@Test
-	void nothingUnderThePrefixIsAnEmptyList() {
+	void prefixWithoutEntriesReturnsAnEmptyList() {
 		JsonNode answer = json(this.server.get("/api/metadata?prefix=" + this.prefix));
 		assertThat(answer.get("entries").isEmpty()).isTrue();
 		assertThat(answer.get("next").isNull()).isTrue();
@@ -63,7 +63,7 @@ class MetadataListTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "limit=0", "limit=-1", "limit=x", "consistency=MAYBE" })
-	void malformedParameterIsRefused(String parameter) {
+	void malformedParameterIsRejected(String parameter) {
 		problem(this.server.get("/api/metadata?" + parameter), 400);
 	}
 

@@ -13,7 +13,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code GET /api/metadata-watch}. */
+/** Tests {@code GET /api/metadata-watch}. */
 @ExtendWith(SharedSampleServer.class)
 class MetadataWatchTests {
 
@@ -30,7 +30,7 @@ class MetadataWatchTests {
 	}
 
 	@Test
-	void watchFromNowSeesEachLaterChangeUnderThePrefixInOrder() throws Exception {
+	void watchWithoutAStartRevisionReceivesNewChangesUnderThePrefixInOrder() throws Exception {
 		this.server.put(this.path + "a", "1");
 		try (EventReader events = EventReader.open(this.server, this.watch)) {
 			JsonNode put = json(this.server.put(this.path + "a", "2"));
@@ -49,7 +49,7 @@ class MetadataWatchTests {
 	}
 
 	@Test
-	void watchFromARevisionBeginsWithIt() throws Exception {
+	void watchIncludesTheChangeAtItsStartRevision() throws Exception {
 		long revision = json(this.server.put(this.path + "a", "1")).get("modRevision").asLong();
 		this.server.put(this.path + "b", "2");
 		try (EventReader events = EventReader.open(this.server, this.watch + "&from=" + revision)) {
@@ -71,7 +71,7 @@ class MetadataWatchTests {
 	}
 
 	@Test
-	void endOfALeaseIsSeenAsDeletion() throws Exception {
+	void revokingALeaseEmitsADeleteEventForItsEntry() throws Exception {
 		long lease = json(this.server.post("/api/leases", "{\"ttlMillis\":60000}")).get("id").asLong();
 		this.server.put(this.path + "a?lease=" + lease, "1");
 		try (EventReader events = EventReader.open(this.server, this.watch)) {
@@ -81,7 +81,7 @@ class MetadataWatchTests {
 	}
 
 	@Test
-	void changesOfATransactionComeTogetherInOrder() throws Exception {
+	void transactionChangesArriveInOrderWithConsecutiveRevisions() throws Exception {
 		try (EventReader events = EventReader.open(this.server, this.watch)) {
 			this.server.post("/api/transactions",
 					"{\"compare\":[],\"success\":[{\"put\":{\"key\":\"%1$sx\",\"value\":1}},{\"put\":{\"key\":\"%1$sy\",\"value\":2}}],\"failure\":[]}"
@@ -95,7 +95,7 @@ class MetadataWatchTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "from=-1", "from=x" })
-	void malformedRevisionIsRefused(String parameter) {
+	void malformedRevisionIsRejected(String parameter) {
 		problem(this.server.get("/api/metadata-watch?" + parameter), 400);
 		problem(this.server.get("/api/metadata-watch", "Last-Event-ID", parameter), 400);
 	}

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A change of a note on one server reaches the others as an event. */
+/** Verifies that every change to a note is published as a cluster event. */
 @ExtendWith(SharedSampleServer.class)
 class NoteEventsTests {
 
@@ -78,7 +78,7 @@ class NoteEventsTests {
 	}
 
 	@Test
-	void changeOfAFolderIsOneEventThatNamesItsNotes() throws Exception {
+	void folderRenamePublishesOneEventListingAllAffectedNotes() throws Exception {
 		try (EventReader events = EventReader.open(this.server, "/api/events")) {
 			String first = this.notes.create(new NoteDraft(this.folder + "/a", null, null)).noteId();
 			String second = this.notes
@@ -95,7 +95,7 @@ class NoteEventsTests {
 	}
 
 	@Test
-	void changeOverRestHasItsOwnEventType() throws Exception {
+	void eachRestOperationPublishesTheMatchingEventType() throws Exception {
 		NoteChange created = this.notes.create(new NoteDraft(this.folder + "/a", null, null));
 		Note note = this.notes.get(created.noteId());
 		String path = "/api/notes/" + note.id();

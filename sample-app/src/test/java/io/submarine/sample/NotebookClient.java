@@ -15,7 +15,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A client of the WebSocket {@code /ws}, as the page is one. */
+/**
+ * A test client that uses the {@code /ws} WebSocket in the same way as the notebook page.
+ */
 final class NotebookClient implements AutoCloseable {
 
 	private static final AtomicInteger ids = new AtomicInteger();
@@ -37,7 +39,8 @@ final class NotebookClient implements AutoCloseable {
 			.header("Origin", origin.isEmpty() ? "http://" + uri.getAuthority() : origin)
 			.buildAsync(URI.create("ws://" + uri.getAuthority() + "/ws"), new Receiver())
 			.join();
-		// The server adds a browser after the handshake, and before its first message.
+		// The server registers a connection after the handshake but before it handles the
+		// first message, so a response proves that this client is registered.
 		ask("GET_CLUSTER", "{}");
 	}
 
@@ -56,7 +59,7 @@ final class NotebookClient implements AutoCloseable {
 		return new NotebookClient(server, origin);
 	}
 
-	/** Sends a request and returns the data of its answer, which must not be an error. */
+	/** Sends a request, asserts that it succeeds, and returns the response data. */
 	JsonNode ask(String op, String data) {
 		JsonNode answer = send(op, data);
 		assertThat(answer.get("op").asString()).as("%s", answer).isEqualTo(op);
@@ -91,7 +94,8 @@ final class NotebookClient implements AutoCloseable {
 	}
 
 	/**
-	 * The next change of a note. Changes of other notes may come late from other tests.
+	 * Returns the next change to the given note. Changes to other notes are skipped,
+	 * because they may arrive late from other tests.
 	 */
 	JsonNode change(String op, String noteId) {
 		JsonNode change = next(this.changes);
@@ -102,7 +106,7 @@ final class NotebookClient implements AutoCloseable {
 		return change.get("data");
 	}
 
-	/** Reads one more message, and the next only after {@link #readOn()}. */
+	/** Stops reading after the next message, until {@link #readOn()} is called. */
 	void stopReading() {
 		this.reading = false;
 	}
@@ -112,7 +116,10 @@ final class NotebookClient implements AutoCloseable {
 		this.socket.request(1);
 	}
 
-	/** The code with which the server closed the connection; 1006 if there was none. */
+	/**
+	 * Waits for the connection to close and returns the close code, or 1006 if the server
+	 * sent no code.
+	 */
 	int closedWith() {
 		return this.closed.orTimeout(30, TimeUnit.SECONDS).join();
 	}

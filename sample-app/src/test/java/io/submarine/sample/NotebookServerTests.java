@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** The WebSocket {@code /ws}. */
+/** Tests the {@code /ws} WebSocket endpoint. */
 @ExtendWith(SharedSampleServer.class)
 class NotebookServerTests {
 
@@ -33,7 +33,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void changeIsAnsweredToItsSenderAndSentToAll() {
+	void noteChangeIsAcknowledgedToTheSenderAndBroadcastToAllClients() {
 		try (NotebookClient sender = NotebookClient.connect(this.server);
 				NotebookClient other = NotebookClient.connect(this.server)) {
 			JsonNode answer = create(sender, "a");
@@ -53,7 +53,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void changeOfAParagraphCarriesNoOtherParagraph() {
+	void paragraphChangeMessageOmitsUnchangedParagraphs() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			JsonNode note = create(browser, "a").get("note");
 			String id = note.get("id").asString();
@@ -74,7 +74,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void lostRaceIsAnsweredWithBothTexts() {
+	void conflictingEditIsRejectedWithBothVersionsOfTheText() {
 		try (NotebookClient one = NotebookClient.connect(this.server);
 				NotebookClient other = NotebookClient.connect(this.server)) {
 			JsonNode note = create(one, "a").get("note");
@@ -92,7 +92,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void noteThatIsAskedForAgainIsMadeOnce() {
+	void retriedCreateRequestWithTheSameIdReturnsTheSameNote() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			String data = "{\"newId\":\"%s\",\"name\":\"%s\"}".formatted(this.folder, this.folder);
 			JsonNode first = browser.ask("NEW_NOTE", data);
@@ -102,7 +102,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void changeOfAFolderWaitsForThatOfAnotherServer() {
+	void folderOperationWaitsWhileTheFoldersLockIsHeld() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			create(browser, "a");
 			CompletableFuture<JsonNode> trashed;
@@ -116,7 +116,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void foldersAndTheTrashAreReportedNoteByNote() {
+	void folderAndTrashOperationsAreBroadcastAsChangesToIndividualNotes() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			String id = create(browser, "a").get("noteId").asString();
 			String folderData = "{\"folder\":\"%s\",\"name\":\"%s-2\"}".formatted(this.folder, this.folder);
@@ -140,7 +140,7 @@ class NotebookServerTests {
 	@ValueSource(strings = { "", "hello", "[]", "null", "7", "{}", "{\"op\":7}", "{\"op\":\"FROB\"}",
 			"{\"op\":\"NEW_NOTE\"}", "{\"op\":\"NEW_NOTE\",\"data\":[]}", "{\"op\":\"NEW_NOTE\",\"data\":null}",
 			"{\"op\":\"GET_NOTE\",\"data\":{\"noteId\":\"../x\"}}", "{\"op\":\"NEW_NOTE\",\"data\":{\"name\":{}}}" })
-	void malformedMessageIsAnsweredAndTheConnectionStays(String message) {
+	void malformedMessageReturnsAnErrorWithoutClosingTheConnection(String message) {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			browser.sendText(message);
 			JsonNode answer = browser.answer();
@@ -152,7 +152,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void messageThatIsTooLongOrBinaryIsAnsweredAndTheConnectionStays() {
+	void oversizedOrBinaryMessageReturnsAnErrorWithoutClosingTheConnection() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			browser.sendText("x".repeat(5_000_000));
 			assertThat(browser.answer().at("/data/message").asString()).contains("too long", "4194304");
@@ -163,7 +163,7 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void browserThatDoesNotReadIsDisconnectedAndDelaysNoOther() {
+	void clientThatStopsReadingIsDisconnectedWithoutBlockingOtherClients() {
 		String text = "{\"text\":\"%s\"}".formatted("x".repeat(60_000));
 		String paragraphs = String.join(",", Collections.nCopies(16, text));
 		try (NotebookClient slow = NotebookClient.connect(this.server);
@@ -177,7 +177,8 @@ class NotebookServerTests {
 			other.change("IMPORT_NOTE", id);
 			for (int i = 0; i < 30; i++) {
 				other.ask("RENAME_NOTE", "{\"noteId\":\"%s\",\"name\":\"%s-%s\"}".formatted(id, this.folder, i));
-				// A change that is sent after the deletion would be small.
+				// Wait for each broadcast. A change sent after the note is deleted would
+				// be too small to fill the slow client's buffer.
 				other.change("RENAME_NOTE", id);
 			}
 			other.ask("DEL_NOTE", note(id));
@@ -189,7 +190,7 @@ class NotebookServerTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "http://evil.example", "http://127.0.0.1:1", "null", "https://127.0.0.1.evil.example" })
-	void pageOfAnotherSiteIsRefused(String origin) {
+	void crossOriginWebSocketHandshakeIsRejected(String origin) {
 		assertThatExceptionOfType(CompletionException.class)
 			.isThrownBy(() -> NotebookClient.connect(this.server, origin))
 			.havingCause()

@@ -15,7 +15,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/notes}. */
+/** Tests {@code /api/notes}. */
 @ExtendWith(SharedSampleServer.class)
 class NotesTests {
 
@@ -28,7 +28,7 @@ class NotesTests {
 	}
 
 	@Test
-	void newNoteHasOneEmptyParagraphAndIsFound() {
+	void newNoteContainsAnEmptyParagraphAndCanBeReadAndListed() {
 		HttpResponse<String> created = this.server.post("/api/notes", "{\"name\":\"%s\"}".formatted(this.name));
 		assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
 		JsonNode note = json(created);
@@ -49,7 +49,7 @@ class NotesTests {
 	}
 
 	@Test
-	void replacedNoteKeepsTheParagraphsNamed() {
+	void replacingANoteKeepsOnlyTheExistingParagraphsReferencedById() {
 		JsonNode note = create("one", "two", "three");
 		String second = paragraph(note, 1);
 		JsonNode replaced = json(this.server.put("/api/notes/" + id(note),
@@ -66,7 +66,7 @@ class NotesTests {
 	}
 
 	@Test
-	void changeOfAnOlderRevisionIsRefused() {
+	void updateOrDeleteWithAStaleEtagIsRejectedWith412() {
 		JsonNode note = create("one");
 		this.server.put("/api/notes/" + id(note), "{\"name\":\"%s\"}".formatted(this.name + "/renamed"));
 		for (HttpResponse<String> refused : List.of(
@@ -84,7 +84,7 @@ class NotesTests {
 	}
 
 	@Test
-	void noteGoesToTheTrashAndBackAndAway() {
+	void noteCanBeTrashedRestoredAndPermanentlyDeleted() {
 		JsonNode note = create("kept");
 		String path = "/api/notes/" + id(note);
 		assertThat(this.server.delete(path + "?trash=true").statusCode()).isEqualTo(204);
@@ -114,7 +114,7 @@ class NotesTests {
 	}
 
 	@Test
-	void exceededLimitsAreNamedAndNothingIsChanged() {
+	void oversizedUpdateReportsTheExceededLimitAndLeavesTheNoteUnchanged() {
 		JsonNode note = create("small");
 		String path = "/api/notes/" + id(note);
 		JsonNode tooLong = problem(
@@ -131,13 +131,13 @@ class NotesTests {
 			"{\"name\":\"/a\"}", "{\"name\":\"a\\nb\"}", "{\"name\":1,\"frob\":2}",
 			"{\"name\":\"n\",\"paragraphs\":{}}", "{\"name\":\"n\",\"paragraphs\":[null]}",
 			"{\"name\":\"n\",\"paragraphs\":[{\"status\":\"MAYBE\"}]}" })
-	void malformedNoteIsRefused(String body) {
+	void malformedNoteIsRejected(String body) {
 		assertThat(problem(this.server.post("/api/notes", body), 400).get("outcome").asString())
 			.isEqualTo("NOT_APPLIED");
 	}
 
 	@Test
-	void malformedChangeIsRefused() {
+	void malformedUpdateIsRejected() {
 		JsonNode note = create("one");
 		String path = "/api/notes/" + id(note);
 		String first = paragraph(note, 0);

@@ -8,7 +8,10 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/cluster} and the actuator, of one server with no address configured. */
+/**
+ * Tests {@code /api/cluster} and the Actuator endpoints on a single server without a
+ * configured address.
+ */
 @ExtendWith(SharedSampleServer.class)
 class OperationsTests {
 
@@ -19,7 +22,7 @@ class OperationsTests {
 	}
 
 	@Test
-	void processWithoutAddressIsAServerOfItsOwnOnLoopback() {
+	void instanceWithoutAnAddressRunsAsASingleServerClusterOnLoopback() {
 		JsonNode view = json(this.server.get("/api/cluster"));
 		assertThat(view.propertyNames()).contains("cluster", "self", "role", "status", "leader", "term", "revision",
 				"appliedIndex", "peers");
@@ -44,7 +47,7 @@ class OperationsTests {
 	}
 
 	@Test
-	void prometheusScrapes() {
+	void prometheusEndpointExposesClusterMetrics() {
 		assertThat(this.server.get("/actuator/prometheus").body()).contains("jvm_threads_live_threads")
 			.contains("submarine_cluster_status{")
 			.contains("submarine_cluster_proposals_seconds_bucket{")
@@ -52,7 +55,7 @@ class OperationsTests {
 	}
 
 	@Test
-	void unknownPathIsAProblem() {
+	void unknownPathReturnsA404ProblemDetail() {
 		problem(this.server.get("/api/nothing"), 404);
 	}
 

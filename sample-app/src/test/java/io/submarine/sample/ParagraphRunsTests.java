@@ -20,7 +20,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs of paragraphs by a server and an interpreter. */
+/** Tests the execution of paragraphs with one server and an interpreter. */
 class ParagraphRunsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -52,7 +52,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void resultIsInTheNoteAndWhatWasDefinedIsKept() {
+	void resultIsStoredInTheNoteAndVariablesPersistBetweenRuns() {
 		Note note = create("int answer = 42;", "answer");
 		note.run(0);
 		JsonNode first = note.await(0, (paragraph) -> isOver(paragraph));
@@ -64,7 +64,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void errorsAreResultsToo() {
+	void compileErrorIsStoredAsTheParagraphResult() {
 		Note note = create("int wrong = \"text\";");
 		note.run(0);
 		JsonNode paragraph = note.await(0, (one) -> isOver(one));
@@ -73,7 +73,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void clicksAtOnceAreOneRunAndOutputIsShownWhileItRuns() {
+	void concurrentRunRequestsStartOneRunWithLiveOutput() {
 		Note note = create("""
 				System.out.println("begun " + System.nanoTime());
 				Thread.sleep(3_600_000);""");
@@ -98,7 +98,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void waitingRunIsCancelledAtOnceAndOthersKeepTheirOrder() {
+	void queuedRunIsCancelledImmediatelyWithoutAffectingLaterRuns() {
 		Note note = create("Thread.sleep(3_600_000);", "System.out.println(\"never\");", "1 + 1");
 		note.run(0);
 		note.await(0, (paragraph) -> paragraph.get("status").asString().equals("RUNNING"));
@@ -113,7 +113,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void longOutputIsCutWithAMark() {
+	void longOutputIsTruncatedWithAnOmissionNotice() {
 		Note note = create("for (int i = 0; i < 100_000; i++) System.out.println(i);");
 		note.run(0);
 		JsonNode paragraph = note.await(0, (one) -> isOver(one));
@@ -125,7 +125,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void runEndsAtItsLimitAndReportsIt() {
+	void runThatExceedsItsTimeoutIsStoppedWithAnError() {
 		try (SampleServer hasty = startInterpreter("hasty", "1s")) {
 			Note note = create("%hasty.java\nwhile (true) { }");
 			assertThat(hasty.post(note.path(0), "").statusCode()).isEqualTo(202);
@@ -150,7 +150,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void unknownNamesAreReported() {
+	void errorResponseNamesTheUnknownLanguageParagraphOrInterpreter() {
 		Note note = create("%pyhton\n1");
 		assertThat(problem(server.post(note.path(0), ""), 400).get("detail").asString()).contains("'pyhton'");
 		assertThat(
@@ -162,7 +162,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void pageOfAnotherSiteRunsNothing() {
+	void crossOriginRunRequestIsRejected() {
 		Note note = create("1 + 1");
 		assertThat(
 				problem(server.post(note.path(0), "", "Origin", "http://other.example"), 403).get("outcome").asString())
@@ -172,7 +172,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void eventWithoutALockStartsNothing() throws Exception {
+	void interpreterStartEventIsRejectedIfTheGroupLockIsNotHeld() throws Exception {
 		String self = json(server.get("/api/cluster")).get("self").asString();
 		try (EventReader events = EventReader.open(server, "/api/events")) {
 			server.post("/api/events/interpreter.start?target=" + self, "{\"groupId\":\"x\",\"command\":[\"touch\"]}");
@@ -185,14 +185,14 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void groupThatRunsIsNotStartedAgain() {
+	void startingARunningInterpreterReturnsTheExistingInterpreter() {
 		HttpResponse<String> answer = server.post("/api/interpreters", "{\"groupId\":\"interpreter-1\"}");
 		assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
 		assertThat(json(answer).get("state").asString()).isEqualTo("UP");
 	}
 
 	@Test
-	void startThatFailsIsReportedAtOnceToWhoAskedAndInTheNote() {
+	void interpreterStartupFailureIsReportedToTheCallerAndInTheNote() {
 		JsonNode problem = problem(server.post("/api/interpreters", "{\"groupId\":\"broken\"}"), 503);
 		assertThat(problem.get("detail").asString()).contains("no-such-program");
 		assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Edits of paragraphs, those of several people at once among them. */
+/** Tests paragraph edits, including concurrent edits by several users. */
 @ExtendWith(SharedSampleServer.class)
 class ParagraphsTests {
 
@@ -37,7 +37,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void lostRaceIsReportedWithBothTexts() {
+	void conflictingEditIsRejectedWithBothVersionsOfTheText() {
 		Note note = create("old");
 		Paragraph seen = note.paragraphs().get(0);
 		this.paragraphs.edit(note.id(), seen.id(), "theirs", seen.revision());
@@ -53,7 +53,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void anyRevisionSinceTheTextMayBeNamed() {
+	void editWithAnOlderNoteRevisionSucceedsIfTheParagraphIsUnchanged() {
 		Note note = create("a", "b");
 		this.paragraphs.edit(note.id(), note.paragraphs().get(0).id(), "a2", note.revision());
 		this.paragraphs.edit(note.id(), note.paragraphs().get(1).id(), "b2", note.revision());
@@ -61,7 +61,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void editWhoseAnswerWasLostMayBeSentAgain() {
+	void retryingAnEditIsIdempotent() {
 		Note note = create("old");
 		Paragraph seen = note.paragraphs().get(0);
 		this.paragraphs.edit(note.id(), seen.id(), "new", seen.revision());
@@ -71,7 +71,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void clearedOutputIsNoEdit() {
+	void clearingOutputDoesNotChangeTheParagraphRevision() {
 		String id = this.notes
 			.create(new NoteDraft(name(), null, List.of(new ParagraphDraft(null, "1", ParagraphStatus.FINISHED, "1"),
 					new ParagraphDraft(null, "2", ParagraphStatus.ERROR, "bad"))))
@@ -109,7 +109,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void paragraphEditedSinceIsNotRemoved() {
+	void removingAParagraphWithAStaleRevisionIsRejected() {
 		Note note = create("old");
 		Paragraph seen = note.paragraphs().get(0);
 		this.paragraphs.edit(note.id(), seen.id(), "edited", seen.revision());
@@ -119,7 +119,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void noEditOfManyAtOnceIsLost() {
+	void concurrentEditsLoseNoUpdate() {
 		Note note = create("");
 		String id = note.paragraphs().get(0).id();
 		together(8, (writer) -> {
@@ -144,7 +144,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void noteIsNeverSeenHalfChanged() {
+	void readerNeverSeesAPartiallyUpdatedNote() {
 		Note note = create("0", "0", "0");
 		CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
 			for (int i = 1; i <= 30; i++) {
@@ -166,7 +166,7 @@ class ParagraphsTests {
 	}
 
 	@Test
-	void insertsOfManyAtOnceAllStay() {
+	void concurrentInsertsLoseNoParagraph() {
 		Note note = create("first");
 		together(6, (writer) -> {
 			for (int i = 0; i < 4; i++) {

@@ -11,11 +11,11 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each kind of process, started as a user would start it. */
+/** Starts the sample application in each of its roles, as a user would. */
 class ProcessesTests {
 
 	@Test
-	void interpreterIsAClientWithTheSameCalls() {
+	void interpreterJoinsAsAClientAndServesTheMetadataRestApi() {
 		String address = "submarine.server.addr=127.0.0.1:" + FreePorts.next();
 		try (SampleServer server = SampleServer.start(address);
 				SampleServer interpreter = SampleServer.start(address, "spring.profiles.active=interpreter",
@@ -31,7 +31,7 @@ class ProcessesTests {
 	}
 
 	@Test
-	void processInBothClustersServesEachByName() {
+	void instanceInTwoClustersRoutesRequestsByTheClusterParameter() {
 		try (SampleServer server = SampleServer.start("submarine.server.addr=127.0.0.1:" + FreePorts.next(),
 				"workbench.server.addr=127.0.0.1:" + FreePorts.next())) {
 			awaitReady(server);
@@ -47,7 +47,7 @@ class ProcessesTests {
 	}
 
 	@Test
-	void fullStoreIsReportedWithItsPropertyAndAcceptsDeletions() {
+	void fullStoreRejectsPutsWith507UntilAnEntryIsDeleted() {
 		try (SampleServer server = SampleServer.start("submarine.cluster.metadata.max-store-size=6KB")) {
 			awaitReady(server);
 			Awaitility.await().until(() -> json(server.get("/api/members")).size() == 1);

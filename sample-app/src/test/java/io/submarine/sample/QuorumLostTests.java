@@ -23,7 +23,8 @@ import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two of three servers are down: each call is answered in time with the correct outcome.
+ * Verifies that every request receives a timely response with the correct outcome while
+ * two of three servers are down.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class QuorumLostTests {
@@ -44,7 +45,8 @@ class QuorumLostTests {
 		String list = "submarine.server.addr=127.0.0.1:%s, 127.0.0.1:%s, 127.0.0.1:%s".formatted(ports.toArray());
 		lost = "127.0.0.1:%s,127.0.0.1:%s".formatted(ports.get(1), ports.get(2));
 		server = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(0),
-				// A recovery waits for two thirds of the timeout.
+				// Recovery waits for two thirds of the heartbeat timeout, so keep the
+				// timeout short.
 				"submarine.cluster.heartbeat-timeout=4500ms", "submarine.cluster.heartbeat-interval=1s",
 				"management.endpoint.cluster.access=unrestricted",
 				"management.endpoint.clusterbackup.access=read-only");
@@ -70,7 +72,7 @@ class QuorumLostTests {
 	}
 
 	@Test
-	void writeIsRefusedWithItsOutcome() {
+	void writeIsRejectedWith503AndReportedAsNotApplied() {
 		JsonNode problem = problem(server.put("/api/metadata/k", "1"), 503);
 		assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
 		assertThat(server.put("/api/metadata/k", "1").headers().firstValue("Retry-After")).isPresent();
@@ -80,7 +82,7 @@ class QuorumLostTests {
 	}
 
 	@Test
-	void pageOfAStoppedServerIsAccepted() {
+	void originOfAStoppedServerStillPassesTheCrossOriginCheck() {
 		try (NotebookClient page = NotebookClient.connect(server, pageThatLostItsServer)) {
 			assertThat(page.ask("GET_CLUSTER", "{}").get("status").asString()).isEqualTo("READ_ONLY");
 		}
@@ -88,12 +90,12 @@ class QuorumLostTests {
 	}
 
 	@Test
-	void ownPageIsAnsweredBeforeThereWasALeader() {
+	void sameOriginStatusRequestSucceedsBeforeTheFirstLeaderIsElected() {
 		assertThat(answerBeforeThereWasALeader).startsWith("HTTP/1.1 200").contains("\"STARTING\"");
 	}
 
 	@Test
-	void linearizableReadIsRefusedAndIsNoEmptyAnswer() {
+	void linearizableReadFailsWith503InsteadOfReturningAnEmptyResult() {
 		JsonNode problem = problem(server.get("/api/metadata/k"), 503);
 		assertThat(problem.has("outcome")).isFalse();
 		problem(server.get("/api/metadata"), 503);
@@ -101,13 +103,13 @@ class QuorumLostTests {
 	}
 
 	@Test
-	void badRequestIsStillReported() {
+	void malformedRequestStillReturns400() {
 		problem(server.put("/api/metadata/a//b", "1"), 400);
 		problem(server.put("/api/metadata/k", "{"), 400);
 	}
 
 	@Test
-	void localReadAnswersAndSaysHowOldItIs() {
+	void localReadSucceedsAndReportsItsStaleness() {
 		HttpResponse<String> kept = server.get("/api/metadata/kept?consistency=LOCAL");
 		assertThat(kept.statusCode()).isEqualTo(200);
 		assertThat(kept.headers().firstValueAsLong("X-Staleness-Millis").orElseThrow()).isPositive();
@@ -117,7 +119,7 @@ class QuorumLostTests {
 	}
 
 	@Test
-	void viewAnswersAndReadinessDoesNotPass() {
+	void clusterViewShowsNoLeaderAndReadinessFailsWhileLivenessPasses() {
 		JsonNode view = json(server.get("/api/cluster"));
 		assertThat(view.get("leader").isNull()).isTrue();
 		assertThat(view.get("peers").size()).isEqualTo(3);
@@ -142,7 +144,7 @@ class QuorumLostTests {
 
 	@Test
 	@Order(Integer.MAX_VALUE)
-	void recoveryContinuesWithTheDataOfTheSurvivor() {
+	void manualRecoveryMakesTheSurvivingServerWritableAndKeepsItsData() {
 		Awaitility.await()
 			.until(() -> json(server.get("/actuator/cluster/submarine-server/servers")).get("servers")
 				.valueStream()

@@ -29,7 +29,10 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The sample as a user starts it, on free ports and in a folder of its own. */
+/**
+ * Runs the sample application as a user would, on free ports and with a dedicated data
+ * directory.
+ */
 public final class SampleServer implements AutoCloseable {
 
 	private static final Duration LONGEST_ANSWER = Duration.ofSeconds(10);
@@ -84,8 +87,9 @@ public final class SampleServer implements AutoCloseable {
 	}
 
 	/**
-	 * Starts servers of a new cluster. Each begins once the one before has opened its
-	 * cluster port, since a server without a cluster would hold up the start for seconds.
+	 * Starts the servers of a new cluster concurrently. Each server starts as soon as the
+	 * previous server has opened its cluster port, because startup blocks for several
+	 * seconds while there is no quorum.
 	 */
 	static List<SampleServer> startTogether(Class<?> extra, List<Integer> ports, String... properties) {
 		List<CompletableFuture<SampleServer>> starts = new ArrayList<>();

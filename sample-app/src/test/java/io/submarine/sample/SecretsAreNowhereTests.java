@@ -19,7 +19,7 @@ class SecretsAreNowhereTests {
 	private static final String SECRET = "swordfish-swordfish-swordfish-swordfish";
 
 	@Test
-	void whateverIsAskedAndLogged(CapturedOutput log) {
+	void clusterSecretDoesNotAppearInActuatorResponsesOrDebugLogs(CapturedOutput log) {
 		try (SampleServer server = SampleServer.start("submarine.cluster.security.secret=" + SECRET,
 				"management.endpoints.web.exposure.include=*", "logging.level.io.submarine=DEBUG")) {
 			assertThat(server.put("/api/metadata/a", "1").statusCode()).isEqualTo(201);
@@ -29,7 +29,7 @@ class SecretsAreNowhereTests {
 				.filter((link) -> !link.get("templated").asBoolean())
 				.map((link) -> link.get("href"))
 				.map(JsonNode::asString)
-				// What is in memory is in a dump of it.
+				// A heap dump inevitably contains the secret.
 				.filter((href) -> !href.endsWith("/heapdump"))
 				.map(URI::create)
 				.toList();

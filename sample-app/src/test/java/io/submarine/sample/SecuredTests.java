@@ -16,7 +16,7 @@ import org.springframework.util.StringUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Roles and their permissions in the profile {@code secured}. */
+/** Tests the roles and their permissions in the {@code secured} profile. */
 class SecuredTests {
 
 	private static final String PROFILES = "spring.profiles.active=server,secured";
@@ -48,14 +48,14 @@ class SecuredTests {
 			"GET, /actuator/cluster, 200, 200, 200", "GET, /actuator/prometheus, 200, 200, 200",
 			"GET, /actuator/clusterbackup/submarine-server, 403, 403, 200",
 			"POST, /actuator/cluster/submarine-server/snapshot, 403, 403, 200", "GET, /ws, 403, 400, 400" })
-	void eachRoleMayDoItsPart(String method, String path, int reader, int writer, int operator) {
+	void readerWriterAndOperatorCanAccessOnlyTheirPermittedEndpoints(String method, String path, int reader, int writer, int operator) {
 		assertThat(send(method, path, "reader").statusCode()).isEqualTo(reader);
 		assertThat(send(method, path, "writer").statusCode()).isEqualTo(writer);
 		assertThat(send(method, path, "operator").statusCode()).isEqualTo(operator);
 	}
 
 	@Test
-	void strangersSeeHealthAndNothingElse() {
+	void unauthenticatedUserCanAccessOnlyTheHealthEndpoint() {
 		assertThat(server.get("/actuator/health/liveness").statusCode()).isEqualTo(200);
 		assertThat(server.get("/api/metadata").statusCode()).isEqualTo(401);
 		assertThat(server.get("/actuator/cluster").statusCode()).isEqualTo(401);
@@ -63,25 +63,31 @@ class SecuredTests {
 		assertThat(send("GET", "/api/metadata", "rascal").statusCode()).isEqualTo(401);
 	}
 
-	/** A browser sends the password with requests of any page. */
+	/**
+	 * A browser attaches cached credentials regardless of which site's page sends the
+	 * request.
+	 */
 	@Test
-	void passwordLetsInNoPageOfAnotherOrigin() {
+	void crossOriginWriteIsRejectedEvenWithValidCredentials() {
 		String path = "/api/metadata/secured/c";
 		assertThat(send("PUT", path, "writer", "Origin", "https://example.com").statusCode()).isEqualTo(403);
 		assertThat(send("PUT", path, "writer", "Origin", "http://" + server.uri("").getAuthority()).statusCode())
 			.isEqualTo(201);
 	}
 
-	/** To a page that came from there, a browser gives no password. */
+	/**
+	 * The host name does not need to be checked, because a browser does not send cached
+	 * credentials to a different host name.
+	 */
 	@Test
-	void anyNameMayMeanThisServer() throws IOException {
+	void anyHostHeaderIsAcceptedButTheApiStillRequiresAuthentication() throws IOException {
 		assertThat(ForeignPagesTests.answer(server, "GET /actuator/health/liveness", "notes.example"))
 			.startsWith("HTTP/1.1 200");
 		assertThat(ForeignPagesTests.answer(server, "GET /api/notes", "notes.example")).startsWith("HTTP/1.1 401");
 	}
 
 	@Test
-	void withoutAPasswordItDoesNotStart() {
+	void startupFailsIfNoPasswordIsConfigured() {
 		assertThatThrownBy(() -> SampleServer.start(PROFILES).close()).rootCause()
 			.hasMessageContaining("sample.access.passwords.writer");
 	}

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives tests one sample, a cluster of one server, that all test classes of this JVM
- * share.
+ * Provides a single-server sample application that is shared by all test classes in this
+ * JVM.
  */
 class SharedSampleServer implements BeforeAllCallback, ParameterResolver {
 

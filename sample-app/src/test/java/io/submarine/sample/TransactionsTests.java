@@ -15,7 +15,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code POST /api/transactions}. */
+/** Tests {@code POST /api/transactions}. */
 @ExtendWith(SharedSampleServer.class)
 class TransactionsTests {
 
@@ -28,7 +28,7 @@ class TransactionsTests {
 	}
 
 	@Test
-	void firstBranchIsTakenWhereAllCompares() {
+	void successBranchRunsWhenAllComparisonsMatch() {
 		JsonNode result = commit(
 				"""
 						{"compare":[{"key":"KEY","version":0}],
@@ -45,7 +45,7 @@ class TransactionsTests {
 	}
 
 	@Test
-	void otherBranchIsTakenWhereOneDoesNot() {
+	void failureBranchRunsWhenAnyComparisonFails() {
 		this.server.put("/api/metadata/" + this.key, "\"old\"");
 		JsonNode result = commit("""
 				{"compare":[{"key":"KEY","version":1},{"key":"KEY/none","version":1}],
@@ -58,7 +58,7 @@ class TransactionsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", ",\"failure\":[]" })
-	void failedCompareWithoutFailureStepsIsAnAnswer(String failure) {
+	void failedComparisonWithoutAFailureBranchReturns200AndChangesNothing(String failure) {
 		JsonNode stored = json(this.server.put("/api/metadata/" + this.key, "1"));
 		JsonNode result = commit("""
 				{"compare":[{"key":"KEY","version":0}],"success":[{"delete":{"key":"KEY"}}]%s}""".formatted(failure));
@@ -69,7 +69,7 @@ class TransactionsTests {
 	}
 
 	@Test
-	void nullIsAValueAndEmptyBranchesDoNothing() {
+	void jsonNullCanBeStoredAndAnEmptyTransactionReturnsNoResults() {
 		JsonNode result = commit("""
 				{"compare":[],"success":[{"put":{"key":"KEY","value":null}}],"failure":[]}""");
 		assertThat(result.get("results").get(0).get("put").get("value").isNull()).isTrue();
@@ -77,7 +77,7 @@ class TransactionsTests {
 	}
 
 	@Test
-	void putMayBindToALease() {
+	void putCanAttachTheEntryToALease() {
 		long lease = json(this.server.post("/api/leases", "{\"ttlMillis\":60000}")).get("id").asLong();
 		JsonNode result = commit("""
 				{"compare":[],"success":[{"put":{"key":"KEY","value":1,"lease":%s}}],"failure":[]}""".formatted(lease));
@@ -93,13 +93,13 @@ class TransactionsTests {
 			"{\"success\":[{\"put\":{\"key\":\"_cluster/x\",\"value\":1}}]}",
 			"{\"success\":[{\"put\":{\"key\":\"k\",\"value\":1,\"lease\":0}}]}",
 			"{\"compare\":[{\"key\":\"k\",\"version\":-1}]}" })
-	void malformedTransactionIsRefused(String body) {
+	void malformedTransactionIsRejected(String body) {
 		JsonNode problem = problem(this.server.post("/api/transactions", body), 400);
 		assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
 	}
 
 	@Test
-	void transactionOverTheLimitIsTooLarge() {
+	void transactionWithTooManyOperationsIsRejectedWith413() {
 		String operations = IntStream.rangeClosed(1, 257)
 			.mapToObj((i) -> "{\"get\":{\"key\":\"k%s\"}}".formatted(i))
 			.collect(Collectors.joining(","));
@@ -108,7 +108,7 @@ class TransactionsTests {
 	}
 
 	@Test
-	void unknownLeaseFailsTheWhole() {
+	void unknownLeaseFailsTheWholeTransaction() {
 		HttpResponse<String> response = this.server.post("/api/transactions", """
 				{"success":[{"put":{"key":"KEY","value":1}},{"put":{"key":"KEY/2","value":1,"lease":999999999}}]}"""
 			.replace("KEY", this.key));

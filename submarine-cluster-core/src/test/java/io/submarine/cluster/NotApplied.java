@@ -9,7 +9,7 @@ import org.assertj.core.api.ThrowableAssertAlternative;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Asserts that a change was not applied, and why. */
+/** Asserts that a write was not applied for the expected reason. */
 public final class NotApplied {
 
 	private NotApplied() {
@@ -25,7 +25,9 @@ public final class NotApplied {
 			.satisfies(notApplied(reason));
 	}
 
-	/** What comes before the call that is to fail. */
+	/**
+	 * The step of the fluent assertion that accepts the call that is expected to fail.
+	 */
 	public interface Expectation {
 
 		ThrowableAssertAlternative<NotAppliedException> isThrownBy(ThrowingCallable call);

@@ -18,7 +18,7 @@ class ServerAddressTests {
 			"[1:0:0:2::3], 1:0:0:2:0:0:0:3", "[::], 0:0:0:0:0:0:0:0", "[fd00::], fd00:0::",
 			"127.0.0.1, ::ffff:127.0.0.1", "[fe80::1%eth0], FE80:0::1%eth0",
 			"server-1.example.com, Server-1.EXAMPLE.com" })
-	void oneAddressHasOneForm(String form, String text) {
+	void equivalentAddressesAreNormalizedToOneCanonicalForm(String form, String text) {
 		ServerAddress address = ServerAddress.parse(text);
 		assertThat(address).isEqualTo(ServerAddress.parse(form))
 			.hasToString(form.contains(":7") ? form : form + ":6060");
@@ -26,7 +26,7 @@ class ServerAddressTests {
 	}
 
 	@Test
-	void formDoesNotDependOnTheUsersLanguage() {
+	void canonicalFormDoesNotDependOnTheDefaultLocale() {
 		Locale before = Locale.getDefault();
 		try {
 			Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));
@@ -41,7 +41,7 @@ class ServerAddressTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "1::2::3", "[server::1]", "[::12345]", "1:2:3" })
-	void whatOnlyLooksLikeAnIpv6AddressIsRefused(String text) {
+	void malformedIpv6AddressIsRejected(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> ServerAddress.parse(text)).withMessageContaining(text);
 	}
 

@@ -16,7 +16,7 @@ class OutputTests {
 	private final Output output = new Output(SIZE);
 
 	@Test
-	void shortOutputIsKeptAsItIs() {
+	void shortOutputIsNotTruncated() {
 		this.output.append("one\n");
 		this.output.append("two\n");
 		assertThat(this.output.text()).isEqualTo("one\ntwo\n");
@@ -24,7 +24,7 @@ class OutputTests {
 	}
 
 	@Test
-	void ofLongOutputTheBeginningAndTheEndAreKept() {
+	void longOutputIsTruncatedInTheMiddle() {
 		for (int i = 0; i < 10_000; i++) {
 			this.output.append(i + "\n");
 		}
@@ -35,7 +35,7 @@ class OutputTests {
 	}
 
 	@Test
-	void limitAppliesToTheJsonOfAnyOutput() {
+	void sizeLimitAppliesToTheJsonEncodedOutput() {
 		for (String text : new String[] { "\u0001", "\"", "\n", "ö", "€", "\uD83D\uDE00", "a" }) {
 			Output filled = new Output(SIZE);
 			filled.append(text.repeat(5000));

@@ -14,7 +14,7 @@ class ParagraphCodeTests {
 	}
 
 	@Test
-	void firstLineSaysLanguageAndGroupAndLinesKeepTheirNumbers() {
+	void percentDirectiveSelectsLanguageAndInterpreterGroupAndPreservesLineNumbers() {
 		assertThat(ParagraphCode.of("%python\nprint(1)"))
 			.isEqualTo(new ParagraphCode(null, Language.PYTHON, "\nprint(1)"));
 		assertThat(ParagraphCode.of("\n %jshell  1 + 1")).isEqualTo(new ParagraphCode(null, Language.JAVA, "\n1 + 1"));
@@ -24,7 +24,7 @@ class ParagraphCodeTests {
 	}
 
 	@Test
-	void unknownLanguageIsRefusedWithThoseThereAre() {
+	void unknownLanguageIsRejectedWithAListOfSupportedLanguages() {
 		assertThatExceptionOfType(BadRequestException.class).isThrownBy(() -> ParagraphCode.of("%pyhton\n1"))
 			.withMessageContaining("'pyhton'")
 			.withMessageContaining("%python");

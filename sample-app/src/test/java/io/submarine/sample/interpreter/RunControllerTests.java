@@ -13,7 +13,7 @@ import static org.mockito.Mockito.mock;
 class RunControllerTests {
 
 	@Test
-	void changeIsNotReportedAsNotAppliedWhenTheNoteCannotBeReadAfterIt() {
+	void runAndCancelReportAnUnknownOutcomeIfTheNoteCannotBeReadBack() {
 		ClusterMetadataTemplate unreadable = mock(ClusterMetadataTemplate.class, (call) -> {
 			throw new ReadFailedException("no quorum", null);
 		});

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SerialQueueTests {
 
 	@Test
-	void tasksRunInTheirOrderOnWhateverThreads() throws Exception {
+	void tasksRunInSubmissionOrderOnAMultiThreadedExecutor() throws Exception {
 		ExecutorService executor = Executors.newFixedThreadPool(4);
 		try {
 			SerialQueue lane = new SerialQueue(executor, Long.MAX_VALUE);
@@ -35,7 +35,7 @@ class SerialQueueTests {
 	}
 
 	@Test
-	void tasksOverTheLimitAreRejectedUntilOthersAreDone() {
+	void fullQueueRejectsTasksUntilQueuedTasksComplete() {
 		Queue<Runnable> threads = new ArrayDeque<>();
 		SerialQueue lane = new SerialQueue(threads::add, 10);
 		List<String> done = new ArrayList<>();
@@ -51,7 +51,7 @@ class SerialQueueTests {
 	}
 
 	@Test
-	void taskThatThrowsDelaysNoOther() {
+	void failingTaskDoesNotBlockTheNextTask() {
 		SerialQueue lane = new SerialQueue(Runnable::run, 10);
 		List<String> done = new ArrayList<>();
 		lane.offer(1, () -> {
@@ -62,7 +62,7 @@ class SerialQueueTests {
 	}
 
 	@Test
-	void lastTaskReplacesThoseThatWait() {
+	void finishDiscardsQueuedTasksAndRunsTheFinalTask() {
 		Queue<Runnable> threads = new ArrayDeque<>();
 		SerialQueue lane = new SerialQueue(threads::add, 10);
 		List<String> done = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.web.cors.CorsUtils;
 
-/** Beans that several pages under docs show. */
+/** Contains the example beans that appear in the documentation. */
 @Configuration(proxyBeanMethods = false)
 class Beans {
 

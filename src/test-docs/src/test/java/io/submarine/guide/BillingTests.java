@@ -30,7 +30,10 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Jobs and locked methods do what the guides say, with a real database. */
+/**
+ * Verifies against a real database that jobs and locked methods behave as the guides
+ * describe.
+ */
 @SpringBootTest(classes = BillingTests.Application.class)
 @DirtiesContext
 class BillingTests {
@@ -74,7 +77,7 @@ class BillingTests {
 	}
 
 	@Test
-	void jobFencesItsWrite() {
+	void jobCommitsAWriteThatIsConditionalOnHoldingItsLock() {
 		await().atMost(LIMIT).until(() -> this.cluster.metadata().get("books/closed", Boolean.class).orElse(false));
 	}
 

@@ -46,10 +46,12 @@ class DocumentationTests {
 
 	private static final Pattern CLASS = Pattern.compile("\\b(?:[A-Z][a-z]+){2,}\\b");
 
-	/** Names there look like properties, but are meters and observations. */
+	/** These pages contain meter and observation names that look like property names. */
 	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
 
-	/** Compiled sources that contain the Java of the pages. */
+	/**
+	 * The compiled sources that must contain the Java code blocks of the documentation.
+	 */
 	private static final List<String> SOURCES = List.of("src/test-docs/src/test/java/io/submarine/guide",
 			"src/test-docs/src/test/java/io/submarine/docs", "src/test-ecosystem/database/src/test/java",
 			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/internal/integration/ratelimit",
@@ -80,14 +82,14 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void javaIsCompiled(Path page) throws IOException {
+	void everyJavaCodeBlockAppearsInACompiledSourceFile(Path page) throws IOException {
 		String sources = sources();
 		assertThat(blocks(page, "java")).allSatisfy((block) -> assertThat(sources).contains(squeeze(block)));
 	}
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void yamlIsLoadedAndSetsPropertiesThatExist(Path page) throws IOException {
+	void everyYamlCodeBlockParsesAndSetsOnlyKnownProperties(Path page) throws IOException {
 		Set<String> known = knownProperties();
 		for (String block : blocks(page, "yaml")) {
 			List<PropertySource<?>> loaded = new YamlPropertySourceLoader().load("page",
@@ -102,7 +104,7 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void blocksAreOfKindsThatAreChecked(Path page) throws IOException {
+	void everyCodeBlockIsJavaYamlXmlOrMermaid(Path page) throws IOException {
 		assertThat(BLOCK.matcher(Files.readString(page)).results().map((found) -> found.group(1))).isSubsetOf("java",
 				"yaml", "xml", "mermaid");
 	}
@@ -175,7 +177,7 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void dependencyIsTheStarter(Path page) throws IOException {
+	void mavenSnippetsMatchTheCoordinatesInTheStarterPom(Path page) throws IOException {
 		String pom = Files.readString(ROOT.resolve("submarine-cluster-spring-boot-starter/pom.xml"));
 		for (String block : blocks(page, "xml")) {
 			for (String line : block.lines().filter((text) -> text.contains("Id>")).map(String::strip).toList()) {
@@ -196,7 +198,7 @@ class DocumentationTests {
 		}
 	}
 
-	/** Names of a page's headings in links, as GitHub forms them. */
+	/** Returns the link anchors that GitHub generates for the headings of a page. */
 	private static Stream<String> sections(Path page) throws IOException {
 		return Files.readString(page)
 			.lines()
@@ -209,7 +211,7 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void namedPropertiesExist(Path page) throws IOException {
+	void everyMentionedConfigurationPropertyExists(Path page) throws IOException {
 		if (!PAGES_OF_METERS.contains(page.getFileName().toString())) {
 			assertThat(PROPERTY.matcher(Files.readString(page)).results().map((found) -> found.group(1)))
 				.isSubsetOf(knownProperties());
@@ -236,7 +238,10 @@ class DocumentationTests {
 		return String.join("\n", sources);
 	}
 
-	/** Properties of this library and of Boot, from the metadata on the class path. */
+	/**
+	 * Returns the property names of this library and Spring Boot, read from the
+	 * configuration metadata on the class path.
+	 */
 	private static Set<String> knownProperties() throws IOException {
 		Set<String> known = new TreeSet<>();
 		for (URL metadata : DocumentationTests.class.getClassLoader()

@@ -51,7 +51,7 @@ class GuidesTests {
 	}
 
 	@Test
-	void processesStartedAsTheGuideSaysCountTogetherAndOneMayGo(@TempDir Path directory) throws IOException {
+	void gettingStartedClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory) throws IOException {
 		String page = Files.readString(Path.of("../../docs/getting-started.md"));
 		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
 		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));
@@ -80,7 +80,7 @@ class GuidesTests {
 	}
 
 	@Test
-	void jobRunsOnOneOfTwoInstancesStartedAsTheGuideSays(@TempDir Path directory) throws IOException {
+	void gettingStartedJobRunsOnOnlyOneOfTwoInstances(@TempDir Path directory) throws IOException {
 		String page = Files.readString(Path.of("../../docs/getting-started.md"))
 			.replace(":6060", ":" + FreePorts.next(1).get(0))
 			.replaceAll("--server.port=\\d+", "--server.port=0 --submarine.cluster.data-dir=" + directory);
@@ -109,7 +109,10 @@ class GuidesTests {
 		return pattern.matcher(page).results().map((found) -> found.group(1)).toList();
 	}
 
-	/** The count; 0 while there is no leader. */
+	/**
+	 * Records a visit and returns the new count. Returns 0 if the request fails, for
+	 * example because there is no leader.
+	 */
 	private static long visit(ConfigurableApplicationContext server) {
 		return RestClient.create()
 			.get()
@@ -119,7 +122,7 @@ class GuidesTests {
 	}
 
 	@Test
-	void pagesOfOthersAreKeptOut() {
+	void exampleFilterRejectsCrossOriginRequestsAndUnknownHostNames() {
 		assertThat(statusFor("127.0.0.1", "http://127.0.0.1:" + port(context))).isEqualTo(200);
 		assertThat(statusFor("127.0.0.1", "https://example.com")).isEqualTo(403);
 		assertThat(statusFor("[::ffff:127.0.0.1]", "http://[::ffff:127.0.0.1]:" + port(context)))
@@ -140,14 +143,14 @@ class GuidesTests {
 	}
 
 	@Test
-	void beansOfThePagesAreUsed() {
+	void exampleMemberCustomizerAndStatusListenerAreInvoked() {
 		Beans beans = context.getBean(Beans.class);
 		await().until(() -> beans.neighbours(context.getBean(ClusterMembers.class)).size() == 1);
 		await().until(() -> beans.banner.shown().contains(false));
 	}
 
 	@Test
-	void listenerWithAnAnnotationOfTheApplicationsOwnIsCalled() {
+	void listenerWithAComposedAnnotationReceivesOnlyMatchingEvents() {
 		ClusterEventPublisher events = context.getBean(ClusterEventPublisher.class);
 		events.publish(NoteEvent.of(NoteEventType.DEL_NOTE, "7"));
 		events.publish(NoteEvent.of(NoteEventType.NEW_NOTE, "8"));

@@ -31,7 +31,9 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** An application of the code in docs/locks.md and docs/recipes.md. */
+/**
+ * An application that contains the example code of docs/locks.md and docs/recipes.md.
+ */
 @EnableAutoConfiguration
 @EnableScheduling
 class Jobs {

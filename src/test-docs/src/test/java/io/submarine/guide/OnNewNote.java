@@ -8,7 +8,9 @@ import java.lang.annotation.Target;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.workbench.NoteEvent;
 
-/** A listener annotation of an application's own: the method is called for new notes. */
+/**
+ * A custom composed listener annotation. The annotated method is called for new notes.
+ */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 // @formatter:off

@@ -82,7 +82,7 @@ class ProgramsTests {
 	}
 
 	@Test
-	void programOfTheReadmeRuns() {
+	void readmeExampleStoresWatchesAndDeletesEntries() {
 		this.metadata.put("settings/colour", "red");
 		// @formatter:off
 		this.metadata.put("notes/7", new Note("Shopping", "milk")); // as JSON
@@ -172,7 +172,7 @@ class ProgramsTests {
 	}
 
 	@Test
-	void entryExpires() {
+	void entryExpiresAfterItsTimeToLive() {
 		// @formatter:off
 		this.metadata.put("codes/ann", 4711, WriteOptions.expireAfter(Duration.ofMinutes(5)));
 		// @formatter:on
@@ -182,7 +182,7 @@ class ProgramsTests {
 	}
 
 	@Test
-	void copyStaysCurrent() {
+	void watchKeepsALocalMapUpToDateEvenAfterMissedChanges() {
 		this.metadata.put("settings/colour", "red");
 		// @formatter:off
 		// a local copy that stays current: present entries first, then each change
@@ -196,8 +196,8 @@ class ProgramsTests {
 		this.metadata.put("settings/size", "small");
 		await().until(() -> settings.containsKey("settings/size"));
 
-		// The listener waits for this entry of the map, until the cluster has dropped the
-		// changes after it.
+		// Locking this map entry blocks the listener until the cluster has dropped the
+		// subsequent changes from the change feed.
 		settings.computeIfPresent("settings/colour", (key, value) -> {
 			this.metadata.put("settings/colour", "green");
 			this.metadata.delete("settings/size");
@@ -239,7 +239,7 @@ class ProgramsTests {
 	}
 
 	@Test
-	void entryVanishesWithItsLease() {
+	void entryIsDeletedWhenItsLeaseIsClosed() {
 		String address = "10.0.0.1:8080";
 		// @formatter:off
 		// an entry that vanishes with this process
@@ -252,7 +252,7 @@ class ProgramsTests {
 	}
 
 	@Test
-	void membersAreAwaitedAndReceiveEvents() {
+	void newMemberCanBeAwaitedAndReceivesBroadcastAndTargetedEvents() {
 		try (ConfigurableApplicationContext client = new SpringApplicationBuilder(Listeners.class)
 			.web(WebApplicationType.NONE)
 			.run("--submarine.server.addr=" + this.cluster.view().self(), "--submarine.cluster.role=client",
@@ -283,7 +283,7 @@ class ProgramsTests {
 
 	@Test
 	@SuppressWarnings("FutureReturnValueIgnored") // as on the page
-	void callsThatDoNotWaitAreAnsweredLater() throws InterruptedException {
+	void asyncReadAndSubmittedWriteEventuallyComplete() throws InterruptedException {
 		this.metadata.put("notes/7", this.note);
 		// @formatter:off
 		this.metadata.async().get("notes/7", Note.class).thenAccept(this::show);

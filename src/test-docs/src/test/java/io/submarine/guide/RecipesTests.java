@@ -22,7 +22,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** The recipes do what their pages say. The first tests are those of docs/testing.md. */
+/**
+ * Verifies that the recipes behave as documented. The first tests are the examples from
+ * docs/testing.md.
+ */
 @SpringBootTest(classes = Jobs.class)
 class RecipesTests {
 
@@ -70,7 +73,7 @@ class RecipesTests {
 	// @formatter:on
 
 	@Test
-	void twoInstancesWorkTogether() throws InterruptedException {
+	void featureFlagWorkerIdSemaphoreAndLeaderMessageRecipesWorkAcrossTwoInstances() throws InterruptedException {
 		await().until(() -> this.locks.election("imports").isLeader() && this.jobs.done.contains("mail"));
 		try (ConfigurableApplicationContext context = startSecondInstance()) {
 			Jobs second = context.getBean(Jobs.class);
@@ -100,12 +103,13 @@ class RecipesTests {
 	}
 
 	@Test
-	void invoiceIsPaidOnceAndALateHolderStoresNothing() {
+	void fencingTokenPreventsAStaleLockHolderFromOverwritingTheReceipt() {
 		this.jobs.jdbc.sql("create table invoice (id bigint, receipt varchar, fence bigint not null default 0)")
 			.update();
 		this.jobs.jdbc.sql("insert into invoice (id) values (7)").update();
 		this.jobs.bank = (invoice) -> {
-			// While the bank is slow, the lease ends, and the next holder pays.
+			// While the bank call is in progress, the lease is revoked and the next lock
+			// holder pays the invoice.
 			this.jobs.bank = (again) -> "in time";
 			ClusterMetadataTemplate metadata = this.cluster.metadata();
 			metadata.leases()
@@ -125,7 +129,7 @@ class RecipesTests {
 	}
 
 	@Test
-	void storeChecksTheLock() {
+	void writeConditionalOnALockFailsAfterTheLockIsReleased() {
 		ClusterLock lock = this.locks.acquire("invoices");
 		this.jobs.markSent(lock);
 		lock.close();

@@ -16,14 +16,16 @@ import org.springframework.test.context.ContextConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A test slice has no cluster, as docs/testing.md says. */
+/**
+ * Verifies that a test slice does not start a cluster, as described in docs/testing.md.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @JsonTest
 @ContextConfiguration(classes = SliceTests.Application.class)
 class SliceTests {
 
 	@Test
-	void sliceStartsAndWarnsOfJobsAndLockedMethods(ApplicationContext context, CapturedOutput output) {
+	void testSliceStartsWithoutAClusterAndWarnsThatJobsAndLocksAreInactive(ApplicationContext context, CapturedOutput output) {
 		assertThat(context.getBeanNamesForType(Cluster.class)).isEmpty();
 		assertThat(context.getBean(Application.class).isLocked()).isFalse();
 		assertThat(output).contains("Application.report, will not run", "Application.isLocked, run without a lock");

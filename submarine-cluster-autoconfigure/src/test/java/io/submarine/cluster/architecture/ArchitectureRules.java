@@ -52,7 +52,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The rules, for a library whose packages are below {@code base}. */
+/** The architecture rules for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
 	private static final String[] WIRING = { "autoconfigure", "internal.setup", "internal.check", "internal.test",
@@ -152,8 +152,8 @@ final class ArchitectureRules {
 	}
 
 	/**
-	 * Netty's event loops, JRaft's timers and Spring's virtual threads are made by those
-	 * libraries.
+	 * This rule does not cover Netty's event loops, JRaft's timers or Spring's virtual
+	 * threads, because those libraries create the threads themselves.
 	 */
 	ArchRule clocksAndThreadsStayInOnePackage() {
 		return noClasses().that(not(this.layers.in("internal.support.concurrent")))

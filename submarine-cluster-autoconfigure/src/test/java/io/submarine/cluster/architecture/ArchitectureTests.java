@@ -30,11 +30,11 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void libraryObeys(ArchRule rule) {
+	void librarySatisfiesEachArchitectureRule(ArchRule rule) {
 		rule.check(LIBRARY);
 	}
 
-	static Stream<ArchRule> libraryObeys() {
+	static Stream<ArchRule> librarySatisfiesEachArchitectureRule() {
 		ArchitectureRules rules = new ArchitectureRules(BASE);
 		return Stream.of(rules.layersLookDownOnly(), rules.packagesHaveNoCycles(), rules.packagesAreNullMarked(),
 				rules.partsAreGiven(), rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
@@ -46,12 +46,12 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void callsThatCanBlockAreConfined(ArchRule rule, String wrongMethod) {
+	void onlyAllowedClassesMakePotentiallyBlockingCalls(ArchRule rule, String wrongMethod) {
 		rule.check(LIBRARY);
-		ruleFailsOnItsWrongExample(rule, "CallsForeignCode." + wrongMethod);
+		eachRuleDetectsAnExampleViolation(rule, "CallsForeignCode." + wrongMethod);
 	}
 
-	static Stream<Arguments> callsThatCanBlockAreConfined() {
+	static Stream<Arguments> onlyAllowedClassesMakePotentiallyBlockingCalls() {
 		return Stream.of(arguments(ForeignCall.logging(), "logs"), arguments(ForeignCall.logging(), "prints"),
 				arguments(ForeignCall.meters(), "counts"), arguments(ForeignCall.applicationEvents(), "publishes"),
 				arguments(ForeignCall.nameResolution(), "resolves"),
@@ -76,7 +76,7 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void javaDeserializationIsConfinedToTheClassThatLimitsIt() {
+	void onlyJavaFormatUsesJavaDeserialization() {
 		assertThat(LIBRARY.stream()
 			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
 			.filter((dependency) -> dependency.getTargetClass()
@@ -86,7 +86,7 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void libraryIsWhatIsLookedAt() {
+	void analyzedClassesIncludeBothModulesButNoTestCode() {
 		assertThat(LIBRARY.contain(Cluster.class)).isTrue();
 		assertThat(LIBRARY.contain(ClusterAutoConfiguration.class)).isTrue();
 		assertThat(LIBRARY.contain(NotApplied.class)).isFalse();
@@ -94,13 +94,13 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void ruleFailsOnItsWrongExample(ArchRule rule, String complaint) {
+	void eachRuleDetectsAnExampleViolation(ArchRule rule, String complaint) {
 		assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> rule.check(WRONG))
 			.withMessageContaining("because")
 			.withMessageContaining(complaint);
 	}
 
-	static Stream<Arguments> ruleFailsOnItsWrongExample() {
+	static Stream<Arguments> eachRuleDetectsAnExampleViolation() {
 		ArchitectureRules rules = new ArchitectureRules(WRONG_BASE);
 		return Stream.of(arguments(rules.layersLookDownOnly(), "feed.LooksUp"),
 				arguments(rules.clientReadsNoWallClock(), "ReadsWallClock"),
@@ -121,8 +121,9 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void ruleForPartsFailsOnItsWrongExample() {
-		// The rule has to know what the class that is asked for implements.
+	void ruleAgainstInstanceofChecksOnClusterComponentsDetectsViolations() {
+		// Import the lock packages too, because the rule needs to know which interfaces
+		// the target of the instanceof check implements.
 		JavaClasses wrong = new ClassFileImporter().importPackages(WRONG_BASE, BASE + ".internal.lock", BASE + ".lock");
 		assertThatExceptionOfType(AssertionError.class)
 			.isThrownBy(() -> new ArchitectureRules(WRONG_BASE).partsAreGiven().check(wrong))

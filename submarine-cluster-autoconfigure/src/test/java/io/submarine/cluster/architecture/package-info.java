@@ -1,7 +1,8 @@
 /**
- * The rules of the layout, as tests: which package may use which, what the engine's parts
- * must not know, what users may see. Start at {@code ArchitectureTests}. Each rule says
- * its reason when it is broken, and fails on an example in {@code wrong}.
+ * Tests the architecture rules, which restrict the dependencies between packages, the
+ * libraries that the engine uses, and the types that the API exposes. The entry point is
+ * {@code ArchitectureTests}. Each rule reports its reason when it is violated, and is
+ * verified against an example violation in {@code wrong}.
  */
 @NullMarked
 package io.submarine.cluster.architecture;

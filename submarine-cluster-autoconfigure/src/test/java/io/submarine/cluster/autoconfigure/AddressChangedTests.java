@@ -19,7 +19,7 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A single server is started with another address than before. */
+/** Tests restarting a single server with a different address. */
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class AddressChangedTests {
@@ -32,14 +32,14 @@ class AddressChangedTests {
 	private Path home;
 
 	@Test
-	void serverKeepsTheDataInItsConfiguredDirectory() {
+	void dataSurvivesAPortChangeWhenTheDataDirectoryIsConfigured() {
 		String directory = "submarine.cluster.data-dir=" + this.home;
 		write(server(this.before).withPropertyValues(directory));
 		assertKept(server(this.after).withPropertyValues(directory));
 	}
 
 	@Test
-	void warningSaysHowToKeepTheDataInTheDefaultDirectory(CapturedOutput log) throws IOException {
+	void warningExplainsHowToMoveTheDefaultDataDirectoryAfterAPortChange(CapturedOutput log) throws IOException {
 		write(server(this.before));
 		server(this.after).run((context) -> assertThat(context).hasNotFailed());
 		FileSystemUtils.deleteRecursively(directory(this.after));
@@ -50,7 +50,7 @@ class AddressChangedTests {
 	}
 
 	@Test
-	void warningSaysHowToGrowAClusterThatHadNoAddress(CapturedOutput log) throws IOException {
+	void warningExplainsHowToKeepTheDataWhenAServerListIsFirstConfigured(CapturedOutput log) throws IOException {
 		write(withoutAddress());
 		ApplicationContextRunner grown = server(this.after).withPropertyValues(
 				"submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s".formatted(this.after, this.before),
@@ -65,7 +65,7 @@ class AddressChangedTests {
 	}
 
 	@Test
-	void serverDoesNotStartEmptyBesideTheDataOfItsOldAddress() {
+	void startupFailsAfterAHostNameChangeUntilTheOldDataIsRestored() {
 		write(server(this.before));
 		ApplicationContextRunner renamed = withoutAddress()
 			.withPropertyValues("submarine.server.addr=localhost:" + this.before);

@@ -25,7 +25,10 @@ import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Starts with and without a cluster that can be used, and what the application hears. */
+/**
+ * Tests startup with and without an available cluster, and the events that the
+ * application receives.
+ */
 @Tag("server")
 class AwaitQuorumTests {
 
@@ -50,7 +53,7 @@ class AwaitQuorumTests {
 	}
 
 	@Test
-	void startDoesNotWaitForAbsentServersUnlessTold() {
+	void startupDoesNotWaitForAQuorumByDefault() {
 		runner(oneOfTwo()).run((context) -> {
 			assertThat(context).hasNotFailed();
 			assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.STARTING);
@@ -58,7 +61,7 @@ class AwaitQuorumTests {
 	}
 
 	@Test
-	void startThatWaitsInVainFailsAndNamesTheServersNotReached() {
+	void startupFailsAndListsUnreachableServersWhenAwaitQuorumTimesOut() {
 		runner(oneOfTwo("submarine.cluster.await-quorum=300ms")).run((context) -> {
 			assertThat(context).hasFailed();
 			FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(context.getStartupFailure());
@@ -72,7 +75,7 @@ class AwaitQuorumTests {
 	}
 
 	@Test
-	void startWaitsThoughABeanHasUsedTheClusterBefore() {
+	void startupAwaitsTheQuorumEvenIfABeanUsedTheClusterInItsConstructor() {
 		runner(oneOfTwo("submarine.cluster.await-quorum=300ms")).withBean(EarlyReader.class)
 			.run((context) -> assertThat(context).getFailure().rootCause().isInstanceOf(ClusterStartException.class));
 	}
@@ -86,19 +89,19 @@ class AwaitQuorumTests {
 	}
 
 	@Test
-	void startThatWaitsGoesOnWithAClusterThatCanBeUsed() {
+	void startupCompletesOnceTheClusterIsAvailable() {
 		runner("submarine.server.addr=" + this.self, "submarine.cluster.await-quorum=60s")
 			.run((context) -> assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.AVAILABLE));
 	}
 
 	@Test
-	void timeToWaitIsNotNegative() {
+	void negativeAwaitQuorumTimeoutFailsStartup() {
 		runner("submarine.server.addr=" + this.self, "submarine.cluster.await-quorum=-1s").run((
 				context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("await-quorum is PT-1S"));
 	}
 
 	@Test
-	void changesOfStatusAndLeaderAreApplicationEvents() {
+	void statusAndLeaderChangesArePublishedAsApplicationEvents() {
 		runner("submarine.server.addr=" + this.self).withUserConfiguration(Listening.class).run((context) -> {
 			Heard heard = context.getBean(Heard.class);
 			Awaitility.await().until(() -> heard.statuses.contains(ClusterStatus.AVAILABLE));

@@ -36,23 +36,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 /**
- * Each bean that an application could want another of steps back for the application's
- * own. Beans are defined here, and none is made.
+ * Verifies that each replaceable auto-configured bean backs off when the application
+ * defines its own. The tests only register bean definitions and do not instantiate the
+ * beans.
  */
 class BackOffTests {
 
 	private static final String LIST = "META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports";
 
-	/** Those that Boot, Spring or we take any number of. */
+	/** Bean types of which a context can contain any number. */
 	private static final Set<Class<?>> ONE_OF_MANY = Set.of(ApplicationListener.class,
 			LazyInitializationExcludeFilter.class);
 
-	/** Wiring that is public only because packages share it. */
+	/** Internal bean types that are public only because several packages use them. */
 	private static final Set<Class<?>> WIRING = Set.of(ClusterEventListeners.class, LocalStateReport.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")
-	void bean(Method bean) {
+	void autoConfiguredBeanBacksOffWhenTheApplicationDefinesAReplacement(Method bean) {
 		ConditionalOnMissingBean condition = condition(bean);
 		assertThat(defined(bean, null, null)).as("is there without the user's").isTrue();
 		if (condition.name().length > 0) {
@@ -70,7 +71,7 @@ class BackOffTests {
 	}
 
 	@Test
-	void onlyWiringAndWhatThereMayBeManyOfCannotBeReplaced() throws IOException {
+	void publicBeansAreReplaceableExceptInternalAndMultiInstanceTypes() throws IOException {
 		assertThat(beans().filter((bean) -> condition(bean) == null)
 			.filter((bean) -> java.lang.reflect.Modifier.isPublic(bean.getReturnType().getModifiers()))
 			.filter((bean) -> !ONE_OF_MANY.contains(bean.getReturnType()))
@@ -78,11 +79,12 @@ class BackOffTests {
 	}
 
 	/**
-	 * Neither a method nor a class gives its bean a name with a dot: so an application
-	 * may have a {@code clusterProperties} for something else.
+	 * Default bean names, which are derived from a method or class name, contain no dot.
+	 * An application can therefore define an unrelated {@code clusterProperties} bean
+	 * without a conflict.
 	 */
 	@Test
-	void noBeanHasANameThatAnApplicationGivesItsOwnUnlessThatReplacesIt() throws IOException {
+	void fixedBeanNamesContainADotToAvoidConflictsWithApplicationBeans() throws IOException {
 		assertThat(beans().flatMap(BackOffTests::fixedNames)).hasSizeGreaterThan(15)
 			.allMatch((name) -> name.contains("."));
 	}
@@ -128,7 +130,10 @@ class BackOffTests {
 		}
 	}
 
-	/** Whether an application that has a bean of its own has the given one of ours. */
+	/**
+	 * Returns whether the given auto-configured bean is defined when the application
+	 * defines a bean with the given name and type.
+	 */
 	@SuppressWarnings("unchecked")
 	private static boolean defined(Method bean, String ownName, Class<?> ownType) {
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {

@@ -116,7 +116,7 @@ class BlockedApplicationTests {
 	}
 
 	@Test
-	void blockedAppenderStopsNeitherFeaturesNorJRaftNorTheShutdown() {
+	void blockedLogAppenderDoesNotBlockFeaturesJRaftOrShutdown() {
 		ConfigurableApplicationContext client = start();
 		this.jraft.setLevel(Level.DEBUG);
 		this.root.addAppender(this.appender);
@@ -129,7 +129,7 @@ class BlockedApplicationTests {
 	}
 
 	@Test
-	void dependencyLogsOnAnEngineThreadWithoutBlockingAfterLogbackWasReconfigured() {
+	void thirdPartyLoggingDoesNotBlockInternalThreadsAfterLogbackIsReconfigured() {
 		this.root.getLoggerContext().resetTurboFilterList();
 		await().until(() -> !this.root.getLoggerContext().getTurboFilterList().isEmpty());
 		this.root.addAppender(this.appender);
@@ -208,7 +208,7 @@ class BlockedApplicationTests {
 	}
 
 	@Test
-	void blockedStatusListenerDoesNotPreventTheFirstRegistration(@TempDir Path data) {
+	void blockedStatusListenerDoesNotPreventTheInitialMemberRegistration(@TempDir Path data) {
 		List<String> servers = List.of("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + FreePorts.next());
 		try (ConfigurableApplicationContext first = startListed(servers, 0, data)) {
 			first.getBean(Application.class).onStatus = this::block;

@@ -26,7 +26,9 @@ import static io.submarine.cluster.autoconfigure.EventMembers.client;
 import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The cluster serves an application until the last of its beans is destroyed. */
+/**
+ * Verifies that the cluster remains usable until the last application bean is destroyed.
+ */
 @Tag("server")
 class ClosingApplicationTests {
 
@@ -34,7 +36,7 @@ class ClosingApplicationTests {
 	Path directory;
 
 	@Test
-	void jobThatTheApplicationWaitsForStoresItsResult() {
+	void executorTaskCanStillWriteWhileShutdownAwaitsItsTermination() {
 		int port = FreePorts.next();
 		server(this.directory, port).run((server) -> {
 			client(port, "leaving").withConfiguration(AutoConfigurations.of(TaskExecutionAutoConfiguration.class))
@@ -54,7 +56,7 @@ class ClosingApplicationTests {
 	}
 
 	@Test
-	void lockThatADestroyedBeanReleasesIsFreeAtOnce() {
+	void closingALeaseDuringBeanDestructionDeletesItsEntryImmediately() {
 		int port = FreePorts.next();
 		server(this.directory, port).run((server) -> {
 			client(port, "leaving").withBean(Lock.class).run((leaving) -> leaving.getBean(Lock.class).take());
@@ -63,7 +65,7 @@ class ClosingApplicationTests {
 	}
 
 	@Test
-	void beanThatWasMadeBeforeTheClusterUsesItWhileItIsDestroyed() {
+	void beanCreatedBeforeTheClusterCanStillWriteInItsDestroyMethod() {
 		int port = FreePorts.next();
 		server(this.directory, port).withBean(Farewell.class).run((leaving) -> assertThat(leaving).hasNotFailed());
 		server(this.directory, port)
@@ -72,7 +74,7 @@ class ClosingApplicationTests {
 	}
 
 	@Test
-	void destroyedBeanSeesWhoJoins() {
+	void beanCanAwaitANewMemberInItsDestroyMethod() {
 		int port = FreePorts.next();
 		CompletableFuture<String> seen = new CompletableFuture<>();
 		server(this.directory, port).run((server) -> client(port, "leaving").withBean(Predecessor.class, port, seen)
@@ -80,7 +82,7 @@ class ClosingApplicationTests {
 		assertThat(seen).isCompletedWithValue("successor");
 	}
 
-	/** Stops after all others, when beans begin to be destroyed. */
+	/** A lifecycle bean that stops last, just before bean destruction starts. */
 	static class LastStopped implements SmartLifecycle {
 
 		private final CountDownLatch stopped = new CountDownLatch(1);
@@ -137,7 +139,10 @@ class ClosingApplicationTests {
 
 	}
 
-	/** Starts the process that follows it, and waits until that is there. */
+	/**
+	 * When this bean is destroyed, it starts a successor instance and waits until the
+	 * successor is registered as a member.
+	 */
 	record Predecessor(int port, CompletableFuture<String> seen, ClusterMembers members) implements DisposableBean {
 
 		@Override

@@ -72,7 +72,7 @@ class ClusterAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class));
 
 	@Test
-	void processWithoutAnyPropertyIsAClusterOfItsOwn() {
+	void applicationWithoutAServerListRunsAsASingleInstanceCluster() {
 		runInDirectory().run((context) -> {
 			assertThat(context).hasSingleBean(ClusterServer.class)
 				.hasSingleBean(Node.class)
@@ -89,7 +89,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void whatWasStoredIsThereAfterARestart() {
+	void entriesSurviveARestart() {
 		runInDirectory().run((context) -> context.getBean(ClusterMetadataOperations.class).put("kept", 1));
 		runInDirectory()
 			.run((context) -> assertThat(context.getBean(ClusterMetadataOperations.class).get("kept", Integer.class))
@@ -98,7 +98,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void contextMayBeStoppedAndStartedAgain() {
+	void entriesAndWatchesSurviveStoppingAndRestartingTheContext() {
 		runInDirectory().run((context) -> {
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			metadata.put("kept", 1);
@@ -117,7 +117,7 @@ class ClusterAutoConfigurationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void watchOfAClosedContextIsWarnedOf(CapturedOutput output) {
+	void startingAWatchAfterTheContextIsClosedLogsAWarning(CapturedOutput output) {
 		runInDirectory().run((context) -> {
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			context.close();
@@ -128,7 +128,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void twoContextsOfOneProcessDoNotMeet() {
+	void twoUnconfiguredContextsInOneJvmDoNotShareData() {
 		this.runner.withSystemProperties("user.home=" + this.directory).run((first) -> this.runner.run((second) -> {
 			first.getBean(ClusterMetadataOperations.class).put("whose", "first");
 			second.getBean(ClusterMetadataOperations.class).put("whose", "second");
@@ -138,9 +138,9 @@ class ClusterAutoConfigurationTests {
 		}));
 	}
 
-	/** As a web archive that is deployed twice. */
+	/** Simulates a WAR file that is deployed twice. */
 	@Test
-	void copyInAClassLoaderOfItsOwnStartsBesideTheFirst() {
+	void sameApplicationInASecondClassLoaderStartsWithSeparateData() {
 		inHome("shop").run((first) -> {
 			first.getBean(ClusterMetadataOperations.class).put("whose", "first");
 			List<URL> classPath = new ArrayList<>();
@@ -161,7 +161,7 @@ class ClusterAutoConfigurationTests {
 		});
 	}
 
-	/** Starts the application "shop", and returns what it finds. */
+	/** Starts the application "shop" and returns the value of the key "whose". */
 	public static class Copy implements Callable<String> {
 
 		@Override
@@ -193,14 +193,14 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void applicationKeepsTheDirectoryThatAnEarlierVersionGaveIt() throws IOException {
+	void dataDirectoryCreatedByAnEarlierVersionIsReused() throws IOException {
 		Path earlier = Files
 			.createDirectories(this.directory.resolve(".submarine-cluster/submarine-server/embedded-my_app"));
 		inHome("my app").run((context) -> assertThat(earlier.resolve("log")).isDirectory());
 	}
 
 	@Test
-	void directoryWhoseOwnerWasNotWrittenIsStillUsed() throws IOException {
+	void dataDirectoryWithAnEmptyOwnerFileIsReused() throws IOException {
 		inHome("shop").run((context) -> context.getBean(ClusterMetadataOperations.class).put("kept", 1));
 		Path owner = this.directory.resolve(".submarine-cluster/submarine-server/embedded-shop/application");
 		Files.writeString(owner, "");
@@ -211,7 +211,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void applicationStaysInItsDirectoryWhenThatOfAnotherIsDeleted() throws IOException {
+	void applicationKeepsItsDataWhenASimilarlyNamedApplicationsDirectoryIsDeleted() throws IOException {
 		inHome("my app").run((context) -> assertThat(context).hasNotFailed());
 		inHome("my_app").run((context) -> context.getBean(ClusterMetadataOperations.class).put("kept", 1));
 		FileSystemUtils
@@ -222,7 +222,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void processThatIsNotListedIsAClient() {
+	void instanceThatIsNotInTheServerListStartsAsAClient() {
 		this.runner.withPropertyValues(THREE).run((context) -> {
 			assertThat(context).hasNotFailed()
 				.doesNotHaveBean(ClusterServer.class)
@@ -233,7 +233,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void serverThatIsNotListedFails() {
+	void startupFailsIfAnInstanceWithTheServerRoleIsNotInTheServerList() {
 		this.runner.withPropertyValues(THREE, "submarine.cluster.role=server")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -243,13 +243,13 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void malformedAddressFails() {
+	void malformedServerAddressFailsStartup() {
 		this.runner.withPropertyValues("submarine.server.addr=10.0.0.1:sixty")
 			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("sixty"));
 	}
 
 	@Test
-	void propertyOutOfItsBoundsFails() {
+	void outOfRangePropertyFailsStartup() {
 		runInDirectory("submarine.cluster.metadata.max-value-size=2MB")
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseInstanceOf(IllegalArgumentException.class)
@@ -260,7 +260,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void nothingIsThereWhereItIsSwitchedOff() {
+	void noClusterBeansAreCreatedWhenTheClusterIsDisabled() {
 		this.runner.withPropertyValues("submarine.cluster.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed()
 				.doesNotHaveBean(ClusterServer.class)
@@ -269,7 +269,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void limitsAreThoseOfTheProperties() {
+	void configuredMaxValueSizeIsEnforced() {
 		runInDirectory("submarine.cluster.metadata.max-value-size=10B").run((context) -> {
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			Awaitility.await()
@@ -279,7 +279,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void customizersHaveTheLastWordInTheirOrder() {
+	void customizersOverrideJRaftOptionsInBeanOrder() {
 		runInDirectory().withUserConfiguration(Customizers.class).run((context) -> {
 			assertThat(context.getBean(Node.class).getOptions().getElectionTimeoutMs()).isEqualTo(444);
 			assertThat(context.getBean(Node.class).getOptions().getRaftOptions().getMaxEntriesSize()).isEqualTo(77);
@@ -287,7 +287,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void lifecycleIsBelowAllOthersAndNeverPaused() {
+	void clusterLifecycleStartsInAnEarlyPhaseAndIsNotPauseable() {
 		runInDirectory().run((context) -> {
 			SmartLifecycle lifecycle = context.getBean("submarine.clusterLifecycle", SmartLifecycle.class);
 			assertThat(lifecycle.getPhase()).isLessThan(0).isLessThan(ExecutorConfigurationSupport.DEFAULT_PHASE);
@@ -296,9 +296,9 @@ class ClusterAutoConfigurationTests {
 		});
 	}
 
-	/** As the test framework does it with contexts that it keeps for later tests. */
+	/** Spring's test framework pauses the contexts that it caches for later tests. */
 	@Test
-	void contextThatIsPausedGoesOnServingOthers() {
+	void serverKeepsRunningWhileTheContextIsPaused() {
 		runInDirectory().run((context) -> {
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			metadata.put("before", 1);
@@ -311,7 +311,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void metricsOfJRaftAreThereWhereACustomizerWantsThem() {
+	void jraftMetricsAreCollectedOnlyIfACustomizerEnablesThem() {
 		runInDirectory()
 			.withBean(ClusterCustomizer.class,
 					() -> (cluster) -> cluster.customizeNode((node) -> node.setEnableMetrics(true)))
@@ -326,7 +326,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersOperations() {
+	void customMetadataOperationsBeanReplacesTheTemplate() {
 		runInDirectory().withBean(ClusterMetadataOperations.class, () -> mock(ClusterMetadataOperations.class))
 			.withBean(AsyncClusterMetadataOperations.class, () -> mock(AsyncClusterMetadataOperations.class))
 			.run((context) -> assertThat(context).hasSingleBean(ClusterMetadataOperations.class)
@@ -334,7 +334,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersSerializer() {
+	void customSerializerBeanReplacesTheDefaultSerializer() {
 		MetadataSerializer own = mock(MetadataSerializer.class);
 		given(own.serialize("x")).willReturn(new byte[] { 7 });
 		runInDirectory().withBean(MetadataSerializer.class, () -> own).run((context) -> {
@@ -344,9 +344,9 @@ class ClusterAutoConfigurationTests {
 		});
 	}
 
-	/** As a test of the application may have one. */
+	/** An application's tests may define a mock cluster in this way. */
 	@Test
-	void backsOffFromTheUsersCluster() {
+	void customClusterBeanReplacesTheAutoConfiguredCluster() {
 		Cluster own = mock(Cluster.class);
 		ClusterMembers members = mock(ClusterMembers.class);
 		given(own.members()).willReturn(members);
@@ -357,7 +357,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void secondClusterDoesNotTakeThePlaceOfAReplacedOne() {
+	void workbenchClusterDoesNotBecomeTheDefaultWhenThePrimaryClusterIsMocked() {
 		Cluster own = mock(Cluster.class);
 		this.runner.withBean(Cluster.class, () -> own, (definition) -> definition.setPrimary(true))
 			.withBean(Listening.class)
@@ -379,7 +379,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void childContextLeavesTheClusterOfItsParentRunning() {
+	void closingAChildContextLeavesTheParentsClusterRunning() {
 		runInDirectory().run((parent) -> {
 			this.runner.withParent(parent).run((child) -> {
 				assertThat(child).hasNotFailed();
@@ -391,7 +391,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void secondClusterIsOneBean() {
+	void workbenchClusterIsANamedBeanWithDataSeparateFromThePrimaryCluster() {
 		withBothClusters().run((context) -> {
 			assertThat(context).hasNotFailed();
 			Cluster submarine = context.getBean(Cluster.class);
@@ -408,7 +408,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void workbenchClusterTakesWhatItLeavesOutFromTheOther() {
+	void workbenchClusterInheritsUnsetPropertiesFromThePrimaryCluster() {
 		withBothClusters()
 			.withPropertyValues("submarine.cluster.operation-timeout=7s", "submarine.cluster.metadata.max-leases=777")
 			.run((context) -> {
@@ -421,7 +421,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void backupOfTheOtherClusterIsNotTakenOver() {
+	void workbenchClusterDoesNotInheritTheRestoreFromProperty() {
 		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "/a.backup");
 		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom()).isEqualTo(Path.of("/a.backup"));
 		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom()).isNull();
@@ -430,13 +430,13 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void emptyNameOfABackupMeansNone() {
+	void emptyRestoreFromPropertyIsTreatedAsUnset() {
 		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "");
 		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom()).isNull();
 	}
 
 	@Test
-	void processOfTheWorkbenchClusterAloneHasNoOther() {
+	void workbenchClusterIsTheDefaultWhenOnlyItsAddressIsConfigured() {
 		runInDirectory("workbench.server.addr=127.0.0.1:" + FreePorts.next()).run((context) -> {
 			assertThat(context).hasNotFailed().hasSingleBean(ClusterMetadataTemplate.class);
 			assertThat(context.getBean(Cluster.class).name()).isEqualTo("workbench-server");
@@ -444,7 +444,7 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void selfOfTheOtherClusterIsNotTakenOver() {
+	void workbenchClusterDoesNotInheritTheSelfProperty() {
 		int submarine = FreePorts.next();
 		int workbench = FreePorts.next();
 		runInDirectory("host=127.0.0.1", "submarine.server.addr=127.0.0.1:" + submarine,

@@ -30,14 +30,14 @@ class ClusterEnvironmentPostProcessorTests {
 	private final MockEnvironment environment = new MockEnvironment();
 
 	@Test
-	void jraftIsQuietUnlessTheUserHasSetItsLevel() {
+	void jraftLogLevelDefaultsToErrorAndCanBeOverridden() {
 		process();
 		assertThat(this.environment.getProperty(LEVEL)).isEqualTo("ERROR");
 		assertThat(this.environment.withProperty(LEVEL, "DEBUG").getProperty(LEVEL)).isEqualTo("DEBUG");
 	}
 
 	@Test
-	void disabledClusterChangesNothing() {
+	void propertySourcesAreUnchangedWhenTheClusterIsDisabled() {
 		this.environment.setProperty("submarine.cluster.enabled", "false");
 		ConfigurationPropertySources.attach(this.environment);
 		List<PropertySource<?>> sources = this.environment.getPropertySources().stream().toList();
@@ -47,8 +47,9 @@ class ClusterEnvironmentPostProcessorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "spring.aot.processing, true", "spring.context.exit, onRefresh" })
-	void stepOfABuildNeedsNothingOfProduction(String flag, String value) {
-		// Spring reads the flag once, and would end this JVM at each later refresh.
+	void aotProcessingAndTrainingRunsIgnoreTheServerListAndSecretFile(String flag, String value) {
+		// Spring reads the flag only once. Load the class before setting the flag, or a
+		// later context refresh would exit this JVM.
 		new DefaultLifecycleProcessor().isRunning();
 		this.application.setInitializers(List.of());
 		this.environment.withProperty("submarine.server.addr", "${SERVERS}")
@@ -67,7 +68,7 @@ class ClusterEnvironmentPostProcessorTests {
 	}
 
 	@Test
-	void bootFindsIt() {
+	void postProcessorIsRegisteredInSpringFactories() {
 		assertThat(SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(EnvironmentPostProcessor.class,
 					(type, name, ex) -> assertThat(name).doesNotStartWith("io.submarine.")))

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class ClusterOptionsTests {
 
 	@Test
-	void eventIsTriedFiveTimesWithPausesThatDouble() {
+	void defaultListenerBackOffAllowsFiveAttemptsWithDoublingDelays() {
 		BackOffExecution pauses = new ClusterOptions("submarine-server").listenerBackOff.start();
 		assertThat(LongStream.generate(pauses::nextBackOff).limit(5).boxed()).containsExactly(500L, 1000L, 2000L, 4000L,
 				BackOffExecution.STOP);

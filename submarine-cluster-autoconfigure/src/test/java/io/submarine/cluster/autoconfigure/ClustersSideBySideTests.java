@@ -21,7 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Applications that are in both clusters: what happens to one does not concern the other.
+ * Verifies that a failure of one cluster does not affect the other when an application
+ * belongs to both.
  */
 @Tag("server")
 class ClustersSideBySideTests {
@@ -35,7 +36,10 @@ class ClustersSideBySideTests {
 	@TempDir
 	private Path directory;
 
-	/** An application, server of the workbench cluster at one of its two addresses. */
+	/**
+	 * Returns an application that is a server of the workbench cluster at the given
+	 * address.
+	 */
 	private ApplicationContextRunner application(String workbench, String... properties) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withPropertyValues("submarine.server.addr=" + this.submarine,

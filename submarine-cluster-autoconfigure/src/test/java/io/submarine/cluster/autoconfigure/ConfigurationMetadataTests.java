@@ -27,13 +27,15 @@ import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What an editor shows a user of the properties, read from the generated file. */
+/**
+ * Tests the generated configuration metadata, which IDEs use to describe the properties.
+ */
 class ConfigurationMetadataTests {
 
 	private static final List<String> PREFIXES = List.of("submarine.", "workbench.", "management.health.submarine-",
 			"management.endpoint.cluster.", "management.endpoint.clusterbackup.", "management.info.submarine-");
 
-	/** Names that only the user knows. */
+	/** Properties whose values are chosen by the user, so that no hint is possible. */
 	private static final Pattern FREE_TEXT = Pattern
 		.compile("submarine\\.(interpreter|cluster\\.member)\\..+|.+\\.security\\..+");
 
@@ -52,7 +54,7 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
-	void everyPropertyIsOursAndDescribedInOneStyle() {
+	void everyPropertyHasAKnownPrefixAndAConsistentlyStyledDescription() {
 		assertThat(properties).hasSizeGreaterThan(25).allSatisfy((property) -> {
 			String name = property.get("name").asString();
 			assertThat(PREFIXES).anyMatch(name::startsWith);
@@ -69,11 +71,12 @@ class ConfigurationMetadataTests {
 	}
 
 	/**
-	 * With {@code -Ddocs.write} the page is written instead. Not from files that were
-	 * compiled one by one: those have metadata of a part of the properties.
+	 * With {@code -Ddocs.write}, this test regenerates the page. Run a full compilation
+	 * first, because an incremental compilation generates metadata for only some of the
+	 * properties.
 	 */
 	@Test
-	void pageOfAllPropertiesIsUpToDate() throws IOException {
+	void propertiesReferencePageMatchesTheConfigurationMetadata() throws IOException {
 		Path page = Path.of("../docs/properties.md");
 		String expected = PropertiesPage.of(properties);
 		if (System.getProperty("docs.write") != null) {
@@ -86,10 +89,11 @@ class ConfigurationMetadataTests {
 	}
 
 	/**
-	 * Editors know what numbers, durations, sizes, switches and enumerations look like.
+	 * Numbers, durations, sizes, booleans and enums do not need hints, because IDEs know
+	 * their formats.
 	 */
 	@Test
-	void textHasAHint() {
+	void stringAndPathPropertiesHaveIdeHintsUnlessTheyAreFreeText() {
 		assertThat(properties).filteredOn((property) -> property.get("type").asString().matches(".*(String|Path)>?"))
 			.extracting((property) -> property.get("name").asString())
 			.filteredOn((name) -> !FREE_TEXT.matcher(name).matches())
@@ -105,12 +109,12 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
-	void noPropertyIsThereTwice() {
+	void propertyNamesAreUnique() {
 		assertThat(properties.stream().map((property) -> property.get("name").asString())).doesNotHaveDuplicates();
 	}
 
 	@Test
-	void shownDefaultsAreThoseInForce() throws Exception {
+	void documentedDefaultsMatchTheActualDefaults() throws Exception {
 		ApplicationConversionService conversion = new ApplicationConversionService();
 		for (JsonNode property : properties) {
 			String name = property.get("name").asString();

@@ -104,7 +104,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void twoCopiesOnOneMachineFormAClusterWithoutConfiguredPortsOrDirectories(CapturedOutput log) {
+	void twoInstancesOnOneMachineFormAClusterWithoutConfiguredPortsOrDirectories(CapturedOutput log) {
 		// The host is set only to keep the test on the loopback interface.
 		ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory)
 			.withPropertyValues("submarine.cluster.self=127.0.0.1");
@@ -122,7 +122,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void restartAfterOverlappingReleasesUsesTheDirectoryWithTheLatestData() {
+	void restartAfterARollingUpdateUsesTheDirectoryWithTheLatestData() {
 		String shared = "submarine.cluster.data-dir=" + this.directory;
 		instance().withPropertyValues(shared).run((old) -> instance().withPropertyValues(shared).run((next) -> {
 			await().atMost(LIMIT).until(() -> node(next).view().servers().size() == 2);
@@ -139,7 +139,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void inMemoryDatabaseThatClosesFirstCausesNoError(CapturedOutput log) {
+	void noErrorIsLoggedWhenAnInMemoryDatabaseShutsDownBeforeTheCluster(CapturedOutput log) {
 		String memory = "jdbc:h2:mem:" + UUID.randomUUID();
 		instance().withPropertyValues("spring.datasource.url=" + memory).run((context) -> {
 			write(context);
@@ -149,7 +149,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void clientOnlyReadsAndFollowsATakeoverWithANewSecret(CapturedOutput log) {
+	void clientWithReadOnlyDatabaseAccessReconnectsToANewServerWithANewSecret(CapturedOutput log) {
 		instance().run(DatabaseModeApplicationTests::write);
 		client().withPropertyValues(user("reader", "SELECT")).run((client) -> {
 			for (int i = 0; i < 2; i++) {
@@ -165,7 +165,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void loginsSurviveAFinalBackupButNotATakeoverThatMayHaveLostALogout() {
+	void httpSessionsAreRestoredAfterAGracefulShutdownButNotAfterACrash() {
 		withSessions((sessions) -> {
 			Session session = sessions.createSession();
 			session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ann");
@@ -200,7 +200,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void startupAfterACrashWaitsForTheTakeoverAndContactsNoDeadInstance(CapturedOutput log) throws IOException {
+	void startupAfterACrashRestoresTheBackupWithoutContactingTheDeadInstance(CapturedOutput log) throws IOException {
 		instance().run((context) -> {
 			write(context);
 			runJob(context);
@@ -224,7 +224,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void leaseIsRenewedInTheConfiguredSchemaWhileThePoolIsExhausted() {
+	void databaseLeaseIsRenewedInTheConfiguredSchemaWhileTheConnectionPoolIsExhausted() {
 		this.admin.execute("CREATE SCHEMA shop");
 		instance()
 			.withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "spring.datasource.hikari.schema=shop")
@@ -239,7 +239,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void rotatedPasswordIsUsedWhenTheConnectionsFail() {
+	void serverReconnectsToTheDatabaseWithARotatedPassword() {
 		instance().run((context) -> assertThat(context).hasNotFailed());
 		instance().withPropertyValues(user("rotating", "ALL")).run((context) -> {
 			HikariDataSource pool = context.getBean(HikariDataSource.class);
@@ -263,7 +263,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void droppedTablesPauseTheClusterWithoutFloodingTheLogUntilTheyAreCreated(CapturedOutput log) {
+	void clusterPausesWithoutFloodingTheLogUntilDroppedTablesAreRecreated(CapturedOutput log) {
 		instance().run((context) -> {
 			write(context);
 			this.admin.execute("DROP TABLE submarine_cluster, submarine_instance, submarine_backup");
@@ -287,14 +287,14 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void flywayRunsBeforeTheTablesAreCreatedForAnEarlyBean() throws IOException {
+	void flywayRunsBeforeClusterTablesAreCreatedEvenIfABeanWritesInItsConstructor() throws IOException {
 		Files.writeString(this.directory.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
 		withFlyway().withBean(EarlyWriter.class).run(DatabaseModeApplicationTests::assertWritten);
 		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
 	}
 
 	@Test
-	void liquibaseRunsBeforeTheTablesAreCreatedForAnEarlyBean() {
+	void liquibaseRunsBeforeClusterTablesAreCreatedEvenIfABeanWritesInItsConstructor() {
 		withLiquibase().withBean(EarlyWriter.class).run(DatabaseModeApplicationTests::assertWritten);
 		assertThat(this.admin.queryForList("SELECT exectype FROM databasechangelog", String.class))
 			.containsOnly("EXECUTED");
@@ -316,7 +316,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void sharedDataSourceOutlivesTheFinalBackup(CapturedOutput log) {
+	void sharedDataSourceIsClosedOnlyAfterTheShutdownBackup(CapturedOutput log) {
 		instance().withBean(LateWriter.class)
 			.withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url))
 			.run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
@@ -328,7 +328,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void firstCallInATransactionDoesNotCommitThatTransaction() {
+	void firstClusterCallDoesNotCommitTheCallersJdbcTransaction() {
 		this.admin.execute("CREATE TABLE orders (id INT)");
 		instance().withBean(DataSource.class, () -> new TransactionAwareDataSourceProxy(this.admin.getDataSource()))
 			.withBean(TransactionalWriter.class)
@@ -348,7 +348,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void backupMovesTheDataToAnotherEnvironmentOnlyAtItsFirstBootstrap() {
+	void backupIsRestoredIntoAnotherEnvironmentOnlyAtTheFirstBootstrap() {
 		Path backup = this.directory.resolve("backup");
 		instance().run((context) -> {
 			write(context);

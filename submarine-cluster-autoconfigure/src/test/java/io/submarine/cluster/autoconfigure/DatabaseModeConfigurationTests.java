@@ -74,12 +74,12 @@ class DatabaseModeConfigurationTests {
 			submarine.cluster.security.ssl.bundle=cluster              | security.ssl.server-names
 			submarine.cluster.database.lease=3s                        | has no DataSource bean
 			""")
-	void invalidConfigurationIsExplained(String property, String message) {
+	void invalidConfigurationFailsStartupWithAnExplanation(String property, String message) {
 		assertFails(application().withPropertyValues(property), message);
 	}
 
 	@Test
-	void hostNamedDatabaseIsAServerList() {
+	void hostNamedDatabaseWithAPortIsParsedAsAServerAddress() {
 		assertThat(ServerAddresses.read(new MockEnvironment().withProperty("addr", "database:6060"), "addr"))
 			.containsExactly(new ServerAddress("database", 6060));
 	}
@@ -140,7 +140,7 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void severalDataSourcesNeedTheQualifier(CapturedOutput log) {
+	void multipleDataSourcesRequireTheClusterDataSourceQualifier(CapturedOutput log) {
 		ApplicationContextRunner application = application()
 			.withBean("one", DataSource.class, DatabaseModeConfigurationTests::h2)
 			.withBean("two", DataSource.class, DatabaseModeConfigurationTests::h2);
@@ -160,7 +160,7 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void routingDataSourceIsRejectedBehindAProxy() {
+	void routingDataSourceIsRejectedEvenBehindAProxy() {
 		assertFails(
 				application().withBean(DataSource.class,
 						() -> new LazyConnectionDataSourceProxy(new IsolationLevelDataSourceRouter())),
@@ -168,7 +168,7 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void isolatedClusterDoesNotUseTheDatabase() throws IOException {
+	void isolatedTestClusterCreatesNoDatabaseTables() throws IOException {
 		IsolatedCluster isolated = new IsolatedCluster();
 		DataSource dataSource = h2();
 		application().withBean(DataSource.class, () -> dataSource)
@@ -193,7 +193,7 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void bothClustersRunWithoutConfiguredPortsOrAWritableHomeDirectory() throws IOException {
+	void twoClustersInOneApplicationRunWithoutConfiguredPortsOrAWritableHomeDirectory() throws IOException {
 		application().withUserConfiguration(Qualified.class)
 			.withSystemProperties("user.home=" + Files.createFile(this.directory.resolve("file")))
 			.withPropertyValues("workbench.server.addr=database:shop", "submarine.cluster.self=127.0.0.1",

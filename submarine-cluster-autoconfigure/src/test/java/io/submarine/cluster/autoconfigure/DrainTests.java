@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/** A process that is taken out of service without being ended. */
+/** Tests draining, which takes an instance out of service without shutting it down. */
 @Tag("server")
 class DrainTests {
 
@@ -41,7 +41,7 @@ class DrainTests {
 	}
 
 	@Test
-	void drainedServerIsNoMemberGetsNoProcessesAndServesItsData() {
+	void drainedServerDeregistersAndStartsNoInterpretersButStillServesData() {
 		server().run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			InterpreterStarter starter = context.getBean(InterpreterStarter.class);
@@ -66,7 +66,7 @@ class DrainTests {
 	}
 
 	@Test
-	void drainEndsWithTheRun() {
+	void restartingTheContextClearsTheDrainedState() {
 		server().run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			awaitSelf(cluster);
@@ -80,7 +80,7 @@ class DrainTests {
 	}
 
 	@Test
-	void processThatDoesNotRegisterStaysOutWhenItIsPutIntoServiceAgain() {
+	void undrainDoesNotRegisterAMemberWhenRegistrationIsDisabled() {
 		server().withBean(ClusterCustomizer.class, () -> (options) -> options.setRegistered(false)).run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			cluster.drain(Duration.ofMillis(100));
@@ -91,7 +91,7 @@ class DrainTests {
 	}
 
 	@Test
-	void bothClustersOfAProcessAreDrainedEachForItself() {
+	void drainingTheWorkbenchClusterDoesNotDrainThePrimaryCluster() {
 		server()
 			.withPropertyValues("submarine.server.addr=127.0.0.1:" + FreePorts.next(),
 					"workbench.server.addr=127.0.0.1:" + FreePorts.next())

@@ -48,7 +48,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void publisherSaysWhoThisProcessIs() {
+	void publishedEventCarriesTheServerAddressAsItsOrigin() {
 		int port = FreePorts.next();
 		runner(port).withUserConfiguration(Application.class).run((context) -> {
 			assertThat(context).hasSingleBean(ClusterEventPublisher.class);
@@ -59,7 +59,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void eventsOfTheApplicationsPackagesAreReceived() {
+	void wildcardListenerReceivesScannedAndBuiltInEventTypes() {
 		runner().withUserConfiguration(Application.class, All.class).run((context) -> {
 			awaitMember(context);
 			ClusterEventPublisher publisher = context.getBean(ClusterEventPublisher.class);
@@ -83,7 +83,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void refusedTransactionStoresAndPublishesNothing() {
+	void rejectedTransactionStoresAndPublishesNothing() {
 		runner().withUserConfiguration(Application.class, All.class).run((context) -> {
 			awaitMember(context);
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
@@ -99,7 +99,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void nameOfTwoTypesFailsTheStart() {
+	void duplicateEventTypeNameFailsStartup() {
 		runner().withUserConfiguration(Conflicting.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -121,7 +121,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void processThatDoesNotRegisterStillHasAnOrigin() {
+	void eventCarriesItsOriginEvenWhenMemberRegistrationIsDisabled() {
 		int port = FreePorts.next();
 		runner(port).withUserConfiguration(Application.class)
 			.withBean(ClusterCustomizer.class, () -> (options) -> options.setRegistered(false))
@@ -130,7 +130,7 @@ class EventAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersBeans() {
+	void customEventPublisherBeanReplacesTheDefault() {
 		ClusterEventPublisher publisher = mock(ClusterEventPublisher.class);
 		runner().withUserConfiguration(Application.class)
 			.withBean(ClusterEventPublisher.class, () -> publisher)

@@ -34,7 +34,7 @@ class EventListenerAutoConfigurationTests {
 	Path directory;
 
 	@Test
-	void customizerSaysHowOftenAnEventIsTried() {
+	void customBackOffLimitsTheDeliveryAttemptsForAFailingListener() {
 		server(this.directory, FreePorts.next(), Failing.class)
 			.withBean(ClusterCustomizer.class, () -> (options) -> options.setListenerBackOff(new FixedBackOff(1, 1)))
 			.run((context) -> {
@@ -65,7 +65,7 @@ class EventListenerAutoConfigurationTests {
 	}
 
 	@Test
-	void invalidOptionFailsTheStart() {
+	void negativeListenerShutdownTimeoutFailsStartup() {
 		server(this.directory, FreePorts.next())
 			.withBean(ClusterCustomizer.class,
 					() -> (options) -> options.setListenerShutdownTimeout(Duration.ofSeconds(-1)))
@@ -76,7 +76,7 @@ class EventListenerAutoConfigurationTests {
 
 	@Test
 	@EnabledForJreRange(min = JRE.JAVA_21)
-	void virtualThreadsCallListenersWhereBootHasThemOn() {
+	void listenerRunsOnAVirtualThreadWhenVirtualThreadsAreEnabled() {
 		server(this.directory, FreePorts.next(), Virtual.class)
 			.withPropertyValues("spring.threads.virtual.enabled=true")
 			.run((context) -> {
@@ -98,7 +98,7 @@ class EventListenerAutoConfigurationTests {
 	}
 
 	@Test
-	void listenersListenWhereBeansAreLazy() {
+	void listenersStartEvenWithLazyInitialization() {
 		server(this.directory, FreePorts.next(), Listening.class)
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -109,7 +109,7 @@ class EventListenerAutoConfigurationTests {
 	}
 
 	@Test
-	void registryStartsAfterTheDirectoryAndExecutorsAndBeforeWebServers() {
+	void listenerRegistryStartsAfterTheClusterAndExecutorsAndBeforeWebServers() {
 		server(this.directory, FreePorts.next()).run((context) -> {
 			ClusterEventListeners registry = context.getBean(ClusterEventListeners.class);
 			assertThat(registry.getPhase()).isGreaterThan(ClusterLifecycle.FIRST)
@@ -121,7 +121,7 @@ class EventListenerAutoConfigurationTests {
 	}
 
 	@Test
-	void nothingIsThereWhereTheClusterIsSwitchedOff() {
+	void listenerRegistryIsNotCreatedWhenTheClusterIsDisabled() {
 		server(this.directory, FreePorts.next(), Listening.class).withPropertyValues("submarine.cluster.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(ClusterEventListeners.class));
 	}

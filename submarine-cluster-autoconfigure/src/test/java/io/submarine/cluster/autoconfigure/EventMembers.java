@@ -17,7 +17,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** Servers and clients that know {@link AnnotatedEvent}, for tests of their listeners. */
+/** Creates servers and clients for listener tests that use {@link AnnotatedEvent}. */
 final class EventMembers {
 
 	static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -43,7 +43,9 @@ final class EventMembers {
 		return Awaitility.await().atMost(TIMEOUT);
 	}
 
-	/** Publishes an event, and receives it as it was sent. */
+	/**
+	 * Publishes an event, and returns the received event with its serialized payload.
+	 */
 	static ClusterEvent<byte[]> publish(ApplicationContext context, Object event) {
 		ClusterEventPublisher events = context.getBean(ClusterEventPublisher.class);
 		List<ClusterEvent<byte[]>> seen = new CopyOnWriteArrayList<>();

@@ -25,7 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** A process is given the address of a cluster that is not its own. */
+/**
+ * Tests instances that are mistakenly configured with the address of another cluster.
+ */
 @Tag("server")
 class ForeignClusterTests {
 
@@ -35,12 +37,13 @@ class ForeignClusterTests {
 	private Path directory;
 
 	@Test
-	void processOfAServerThatDoesNotJoinUsesNoDataOfTheOthers() {
+	void serverWhoseListOverlapsAnotherClusterCannotReadOrWriteThatClustersData() {
 		server(0, "01").run((first) -> server(1, "01").run((production) -> {
 			ClusterMetadataOperations real = production.getBean(ClusterMetadataOperations.class);
 			real.put("customer", "real");
 
-			// A client takes any data set that it has found for three seconds.
+			// The timeout exceeds the three seconds after which a client accepts any data
+			// set that it has found.
 			server(2, "123").withPropertyValues("submarine.cluster.operation-timeout=5s").run((context) -> {
 				Cluster staging = context.getBean(Cluster.class);
 				awaitReason(staging, "does not join that cluster");
@@ -56,7 +59,7 @@ class ForeignClusterTests {
 	}
 
 	@Test
-	void serversAndClientsOfAnotherEnvironmentAreRejectedAndSayWhy() {
+	void serversAndClientsOfAnotherEnvironmentAreRejectedAndReportTheReason() {
 		String reason = "belongs to environment 'production', but the caller belongs to environment 'staging'";
 		server(0, "0").withPropertyValues("submarine.cluster.environment=production").run((production) -> {
 			server(1, "012").withPropertyValues("submarine.cluster.environment=staging")
@@ -71,7 +74,7 @@ class ForeignClusterTests {
 	}
 
 	@Test
-	void serverWithAnotherSecretSaysSo() {
+	void serverWithADifferentSecretReportsRejectedConnections() {
 		String secret = "submarine.cluster.security.secret=0123456789abcdeffedcba9876543210";
 		server(0, "01").withPropertyValues(secret)
 			.run((first) -> server(1, "01").withPropertyValues(secret + "g")
@@ -80,12 +83,12 @@ class ForeignClusterTests {
 	}
 
 	/**
-	 * The second process has the address of the first, but the others do not reach it
-	 * there.
+	 * The duplicate advertises the address of a running server, but connections to that
+	 * address still reach the original.
 	 */
 	@Test
 	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
-	void doubleOfAServerDoesNotTakeItsRegistration() {
+	void serverWithADuplicateAddressDoesNotOverwriteTheOriginalsRegistration() {
 		server(0, "01").run((first) -> server(1, "01").run((blue) -> {
 			ClusterMetadataOperations metadata = blue.getBean(ClusterMetadataOperations.class);
 			String key = "_cluster/servers/" + this.addresses.get(1);

@@ -20,7 +20,10 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What {@code spring.main.lazy-initialization} makes of a process: the same. */
+/**
+ * Verifies that an instance behaves the same with {@code spring.main.lazy-initialization}
+ * enabled.
+ */
 @Tag("server")
 class LazyInitializationTests {
 
@@ -30,7 +33,7 @@ class LazyInitializationTests {
 	Path directory;
 
 	@Test
-	void processJoinsItsClusterThoughNobodyHasAskedForABean() {
+	void instanceJoinsTheClusterEvenIfNoClusterBeanIsRequested() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withPropertyValues("submarine.cluster.data-dir=" + this.directory)
 			.withInitializer(

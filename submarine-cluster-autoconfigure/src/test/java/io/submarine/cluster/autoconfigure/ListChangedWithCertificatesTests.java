@@ -59,7 +59,7 @@ class ListChangedWithCertificatesTests {
 	}
 
 	@Test
-	void serverIsAcceptedFromItsAdditionUntilItsRemoval() throws IOException {
+	void certificateGrantsServerAccessOnlyWhileItsHostIsAClusterServer() throws IOException {
 		for (int server = 0; server < 3; server++) {
 			start(server, 3);
 		}
@@ -82,7 +82,7 @@ class ListChangedWithCertificatesTests {
 		});
 		assertWorks(2);
 
-		// These need a leader that is not on their list.
+		// These two servers must accept a leader that is not in their server list.
 		restart(0, 3);
 		restart(1, 3);
 		assertWorks(1);

@@ -28,7 +28,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Listeners of servers and clients in one process, through the beans an application has.
+ * Tests event listeners through the public beans, with servers and clients in one JVM.
  */
 @Tag("server")
 class ListeningMembersTests {
@@ -59,7 +59,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void annotatedMethodsGetWhatIsPublished() {
+	void annotatedListenerReceivesPublishedEventsInOrder() {
 		server(this.directory, FreePorts.next(), PublishedTexts.class).run((context) -> {
 			awaitMember(context);
 			publish(context, "a", "b").awaitSeen("a", "b");
@@ -67,13 +67,14 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void restartedServerGoesOnWhereItWasAndReplaysNothing() {
+	void listenerReceivesMissedEventsButNoDuplicatesAfterAServerRestart() {
 		int port = FreePorts.next();
 		server(this.directory, port, PublishedTexts.class).run((context) -> {
 			awaitMember(context);
 			publish(context, "a", "b").awaitSeen("a", "b");
 		});
-		// Away, and something happens: another application on the same data.
+		// While the listener is down, another application with the same data directory
+		// publishes an event.
 		server(this.directory, port)
 			.run((context) -> context.getBean(ClusterEventPublisher.class).publish(new AnnotatedEvent("while away")));
 		server(this.directory, port, PublishedTexts.class).run((context) -> {
@@ -84,7 +85,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void contextThatIsStoppedAndStartedGoesOn() {
+	void listenerResumesAfterTheContextIsStoppedAndRestarted() {
 		server(this.directory, FreePorts.next(), PublishedTexts.class).run((context) -> {
 			awaitMember(context);
 			publish(context, "a").awaitSeen("a");
@@ -95,7 +96,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void contextsThatCloseLeaveNoThread() {
+	void closingTheContextStopsItsListenerThreads() {
 		for (int i = 0; i < 2; i++) {
 			server(this.directory, FreePorts.next(), PublishedTexts.class).run((context) -> {
 				awaitMember(context);
@@ -110,7 +111,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void memberThatIsSeenGetsWhatIsSentToIt() {
+	void memberReceivesAnEventSentImmediatelyAfterItsRegistration() {
 		int port = FreePorts.next();
 		server(this.directory, port).run((server) -> {
 			ClusterMembers members = server.getBean(ClusterMembers.class);
@@ -126,7 +127,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void membersAndTheStatusAreApplicationEvents() {
+	void memberAndStatusChangesArePublishedAsApplicationEvents() {
 		int port = FreePorts.next();
 		server(this.directory, port, Seen.class).run((server) -> {
 			awaitMember(server);
@@ -158,7 +159,7 @@ class ListeningMembersTests {
 	}
 
 	@Test
-	void listenersOfBothClustersHearTheirOwn() {
+	void listenerReceivesOnlyTheEventsOfItsOwnCluster() {
 		server(this.directory, FreePorts.next(), BothClusters.class)
 			.withPropertyValues("workbench.server.addr=127.0.0.1:" + FreePorts.next())
 			.run((context) -> {

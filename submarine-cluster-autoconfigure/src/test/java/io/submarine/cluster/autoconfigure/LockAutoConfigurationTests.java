@@ -42,7 +42,7 @@ class LockAutoConfigurationTests {
 	final Instances instances = new Instances();
 
 	@Test
-	void locksWorkInConstructorsAndDestroyMethodsButWaitsEndBefore() {
+	void shutdownAbortsPendingAcquisitionsButKeepsHeldLocksDuringBeanDestruction() {
 		ConfigurableApplicationContext context = this.instances.start(EarlyAndLate.class);
 		EarlyAndLate bean = context.getBean(EarlyAndLate.class);
 		await().until(() -> bean.worker.getState() == Thread.State.TIMED_WAITING);
@@ -52,7 +52,7 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void interpreterThatWasStartedUnderALockJoinsAgainAfterADrain() {
+	void undrainedInterpreterRegistersAgainAfterItsStartupLockWasReleased() {
 		Cluster server = this.instances.start().getBean(Cluster.class);
 		Cluster interpreter;
 		try (ClusterLock lock = server.locks().acquire("interpreter/client-1")) {
@@ -69,7 +69,7 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void leadershipMovesAtADrainAndAtAStop() {
+	void electionLeadershipMovesWhenTheLeaderIsDrainedOrShutDown() {
 		ConfigurableApplicationContext server = candidate(true);
 		ConfigurableApplicationContext client = candidate(false);
 		Imports ofClient = client.getBean(Imports.class);
@@ -84,7 +84,7 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void contextThatIsStartedAgainIsACandidateAgain() {
+	void restartedContextRejoinsTheLeaderElection() {
 		ConfigurableApplicationContext context = candidate(true);
 		context.stop();
 		assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
@@ -94,13 +94,13 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void lazyApplicationIsACandidateAndResignsWhenItsListenerThrows() {
+	void lazilyInitializedApplicationIsElectedAndResignsWhenItsListenerThrows() {
 		FailsOnce listener = this.instances.start(FailsOnce.class).getBean(FailsOnce.class);
 		await().until(() -> listener.leading.equals(List.of(true, false, true)));
 	}
 
 	@Test
-	void callWithoutAQuorumSaysSo() {
+	void acquiringALockFailsWithNoQuorumWhenTheServerIsDown() {
 		ConfigurableApplicationContext server = this.instances.start();
 		ClusterLocks locks = this.instances.start(Object.class, "submarine.cluster.operation-timeout=500ms")
 			.getBean(ClusterLocks.class);
@@ -111,7 +111,7 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void operatorsSeeWhoHoldsAndWhoWaits() {
+	void endpointAndMetricsReportHeldLocksAndWaiters() {
 		ClusterInstance server = candidate(true).getBean(ClusterInstance.class);
 		Cluster client = candidate(false).getBean(Cluster.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();

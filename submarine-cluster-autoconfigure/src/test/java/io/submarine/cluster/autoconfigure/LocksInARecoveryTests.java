@@ -21,7 +21,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A recovery frees all locks, also those whose holders cannot be told. */
+/** A recovery releases all locks, including locks whose holders cannot be notified. */
 @Tag("server")
 class LocksInARecoveryTests {
 
@@ -33,7 +33,7 @@ class LocksInARecoveryTests {
 	private Path directory;
 
 	@Test
-	void recoveryWaitsUntilTheHolderNoLongerTrustsItsLock() {
+	void recoveryCompletesOnlyAfterTheHolderConsidersItsLockLost() {
 		server(this.survivor).run((first) -> server(this.lost).run((second) -> {
 			Cluster holder = second.getBean(Cluster.class);
 			Instances.await().until(() -> holder.view().status() == ClusterStatus.AVAILABLE);

@@ -75,7 +75,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void serverIsAMemberUnderItsAddress() {
+	void serverRegistersWithItsAddressAsMemberId() {
 		int port = FreePorts.next();
 		server(port).withBean(ClusterMemberCustomizer.class, () -> (attributes) -> attributes.put("zone", "a"))
 			.withPropertyValues("local.server.port=8081")
@@ -101,7 +101,7 @@ class MemberAutoConfigurationTests {
 			https://127.0.0.1:8081/note | server.ssl.bundle=web, server.servlet.context-path=/note
 			http://127.0.0.1:8081/note  | server.ssl.enabled=false, spring.webflux.base-path=/note/
 			""")
-	void memberSaysWhereItsWebServerAnswers(URI uri, String properties) {
+	void memberUriIsDerivedFromTheWebServerProperties(URI uri, String properties) {
 		int port = FreePorts.next();
 		String[] web = (properties + ",local.server.port=8081").split(", *");
 		server(port).withPropertyValues(web).run((server) -> {
@@ -116,7 +116,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void clientIsAMemberUnderItsGroupAndLeavesWhenItStops() {
+	void clientRegistersWithItsGroupIdAndDeregistersOnShutdown() {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
 			ClusterMembers directory = server.getBean(ClusterMembers.class);
@@ -132,7 +132,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void clientWithoutAGroupHasANameOfItsOwn() {
+	void clientWithoutAGroupIdGetsAGeneratedMemberId() {
 		int port = FreePorts.next();
 		server(port).run((server) -> client(port, "spring.application.name=tool").run((client) -> {
 			ClusterMember self = awaitSelf(client);
@@ -141,9 +141,12 @@ class MemberAutoConfigurationTests {
 		}));
 	}
 
-	/** As two containers with the host's network are: each is process 1 there. */
+	/**
+	 * This happens with two containers that use the host network, because both have
+	 * process ID 1.
+	 */
 	@Test
-	void clientsOfOneApplicationHostAndProcessIdAreTwoMembers() {
+	void clientsWithTheSameApplicationHostAndProcessIdGetDistinctMemberIds() {
 		int port = FreePorts.next();
 		server(port).run((server) -> client(port).run((first) -> {
 			String id = awaitSelf(first).id();
@@ -159,7 +162,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void processMayStopAndStartAgain() {
+	void restartedContextRegistersWithAHigherIncarnationNumber() {
 		server(FreePorts.next()).run((context) -> {
 			long first = awaitSelf(context).incarnation();
 			context.stop();
@@ -172,7 +175,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void registersAfterTheWebServerAndLeavesBeforeIt() {
+	void memberRegistrationRunsInTheLastLifecyclePhaseAndIsNotPauseable() {
 		server(FreePorts.next()).run((context) -> {
 			SmartLifecycle registration = context.getBean("submarine.clusterRegistration", SmartLifecycle.class);
 			assertThat(registration.getPhase()).isEqualTo(SmartLifecycle.DEFAULT_PHASE);
@@ -181,7 +184,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void processDoesNotRegisterWhereThatIsSwitchedOff() {
+	void instanceIsNotAMemberWhenRegistrationIsDisabled() {
 		server(FreePorts.next()).withBean(ClusterCustomizer.class, () -> (options) -> options.setRegistered(false))
 			.run((context) -> {
 				Cluster cluster = context.getBean(Cluster.class);
@@ -192,7 +195,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void groupIdThatCannotBeAnIdFails() {
+	void invalidGroupIdFailsStartup() {
 		client(FreePorts.next(), "submarine.interpreter.group-id=a//b")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
@@ -201,7 +204,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void listenersGetEveryMemberThoughOthersThrow(CapturedOutput log) {
+	void listenerReceivesAllMemberEventsEvenIfAnotherListenerThrows(CapturedOutput log) {
 		int port = FreePorts.next();
 		server(port).withBean(Throwing.class).withBean(Recording.class).run((server) -> {
 			awaitSelf(server);
@@ -242,7 +245,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void processStartedUnderALockJoinsAndASecondOneEnds() {
+	void interpreterRegistersWithItsFencingTokenAndADuplicateShutsDown() {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
 			awaitSelf(server);
@@ -269,7 +272,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void bothClustersHaveTheirOwnMembers() {
+	void primaryAndWorkbenchClustersHaveSeparateMemberLists() {
 		int submarine = FreePorts.next();
 		int workbench = FreePorts.next();
 		server(submarine).withPropertyValues("workbench.server.addr=127.0.0.1:" + workbench).run((context) -> {
@@ -298,7 +301,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersStarter() {
+	void customInterpreterStarterBeanReplacesTheDefault() {
 		InterpreterStarter starter = mock(InterpreterStarter.class);
 		server(FreePorts.next()).withBean(InterpreterStarter.class, () -> starter)
 			.run((context) -> assertThat(context.getBean(InterpreterStarter.class)).isSameAs(starter));

@@ -17,14 +17,15 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A port that others can reach, and whose user says that nobody has to prove anything.
+ * Tests a port that is reachable from other machines while authentication is explicitly
+ * disabled.
  */
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class OpenPortTests {
 
 	@Test
-	void serverStartsWithOneWarning(CapturedOutput log, @TempDir Path directory) {
+	void serverLogsOneWarningWhenItsPortIsExposedWithAuthenticationDisabled(CapturedOutput log, @TempDir Path directory) {
 		int port = FreePorts.next();
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withPropertyValues("submarine.cluster.data-dir=" + directory, "submarine.server.addr=127.0.0.1:" + port,

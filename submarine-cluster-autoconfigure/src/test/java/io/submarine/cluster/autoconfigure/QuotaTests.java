@@ -39,7 +39,7 @@ class QuotaTests {
 	private Path home;
 
 	@Test
-	void sessionsAreHiddenFromOperatorsAndBackups() {
+	void httpSessionsAreExcludedFromEntryListingsAndBackups() {
 		server("a").run((context) -> {
 			logIn(context);
 			for (String prefix : List.of("", "_cluster/", "_cluster/transient", Keys.TRANSIENT, KEY)) {
@@ -56,7 +56,7 @@ class QuotaTests {
 	}
 
 	@Test
-	void sessionsSurviveAnAddressChangeButNotARestore() {
+	void httpSessionsSurviveAServerAddressChangeButNotARestore() {
 		server("a").run(QuotaTests::logIn);
 		server("a").run((context) -> assertThat(sessions(context)).hasSize(1));
 		server("b").withPropertyValues("submarine.cluster.restore-from=" + this.home.resolve("a/submarine-server"))

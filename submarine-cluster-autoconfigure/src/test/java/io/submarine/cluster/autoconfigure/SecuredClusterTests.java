@@ -40,7 +40,7 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-/** Three servers and clients that prove to each other who they are. */
+/** Tests mutual authentication between three servers and their clients. */
 @Tag("server")
 class SecuredClusterTests {
 
@@ -62,7 +62,7 @@ class SecuredClusterTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void whoLacksTheSecretIsToldSoOnceAndChangesNothing(CapturedOutput log) {
+	void clientWithTheWrongSecretCannotWriteAndLogsOneWarning(CapturedOutput log) {
 		List<ConfigurableApplicationContext> servers = servers(OLD);
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> client(NEW).put("a", "1"));
 		assertThat(log.getAll())
@@ -89,7 +89,7 @@ class SecuredClusterTests {
 	}
 
 	@Test
-	void startThatWaitsForAQuorumEndsOnceAllServersHaveRefused() {
+	void awaitQuorumFailsEarlyWhenAllServersRejectTheSecret() {
 		servers(OLD);
 		assertThatException().isThrownBy(
 				() -> start(new String[] { NEW }, "submarine.cluster.role=client", "submarine.cluster.await-quorum=1h"))
@@ -102,7 +102,7 @@ class SecuredClusterTests {
 	}
 
 	@Test
-	void secretsChangeUnderLoadAndNoWriteFails() throws Exception {
+	void noWriteFailsWhileTheSecretIsRotated() throws Exception {
 		Path file = Files.writeString(this.directory.resolve("secrets"), "the-old-secret-of-the-test-cluster\n");
 		String property = "submarine.cluster.security.secret-file=" + file;
 		servers(property);
@@ -117,7 +117,7 @@ class SecuredClusterTests {
 	}
 
 	@Test
-	void certificatesAndTheirAuthorityChangeUnderLoadAndNoWriteFails() throws Exception {
+	void noWriteFailsWhileCertificatesAndTheirAuthorityAreRotated() throws Exception {
 		Certificates old = new Certificates();
 		Certificates next = new Certificates();
 		Path server = this.directory.resolve("server");
@@ -142,7 +142,7 @@ class SecuredClusterTests {
 		return Awaitility.await().atMost(Duration.ofSeconds(60));
 	}
 
-	/** Whether a new client is served. */
+	/** Returns whether a new client with the given properties can write. */
 	private boolean isServed(String... properties) {
 		try {
 			client(properties).put("new", "here");
@@ -157,8 +157,8 @@ class SecuredClusterTests {
 	}
 
 	/**
-	 * Does not write: if only the leader rejects a client, a write waits for its whole
-	 * timeout.
+	 * Returns whether all servers reject a new client. This check avoids writing, because
+	 * a write waits for its whole timeout if only the leader rejects the client.
 	 */
 	private boolean isRejectedByAll(String... properties) {
 		try {
@@ -197,7 +197,7 @@ class SecuredClusterTests {
 		return context;
 	}
 
-	/** Writes one value after the other. */
+	/** Writes continuously on a background thread and records failures. */
 	private static final class Load implements AutoCloseable {
 
 		private static final long PAUSE_NANOS = 1_000_000;

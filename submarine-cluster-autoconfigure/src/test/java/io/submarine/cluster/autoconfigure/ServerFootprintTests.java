@@ -17,7 +17,10 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which classes a new process loads as a cluster of its own, and when. */
+/**
+ * Verifies which classes a single-instance cluster loads in a new JVM, and in which
+ * order.
+ */
 @Tag("server")
 class ServerFootprintTests {
 
@@ -49,18 +52,18 @@ class ServerFootprintTests {
 	}
 
 	@Test
-	void librariesAreLoadedBeforeTheClusterIsCreated() {
+	void jraftAndGrpcClassesArePreloadedBeforeTheClusterIsCreated() {
 		assertThat(loaded.subList(0, loaded.indexOf(EngineSettings.class.getName())))
 			.contains("com.alipay.sofa.jraft.core.NodeImpl", "io.grpc.netty.NettyServerBuilder");
 	}
 
 	@Test
-	void clientReachesItsServerWithoutAConnection() {
+	void singleInstanceClusterCreatesNoNettyClientChannel() {
 		assertThat(loaded.stream().filter((name) -> name.equals("io.grpc.netty.NettyChannelBuilder"))).isEmpty();
 	}
 
 	@Test
-	void messagesAreNotReadByReflection() {
+	void protobufReflectionAccessorsAreNotLoaded() {
 		assertThat(loaded.stream().filter((name) -> name.endsWith("$SingularFieldAccessor"))).isEmpty();
 	}
 

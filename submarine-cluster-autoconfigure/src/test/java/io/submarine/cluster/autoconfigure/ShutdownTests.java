@@ -35,7 +35,7 @@ class ShutdownTests {
 	Path directory;
 
 	@Test
-	void memberObeysWhereThatIsAllowedAndItAloneIsAsked(CapturedOutput log) {
+	void memberShutsDownOnlyIfRemoteShutdownIsAllowedAndTheRequestIsAddressedToIt(CapturedOutput log) {
 		int port = FreePorts.next();
 		server(this.directory, port).run((server) -> {
 			ClusterEventPublisher publisher = server.getBean(ClusterEventPublisher.class);
@@ -81,7 +81,7 @@ class ShutdownTests {
 	}
 
 	@Test
-	void shutdownClosesTheApplicationAndEndsTheProcess() {
+	void shutdownRequestClosesTheContextAndExitsWithCodeZero() {
 		int port = FreePorts.next();
 		List<Integer> codes = new CopyOnWriteArrayList<>();
 		server(this.directory, port).run((server) -> {

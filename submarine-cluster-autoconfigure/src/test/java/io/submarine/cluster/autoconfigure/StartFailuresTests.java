@@ -38,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.mock;
 
-/** What a user reads when the application does not start. */
+/** Tests the failure analysis that a user sees when the application fails to start. */
 @Tag("server")
 class StartFailuresTests {
 
@@ -50,7 +50,7 @@ class StartFailuresTests {
 	Path directory;
 
 	@Test
-	void noAddressIsLocal() {
+	void reportsThatNoListedAddressIsLocalWhenTheRoleIsServer() {
 		FailureAnalysis analysis = fail("submarine.server.addr=233.252.0.1", "submarine.cluster.role=server");
 		assertThat(analysis.getDescription())
 			.contains("submarine.cluster.role", "'server'", "233.252.0.1:6060")
@@ -59,7 +59,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void malformedAddress() {
+	void reportsAMalformedServerAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2:sixty");
 		assertThat(analysis.getDescription()).contains("submarine.server.addr", "invalid", "'10.0.0.2:sixty'");
 		assertThat(analysis.getAction())
@@ -67,7 +67,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void duplicateAddress() {
+	void reportsADuplicateServerAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2, 10.0.0.1:6060");
 		assertThat(analysis.getDescription()).isEqualTo(
 				"submarine.server.addr lists the address 10.0.0.1:6060 twice: '10.0.0.1, 10.0.0.2, 10.0.0.1:6060'.");
@@ -75,13 +75,13 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void malformedAddressOfTheWorkbenchCluster() {
+	void reportsAMalformedWorkbenchServerAddress() {
 		assertThat(fail("workbench.server.addr=[fd00::1").getDescription())
 			.contains("workbench.server.addr", "invalid", "'[fd00::1'");
 	}
 
 	@Test
-	void clusterBeanThatIsWrapped() {
+	void reportsThatABeanPostProcessorWrappedTheClusterBean() {
 		BeanPostProcessor wrapper = new BeanPostProcessor() {
 			@Override
 			public Object postProcessAfterInitialization(Object bean, String name) {
@@ -96,7 +96,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void portInUse() throws IOException {
+	void reportsThatTheClusterPortIsInUse() throws IOException {
 		try (ServerSocket other = new ServerSocket(this.port, 1, InetAddress.getLoopbackAddress())) {
 			assertThat(other.isBound()).isTrue();
 			FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
@@ -107,7 +107,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void dataDirectoryOfAnotherServer() {
+	void reportsThatAnotherServerIsUsingTheDataDirectory() {
 		runner("submarine.server.addr=" + this.self).run((running) -> {
 			assertThat(running).hasNotFailed();
 			FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:" + FreePorts.next());
@@ -119,7 +119,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void dataDirectoryOfARunningServerInALargerClusterIsReportedInsteadOfItsPort() {
+	void reportsThatAServerOfAMultiServerClusterIsUsingTheDataDirectory() {
 		runner("submarine.server.addr=%s,127.0.0.1:%s".formatted(this.self, FreePorts.next()),
 				"submarine.cluster.self=" + this.self)
 			.run((running) -> assertThat(fail("submarine.server.addr=127.0.0.1:" + FreePorts.next()).getDescription())
@@ -127,7 +127,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void singleServerWithANewAddressAndNewServersAtOnce() {
+	void singleServerCannotChangeItsAddressAndAddServersInOneRestart() {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
 		String moved = "127.0.0.1:" + FreePorts.next();
 		FailureAnalysis analysis = fail("submarine.server.addr=" + moved + ", 127.0.0.1:" + FreePorts.next(),
@@ -137,7 +137,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void directoryOfAnotherAddress() {
+	void reportsThatTheDataDirectoryBelongsToADifferentServerAddress() {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
 		String other = "127.0.0.1:" + FreePorts.next();
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self + "," + other,
@@ -147,7 +147,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void damagedFile() throws IOException {
+	void reportsACorruptRaftMetadataFile() throws IOException {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
 		Path file = this.directory.resolve("submarine-server/meta/raft_meta");
 		Files.writeString(file, Files.readString(file).replace("term=", "term=9"));
@@ -157,7 +157,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void valueThatIsTooLarge() {
+	void reportsThatMaxValueSizeIsSetTooHigh() {
 		FailureAnalysis analysis = fail("submarine.cluster.metadata.max-value-size=2MB");
 		assertThat(analysis.getDescription()).startsWith(
 				"The configuration of cluster submarine-server is invalid: submarine.cluster.metadata.max-value-size is ");
@@ -165,7 +165,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void portOpenToEverybody() {
+	void reportsThatThePortWouldBeExposedWithoutAuthentication() {
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self, "submarine.cluster.bind-address=0.0.0.0");
 		assertThat(analysis.getDescription()).isEqualTo(
 				"Cluster submarine-server cannot start because its port would be reachable from other machines, but no authentication is configured. Anyone who can connect to 0.0.0.0:"
@@ -175,7 +175,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void secretThatCouldBeGuessed() {
+	void reportsThatTheSecretIsTooShort() {
 		FailureAnalysis analysis = fail("submarine.cluster.security.secret=swordfish");
 		assertThat(analysis.getDescription())
 			.isEqualTo("Cannot set up shared-secret authentication for cluster submarine-server. Cause: The value of "
@@ -184,7 +184,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void missingSecret() {
+	void reportsAMissingSecretOrSecretFile() {
 		assertThat(fail("submarine.cluster.security.mode=secret").getDescription())
 			.endsWith("0 secrets are configured, but between 1 and 8 are required.");
 		assertThat(fail("submarine.cluster.security.secret-file=" + this.directory.resolve("none")).getDescription())
@@ -192,7 +192,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void dataDirectoryThatIsAFile() throws IOException {
+	void reportsAnUnusableDataDirectoryWhenItsPathIsAFile() throws IOException {
 		Path file = Files.createFile(this.directory.resolve("submarine-server"));
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
 		assertThat(analysis.getDescription())
@@ -201,7 +201,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void noLeaderInTime() {
+	void reportsTheUnreachableServersWhenAwaitQuorumTimesOut() {
 		FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3",
 				"submarine.cluster.role=client", "submarine.cluster.await-quorum=100ms");
 		assertThat(analysis.getDescription()).contains("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
@@ -226,14 +226,14 @@ class StartFailuresTests {
 					submarine.server.address=a | The property submarine.server.address does not exist | If you meant submarine.server.addr
 					submarine.cluster.metadata.max-leases=0 | The configuration of cluster submarine-server is invalid: | Correct the property
 					""")
-	void propertyThatMakesNoSense(String property, String description, String action) {
+	void reportsAnInvalidPropertyWithACorrectiveAction(String property, String description, String action) {
 		FailureAnalysis analysis = fail(property);
 		assertThat(analysis.getDescription()).startsWith(description);
 		assertThat(analysis.getAction()).startsWith(action);
 	}
 
 	@Test
-	void dataOfAnotherEnvironment() throws IOException {
+	void dataOfAnotherEnvironmentIsRejectedUntilTheEnvironmentFileIsDeleted() throws IOException {
 		String list = "submarine.server.addr=" + this.self;
 		runner(list).run((context) -> context.getBean(Cluster.class).metadata().put("a", "kept"));
 		runner(list, "submarine.cluster.environment=production").run((context) -> assertThat(context).hasNotFailed());
@@ -252,7 +252,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void refusalOfTheWorkbenchClusterNamesItsProperties() throws IOException {
+	void workbenchClusterFailureRefersOnlyToWorkbenchProperties() throws IOException {
 		try (ServerSocket other = new ServerSocket(this.port, 1, InetAddress.getLoopbackAddress())) {
 			assertThat(other.isBound()).isTrue();
 
@@ -274,7 +274,7 @@ class StartFailuresTests {
 	@ParameterizedTest
 	@MethodSource("uses")
 	@ExtendWith(OutputCaptureExtension.class)
-	void serverThatABeanStartsEarly(Consumer<Cluster> use, CapturedOutput log) throws IOException {
+	void reportsTheServerStartupFailureWhenABeanCallsTheClusterDuringInitialization(Consumer<Cluster> use, CapturedOutput log) throws IOException {
 		Files.createFile(this.directory.resolve("submarine-server"));
 
 		FailureAnalysis analysis = fail(using(use, "submarine.server.addr=" + this.self));
@@ -284,7 +284,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void beanThatUsesAClusterWithoutALeader() {
+	void reportsWhichBeanCalledALeaderlessClusterDuringInitialization() {
 		FailureAnalysis analysis = fail(using((cluster) -> cluster.metadata().put("a", "b"),
 				"submarine.server.addr=127.0.0.1:1", "submarine.cluster.role=client",
 				"submarine.cluster.operation-timeout=100ms", "submarine.cluster.startup-timeout=0"));
@@ -295,7 +295,7 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void callOfARunnerThatFindsNoLeaderIsAnalyzed() {
+	void reportsANoQuorumFailureThatOccursOutsideBeanCreation() {
 		FailureAnalysis analysis = analyze(
 				new NotAppliedException(NotAppliedException.Reason.NO_QUORUM, "no leader", null));
 		assertThat(analysis.getDescription())
@@ -330,11 +330,12 @@ class StartFailuresTests {
 			.withPropertyValues(properties);
 	}
 
-	/** Asks ours among the analyzers that Boot would ask. */
+	/** Runs the failure analyzers that this library registers with Spring Boot. */
 	private static FailureAnalysis analyze(Throwable failure) {
 		List<FailureAnalyzer> analyzers = SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(FailureAnalyzer.class, (type, name, ex) -> {
-				// Needs a bean factory: not ours.
+				// Skip analyzers that need a bean factory, because they do not belong to
+				// this library.
 			});
 		return analyzers.stream()
 			.filter((analyzer) -> analyzer.getClass().getName().startsWith("io.submarine."))

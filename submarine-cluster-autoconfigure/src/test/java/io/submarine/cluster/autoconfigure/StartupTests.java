@@ -59,7 +59,7 @@ class StartupTests {
 	private Path directory;
 
 	@Test
-	void serverJoinsWhileABeanThatDoesNotUseTheClusterIsStillBeingCreated() {
+	void serverOpensItsPortWhileUnrelatedBeansAreStillBeingCreated() {
 		withBean(server(this.self), (context) -> await().ignoreExceptions().until(() -> {
 			new Socket(InetAddress.getLoopbackAddress(), this.port).close();
 			return true;
@@ -76,7 +76,7 @@ class StartupTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.context.checkpoint", "spring.context.exit" })
-	void nothingIsStartedBeforeACheckpointOrAnExitOnRefresh(String flag) {
+	void clusterDoesNotStartEarlyWhenCheckpointOrExitOnRefreshIsEnabled(String flag) {
 		// Spring reads the flags only once. Make it do so now, or it would end this JVM.
 		new DefaultLifecycleProcessor().isRunning();
 		SpringProperties.setProperty(flag, "onRefresh");
@@ -143,7 +143,7 @@ class StartupTests {
 	}
 
 	@Test
-	void callsWithAnExplicitTimeoutAndCallsAfterStartupDoNotWait() {
+	void startupTimeoutDoesNotApplyToCallsWithAnExplicitTimeoutOrAfterStartup() {
 		ApplicationContextRunner client = runner("submarine.server.addr=" + this.self, "submarine.cluster.role=client",
 				"submarine.cluster.operation-timeout=10ms", "submarine.cluster.startup-timeout=1h");
 		withBean(client,
@@ -195,7 +195,7 @@ class StartupTests {
 	}
 
 	@Test
-	void serverListensOnAnotherPortThanTheListedOne() throws Exception {
+	void serverCanBindADifferentPortThanItAdvertises() throws Exception {
 		int inner = FreePorts.next();
 		try (ServerSocket published = new ServerSocket(this.port, 1, InetAddress.getLoopbackAddress())) {
 			server(this.self).withPropertyValues("submarine.cluster.bind-address=127.0.0.1:" + inner).run((context) -> {

@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the application's beans do to the JSON that is stored and sent. */
+/** Tests how application beans affect the JSON of stored values and events. */
 @Tag("server")
 class StoredJsonTests {
 
@@ -30,14 +30,14 @@ class StoredJsonTests {
 	}
 
 	@Test
-	void applicationsMapperChangesNothing() {
+	void applicationJsonMapperDoesNotAffectStoredValuesOrEvents() {
 		JsonMapper web = JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 		runner().withBean(JsonMapper.class, () -> web)
 			.run((context) -> assertWritten(context, "{\"firstName\":\"Ada\"}"));
 	}
 
 	@Test
-	void customizerChangesValuesAndEvents() {
+	void clusterJsonMapperCustomizerAppliesToStoredValuesAndEvents() {
 		runner()
 			.withBean(ClusterJsonMapperBuilderCustomizer.class,
 					() -> (builder) -> builder.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE))

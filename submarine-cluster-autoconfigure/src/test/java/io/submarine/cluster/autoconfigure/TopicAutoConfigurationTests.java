@@ -31,7 +31,7 @@ class TopicAutoConfigurationTests {
 	final Instances instances = new Instances();
 
 	@Test
-	void messageReachesAllInstancesAndIsCounted() throws IOException {
+	void messageReachesAllInstancesAndIsCountedInMetrics() throws IOException {
 		ClusterInstance server = this.instances.start().getBean(ClusterInstance.class);
 		ClusterTopics client = this.instances.start().getBean(ClusterTopics.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();

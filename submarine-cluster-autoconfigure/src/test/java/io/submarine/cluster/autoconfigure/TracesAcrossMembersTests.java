@@ -34,8 +34,9 @@ import static io.submarine.cluster.autoconfigure.EventMembers.awaitMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A trace goes from a publisher to the listener of another member, over the cluster's
- * port. Each member has a tracer of its own: they share nothing but the cluster.
+ * Verifies that a trace propagates over the network from a publisher to a listener on
+ * another member. Each member has a separate tracer, so the trace context can only travel
+ * through the cluster.
  */
 @Tag("server")
 class TracesAcrossMembersTests {
@@ -54,7 +55,7 @@ class TracesAcrossMembersTests {
 	}
 
 	@Test
-	void callOfAListenerBelongsToTheTraceOfThePublisher() {
+	void listenerSpanIsAChildOfThePublishSpan() {
 		withListener((server) -> {
 			inSpan(() -> server.getBean(ClusterEventPublisher.class).send("python-1", new AnnotatedEvent("a")));
 			MutableSpan call = only(this.listener, "annotated process");
@@ -66,7 +67,7 @@ class TracesAcrossMembersTests {
 	}
 
 	@Test
-	void whatAListenerWritesAndPublishesBelongsToItsCall() {
+	void writesAndEventsFromAListenerAreChildrenOfTheListenerSpan() {
 		withListener((server) -> {
 			inSpan(() -> server.getBean(ClusterEventPublisher.class).send("python-1", new AnnotatedEvent("write")));
 			MutableSpan call = only(this.listener, "annotated process");
@@ -78,7 +79,7 @@ class TracesAcrossMembersTests {
 	}
 
 	@Test
-	void eventOfATransactionBelongsToTheTraceOfTheTransaction() {
+	void listenerSpanIsAChildOfTheCommitSpanWhenATransactionPublishesTheEvent() {
 		withListener((server) -> {
 			inSpan(() -> server.getBean(ClusterMetadataOperations.class)
 				.commit(Transaction.create().thenPut("notes/7", "text").thenPublish(new AnnotatedEvent("a"))));
@@ -151,7 +152,7 @@ class TracesAcrossMembersTests {
 				}
 				case "fail" -> throw new IllegalStateException("as asked");
 				default -> {
-					// It is only seen.
+					// Other events are only recorded.
 				}
 			}
 		}

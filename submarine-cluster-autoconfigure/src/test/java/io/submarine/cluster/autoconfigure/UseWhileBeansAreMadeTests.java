@@ -46,7 +46,7 @@ class UseWhileBeansAreMadeTests {
 	Path directory;
 
 	@Test
-	void constructorTakesALeaseInAServerAndInAClient() {
+	void beanConstructorCanAcquireALeaseOnServersAndClients() {
 		int port = FreePorts.next();
 		server(this.directory, port).withPropertyValues(LONG_TIMEOUT).withBean(Election.class).run((server) -> {
 			assertThat(server.getBean(Election.class).lease.isHeld()).isTrue();
@@ -57,14 +57,14 @@ class UseWhileBeansAreMadeTests {
 	}
 
 	@Test
-	void otherThreadsAndTheDirectoryServeAConstructor() {
+	void beanConstructorCanListMembersAndWaitForAReadOnAnotherThread() {
 		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Reader.class)
 			.run((server) -> assertThat(server).hasNotFailed());
 	}
 
 	@Test
-	void serversThatAllNeedTheClusterToMakeTheirBeansFindEachOther() {
+	void clusterFormsWhileEveryServerIsWaitingForItInABeanConstructor() {
 		List<Integer> ports = IntStream.range(0, 3).mapToObj((i) -> FreePorts.next()).toList();
 		String servers = "submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s".formatted(ports.toArray());
 		CountDownLatch started = new CountDownLatch(3);
@@ -82,7 +82,7 @@ class UseWhileBeansAreMadeTests {
 	}
 
 	@Test
-	void listenersHearOfWhatHappenedBeforeTheyWereMade() {
+	void listenerReceivesAStatusChangeThatOccurredBeforeItsBeanWasCreated() {
 		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Election.class)
 			.withBean(Statuses.class)
@@ -91,7 +91,7 @@ class UseWhileBeansAreMadeTests {
 	}
 
 	@Test
-	void listenersThatThrowAreReportedAndEndNoStart(CapturedOutput log) {
+	void listenerExceptionsAreLoggedAndDoNotFailStartup(CapturedOutput log) {
 		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Election.class)
 			.withBean(Throwing.class)
@@ -104,7 +104,7 @@ class UseWhileBeansAreMadeTests {
 	}
 
 	@Test
-	void beansThatTheClusterCallsMayUseIt() {
+	void memberListenersAndCustomizersCanDependOnClusterBeans() {
 		server(this.directory, FreePorts.next()).withBean(Joined.class).withBean(Zone.class).run((server) -> {
 			assertThat(server).hasNotFailed();
 			await().until(() -> server.getBean(Joined.class).zones.contains("a"));

@@ -28,8 +28,8 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Instances of an application in this JVM: the first is the server, the others are
- * clients.
+ * Starts instances of an application in this JVM. The first instance is the server, and
+ * all later instances are clients.
  */
 public final class Instances implements AfterEachCallback {
 
@@ -66,12 +66,12 @@ public final class Instances implements AfterEachCallback {
 		return context;
 	}
 
-	/** Ends the lease of the process that holds a lock. */
+	/** Revokes the lease of the instance that holds the given lock. */
 	public void endLeaseOf(String lock) {
 		Cluster last = this.started.getLast().getBean(Cluster.class);
 		String key = ((TicketLocks) last.locks()).tickets(lock, false).get(lock).get(0).key();
 		long lease = last.metadata().getEntry(key, byte[].class).orElseThrow().leaseId();
-		// Only the holder itself may do that.
+		// Only the holder may revoke its lease, so try each instance.
 		for (ConfigurableApplicationContext instance : this.started) {
 			try {
 				if (instance.isActive()) {

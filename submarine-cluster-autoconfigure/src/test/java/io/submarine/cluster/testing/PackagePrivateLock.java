@@ -2,7 +2,10 @@ package io.submarine.cluster.testing;
 
 import io.submarine.cluster.lock.ClusterLocked;
 
-/** A subclass in another package cannot override its locked method. */
+/**
+ * Declares a package-private locked method, which a subclass in another package cannot
+ * override.
+ */
 public class PackagePrivateLock {
 
 	@ClusterLocked(name = "a")

@@ -12,20 +12,25 @@ import com.sun.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Gives a decoder one damaged sample after the other, for a moment. None may make it
- * hang, take much memory, or fail in another way than the test allows.
- * <p>
- * A failure names the seed of its input: {@code -Dfuzz.seed=...} begins with that one.
- * {@code -Dfuzz.millis=...} goes on for longer.
+ * Feeds corrupt samples to a decoder for a short time. No input may cause the decoder to
+ * hang, allocate excessive memory, or fail in a way that the test does not allow.
+ * <p> A failure reports the seed of its input. You can start from that seed with {@code
+ * -Dfuzz.seed=...}, and run for longer with {@code -Dfuzz.millis=...}.
  */
 public final class Fuzz {
 
 	private static final Duration TIME = Duration.ofMillis(Long.getLong("fuzz.millis", 300));
 
-	/** Of the processor's time, for one input: a busy machine is no fault. */
+	/**
+	 * The maximum time for one input. It is measured as CPU time, so that a busy machine
+	 * does not fail the test.
+	 */
 	private static final Duration LONGEST = Duration.ofSeconds(2);
 
-	/** An input has some 100 kB at most. */
+	/**
+	 * The maximum number of bytes allocated for one input, which is itself at most about
+	 * 100 kB.
+	 */
 	private static final long MOST_ALLOCATED = 64 << 20;
 
 	private static final int SHOWN = 2_000;
@@ -35,7 +40,7 @@ public final class Fuzz {
 	private Fuzz() {
 	}
 
-	/** What is tried: decodes, and checks what came of it. */
+	/** The code under test, which decodes an input and checks the result. */
 	public interface Decoder {
 
 		/**

@@ -5,12 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Makes hostile input of valid samples: the same of the same random numbers. */
+/**
+ * Mutates valid samples into malformed input. The same random seed produces the same
+ * input.
+ */
 public final class Mutator {
 
 	private static final int MOST_BYTES = 100_000;
 
-	/** Where lengths and counts go wrong. */
+	/** Boundary values that often expose bugs in the handling of lengths and counts. */
 	private static final long[] EXTREMES = { 0, 1, -1, 0x7f, 0x80, 0xff, 0x7fff, 0xffff, 0x00ff_ffff, 0x7fff_ffff,
 			0x7fff_fff0, 0x8000_0000L, 0xffff_ffffL, Long.MAX_VALUE, Long.MIN_VALUE };
 
@@ -66,7 +69,10 @@ public final class Mutator {
 		return bytes;
 	}
 
-	/** One byte again and again: it opens groups of protobuf, or arrays of JSON. */
+	/**
+	 * Returns a run of one repeated byte, which opens deeply nested protobuf groups or
+	 * JSON arrays.
+	 */
 	private byte[] nesting() {
 		byte opening = new byte[] { 0x0b, 0x13, '[', (byte) this.random.nextInt(256) }[this.random.nextInt(4)];
 		byte[] nested = new byte[1 << this.random.nextInt(15)];

@@ -1,6 +1,6 @@
 /**
- * Hostile input, for the tests of all that decodes bytes: see
- * {@link io.submarine.cluster.fuzz.Fuzz}.
+ * Generates malformed input for tests of code that decodes bytes. See {@link
+ * io.submarine.cluster.fuzz.Fuzz}.
  */
 @NullMarked
 package io.submarine.cluster.fuzz;

@@ -38,7 +38,7 @@ class AsyncTemplateTests {
 	}
 
 	@Test
-	void eachOperationDoesWhatItsBlockingTwinDoes() throws Exception {
+	void asyncOperationsBehaveLikeTheirBlockingEquivalents() throws Exception {
 		MetadataEntry<Integer> put = get(this.metadata.put("a", 1));
 		assertThat(get(this.metadata.getEntry("a", Integer.class))).contains(put);
 		assertThat(get(this.metadata.get("a", Integer.class))).contains(1);
@@ -69,13 +69,13 @@ class AsyncTemplateTests {
 		CompletableFuture<Void> cancelled = new CompletableFuture<>();
 		this.metadata.watch("a", Integer.class, (change) -> cancelled.join()).cancel(false);
 		cancelled.complete(null);
-		// Returns when the task that opens the watch has ended.
+		// Stopping the pool waits until the task that opens the watch has finished.
 		((Pool) this.client.callbacks()).stop(Duration.ofSeconds(30));
 		await().until(() -> this.client.openFeeds() == 0);
 	}
 
 	@Test
-	void continuationsNeverRunOnThreadsOfTheEngine() throws Exception {
+	void futureCallbacksNeverRunOnTheClientsInternalThread() throws Exception {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		Runnable record = () -> threads.add(Thread.currentThread().getName());
 		for (int i = 0; i < 200; i++) {
@@ -93,7 +93,7 @@ class AsyncTemplateTests {
 	}
 
 	@Test
-	void serializerNeverRunsOnThreadsOfTheEngine() throws Exception {
+	void serializerNeverRunsOnTheClientsInternalThread() throws Exception {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		AsyncClusterMetadataOperations recorded = MetadataTemplates.of(this.client, new MetadataSerializer() {
 
@@ -117,7 +117,7 @@ class AsyncTemplateTests {
 	}
 
 	@Test
-	void failuresComeUnwrapped() throws Exception {
+	void failuresAreNotWrappedInCompletionException() throws Exception {
 		get(this.metadata.put("a", 1));
 		assertThat(failure(this.metadata.put("a", 1, WriteOptions.ifAbsent())))
 			.isInstanceOf(ConditionFailedException.class);
@@ -130,14 +130,14 @@ class AsyncTemplateTests {
 	}
 
 	@Test
-	void rejectionBeforeSendingFailsTheFuture() throws Exception {
+	void invalidKeyFailsTheFutureInsteadOfThrowing() throws Exception {
 		assertThat(failure(this.metadata.put("a//b", 1))).satisfies(notApplied(Reason.INVALID_REQUEST));
 		assertThat(failure(this.metadata.watch("a//b", Integer.class, (change) -> {
 		}))).satisfies(notApplied(Reason.INVALID_REQUEST));
 	}
 
 	@Test
-	void updatePassesOnWhatItsChangeThrows() throws Exception {
+	void updatePropagatesExceptionsFromTheUpdateFunctionAndFromTheWrite() throws Exception {
 		get(this.metadata.put("a", 1));
 		AtomicInteger calls = new AtomicInteger();
 		assertThat(failure(this.metadata.update("a", Integer.class, (present) -> {
@@ -153,7 +153,7 @@ class AsyncTemplateTests {
 	}
 
 	@Test
-	void localReadInAServerIsDoneAtOnce() throws Exception {
+	void localReadOnAServerReturnsACompletedFuture() throws Exception {
 		MetadataEntry<Integer> put = get(this.metadata.put("a", 1));
 		this.client.serveLocally(new StateMachineServer(this.client));
 		this.client.fallSilent(true);

@@ -50,7 +50,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isRenewedThreeTimesInItsTime() {
+	void leaseIsRenewedThreeTimesPerTimeToLive() {
 		ClusterLease lease = hold();
 		for (int renewal = 1; renewal <= 6; renewal++) {
 			renew();
@@ -61,7 +61,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void outlastsAFailedRenewal() {
+	void leaseIsStillHeldAfterOneFailedRenewal() {
 		ClusterLease lease = hold();
 		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "not applied: no leader", null));
 		for (int i = 0; i < 6; i++) {
@@ -72,7 +72,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isLostForGoodByItsOwnDeadlineWhileNoServerAnswers(CapturedOutput output) {
+	void leaseIsLostPermanentlyWhenNoServerRespondsWithinTheTimeToLive(CapturedOutput output) {
 		ClusterLease lease = hold();
 		this.client.fallSilent(true);
 		this.clock.pass(TTL.minusNanos(1));
@@ -87,27 +87,27 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isHeldAlthoughItsGrantTookLongerThanItsTimeToLive() {
+	void leaseIsHeldEvenWhenTheGrantTakesLongerThanTheTimeToLive() {
 		this.client.beforeApply((grant) -> this.clock.jump(TTL.multipliedBy(2)));
 		assertThat(hold().isHeld()).isTrue();
 	}
 
 	@Test
-	void isNotHeldAtOnceWhenTheProcessWasPausedForLonger() {
+	void leaseIsNoLongerHeldAfterTheProcessPausesForTheTimeToLive() {
 		ClusterLease lease = hold();
 		this.clock.jump(TTL);
 		assertThat(lease.isHeld()).isFalse();
 	}
 
 	@Test
-	void isNotHeldAtOnceWhenTheMachineHasSleptForLonger() {
+	void leaseIsNoLongerHeldAfterTheMachineSleepsForTheTimeToLive() {
 		ClusterLease lease = hold();
 		this.clock.sleep(TTL);
 		assertThat(lease.isHeld()).isFalse();
 	}
 
 	@Test
-	void isLostWhenTheClusterSaysSo() {
+	void onLostCallbacksRunWhenARenewalFindsThatTheLeaseHasExpired() {
 		ClusterLease lease = hold();
 		this.client.expire(lease.id());
 		this.clock.pass(PERIOD);
@@ -123,7 +123,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void closingRevokesItOnceAndEndsTheRenewals() {
+	void closeRevokesTheLeaseStopsRenewalsAndIsIdempotent() {
 		ClusterLease lease = hold();
 		assertThat(this.client.state().leaseTtlMillis(lease.id())).isEqualTo(TTL.toMillis());
 		lease.close();
@@ -137,7 +137,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void endsWithItsClientWhichKeepsNothingOfIt() {
+	void stoppingTheClientRevokesTheLeaseAndCancelsItsTimers() {
 		ClusterLease lease = hold();
 		this.client.stop();
 		assertThat(lease.isHeld()).isFalse();
@@ -146,7 +146,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isReportedLostWhenItsStoppedClientStartsAgain(CapturedOutput output) {
+	void leaseIsReportedAsLostWhenTheStoppedClientRestarts(CapturedOutput output) {
 		ClusterLease lease = hold();
 		this.client.startLater();
 		this.client.stop();
@@ -157,7 +157,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isNotHeldWhenItsClientStoppedBeforeTheAnswer() {
+	void leaseIsNotHeldWhenTheClientStopsBeforeTheGrantResponseIsHandled() {
 		ReplyReader<?, ClusterLease> call = HeldLease.grant(this.metadataCalls, TTL, this.clock);
 		await().until(() -> this.client.state().leaseCount() == 1);
 		this.client.stop();
@@ -166,7 +166,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void closingNeverThrowsAndRenewsItNoLonger(CapturedOutput output) {
+	void closeStopsRenewalsAndLogsInsteadOfThrowingWhenRevocationFails(CapturedOutput output) {
 		ClusterLease lease = hold();
 		this.client
 			.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "revoke lease not applied: no leader", null));
@@ -179,7 +179,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void answerThatComesAfterClosingChangesNothing() {
+	void renewalResponseThatArrivesAfterCloseIsIgnored() {
 		ClusterLease lease = hold();
 		CompletableFuture<Void> closed = new CompletableFuture<>();
 		this.client.beforeKeepAlive(() -> {
@@ -197,7 +197,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void taskThatThrowsIsLogged(CapturedOutput output) {
+	void exceptionInAnOnLostCallbackIsLogged(CapturedOutput output) {
 		ClusterLease lease = hold();
 		lease.onLost(() -> {
 			throw new IllegalStateException("cannot cope");
@@ -208,7 +208,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isRenewedWhileTheApplicationBlocksTheTimerOfTheJdk() {
+	void leaseIsRenewedWhileTheApplicationBlocksTheCompletableFutureTimerThread() {
 		CountDownLatch blocked = new CountDownLatch(1);
 		CompletableFuture<Void> slow = new CompletableFuture<>();
 		CompletableFuture<Object> answer = new CompletableFuture<>();
@@ -229,7 +229,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void timeTooShortToBeRenewedIsRejected() {
+	void timeToLiveThatIsTooShortForRenewalsIsRejected() {
 		ClusterLeases leases = new LeaseTemplate(this.metadataCalls);
 		assertThatIllegalArgumentException().isThrownBy(() -> leases.hold(Duration.ofMillis(299)))
 			.withMessageContaining("PT0.299S");
@@ -237,7 +237,7 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void noRenewalOutlastsTheLease() {
+	void renewalTimeoutIsTheRemainingTimeToLive() {
 		hold();
 		this.clock.pass(PERIOD);
 		await().until(() -> this.client.keepAlives() == 1);
@@ -251,10 +251,13 @@ class ClusterLeaseTests {
 		return lease;
 	}
 
-	/** Lets a renewal become due and waits until its answer is handled. */
+	/**
+	 * Advances the clock to the next renewal and waits until the response has been
+	 * handled.
+	 */
 	private void renew() {
 		this.clock.pass(PERIOD);
-		// The answers come in order.
+		// Responses arrive in order, so this query completes after the renewal.
 		this.client.query("wait", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), TTL).join();
 	}
 

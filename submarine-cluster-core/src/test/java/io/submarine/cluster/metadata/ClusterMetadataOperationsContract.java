@@ -17,8 +17,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What every implementation promises. Each test has keys of its own, so that all of them
- * can run on one cluster.
+ * Tests the behavior that every implementation must provide. Each test uses separate
+ * keys, so that all tests can share one cluster.
  */
 abstract class ClusterMetadataOperationsContract {
 
@@ -38,7 +38,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void noSuchKeyIsAnEmptyAnswer() {
+	void readOfAMissingKeyReturnsAnEmptyResult() {
 		MetadataEntry<Note> other = metadata().put("absent/other", new Note("a", 1));
 		assertThat(metadata().get("absent/1", Note.class)).isEmpty();
 		assertThat(metadata().getEntry("absent/1", Note.class)).isEmpty();
@@ -48,7 +48,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void localReadNotBeforeARevisionSeesIt() {
+	void localReadWithAMinimumRevisionSeesTheWriteAtThatRevision() {
 		MetadataEntry<String> stored = metadata().put("local/1", "x");
 		ReadOptions seen = ReadOptions.notBefore(stored.modRevision());
 		assertThat(metadata().getEntry("local/1", String.class, seen)).contains(stored);
@@ -57,7 +57,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void counterExpiresAtTheTimeThatItsFirstIncrementSet() {
+	void counterKeepsTheExpiryTimeOfItsFirstIncrement() {
 		assertThat(metadata().increment("counter:1", WriteOptions.expireAfter(Duration.ofHours(1)))).isOne();
 		MetadataEntry<Long> first = metadata().getEntry("counter:1", Long.class).orElseThrow();
 		assertThat(metadata().async().increment("counter:1", 4, WriteOptions.expireAfter(Duration.ofHours(2))).join())
@@ -67,14 +67,14 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void rawBytesComeBackAsTheyWere() {
+	void byteArrayValueIsReadBackUnchanged() {
 		metadata().put("types/raw", new byte[] { 0, 1, (byte) 0xff });
 		assertThat(metadata().get("types/raw", byte[].class))
 			.hasValueSatisfying((bytes) -> assertThat(bytes).containsExactly(0, 1, 0xff));
 	}
 
 	@Test
-	void valueOfAnotherTypeIsAFailureThatNamesKeyAndType() {
+	void readWithTheWrongTypeFailsAndReportsTheKeyAndType() {
 		metadata().put("types/text", "not a note");
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> metadata().get("types/text", Note.class))
 			.withMessageContaining("'types/text'")
@@ -82,14 +82,14 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void putIfAbsentSaysWhetherTheKeyWasFree() {
+	void putIfAbsentWritesAndReturnsTrueOnlyWhenTheKeyIsAbsent() {
 		assertThat(metadata().putIfAbsent("claim/1", "first")).isTrue();
 		assertThat(metadata().putIfAbsent("claim/1", "second")).isFalse();
 		assertThat(metadata().get("claim/1", String.class)).contains("first");
 	}
 
 	@Test
-	void failedConditionSaysWhatWasFound() {
+	void failedConditionalPutReportsTheCurrentVersionAndValue() {
 		metadata().put("claim/2", "first");
 		assertThatExceptionOfType(ConditionFailedException.class)
 			.isThrownBy(() -> metadata().put("claim/2", "second", WriteOptions.ifAbsent()))
@@ -108,7 +108,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void putIfUnchangedWritesOverTheEntryReadOnly() {
+	void putIfUnchangedSucceedsOnlyWhenTheEntryHasNotChangedSinceItWasRead() {
 		MetadataEntry<Integer> read = metadata().put("cas/1", 1);
 		MetadataEntry<Integer> changed = metadata().put("cas/1", 2, WriteOptions.ifUnchanged(read));
 		assertThat(changed.version()).isEqualTo(2);
@@ -120,7 +120,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void deleteSaysWhetherThereWasAnEntry() {
+	void deleteReturnsWhetherTheEntryExisted() {
 		metadata().put("delete/1", "x");
 		assertThat(metadata().delete("delete/1")).isTrue();
 		assertThat(metadata().delete("delete/1")).isFalse();
@@ -128,7 +128,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void conditionalDeleteLeavesAnotherVersion() {
+	void conditionalDeleteSucceedsOnlyWhenTheVersionMatches() {
 		metadata().put("delete/2", "x");
 		assertThatExceptionOfType(ConditionFailedException.class)
 			.isThrownBy(() -> metadata().delete("delete/2", WriteOptions.ifVersion(7)));
@@ -136,7 +136,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void updateCreatesThenChanges() {
+	void updateCreatesAMissingEntryAndModifiesAnExistingEntry() {
 		MetadataEntry<Integer> created = metadata().update("update/1", Integer.class,
 				(present) -> (present == null) ? 1 : present + 1);
 		MetadataEntry<Integer> changed = metadata().update("update/1", Integer.class,
@@ -165,7 +165,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void listHasAllEntriesHoweverManyThereAre() {
+	void listReturnsAllEntriesWhenTheResultExceedsOnePage() {
 		for (int batch = 0; batch < 12; batch++) {
 			Transaction transaction = Transaction.create();
 			for (int i = 0; i < 100; i++) {
@@ -180,7 +180,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void transactionAppliesTheStepsOfItsConditions() {
+	void transactionRunsTheThenOrOtherwiseBranchDependingOnItsConditions() {
 		MetadataEntry<Note> note = metadata().put("tx/notes/1", new Note("a", 1));
 		Transaction move = Transaction.when("tx/notes/1")
 			.isUnchanged(note)
@@ -200,7 +200,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void transactionWithoutOtherwiseStepsFailsWithTheConditionThatDoesNotHold() {
+	void transactionWithoutAnOtherwiseBranchThrowsAndReportsTheUnmetCondition() {
 		metadata().put("tx/a", "1");
 		metadata().put("tx/b", "2");
 		Transaction transaction = Transaction.when("tx/a").isPresent().and("tx/b").isAbsent().thenDelete("tx/a");
@@ -215,7 +215,7 @@ abstract class ClusterMetadataOperationsContract {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "/a", "a/", "a//b", "a\u0000b" })
-	void malformedKeyIsRefusedEverywhere(String key) {
+	void malformedKeyIsRejectedByReadsWritesAndTransactions(String key) {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> metadata().put(key, "x"));
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> metadata().delete(key));
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> metadata().get(key, String.class));
@@ -228,7 +228,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void reservedKeysAreReadNotWritten() {
+	void reservedKeysAreReadOnly() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> metadata().put("_cluster/servers/x", "x"))
 			.withMessage("put '_cluster/servers/x' was not applied because the key '_cluster/servers/x' is invalid: "
 					+ "keys under '_cluster/' are reserved");
@@ -239,7 +239,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void tooLargeValueIsRefusedWithItsBound() {
+	void oversizedValueIsRejectedAndTheErrorNamesTheSizeLimitProperty() {
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> metadata().put("large/1", new byte[70_112]))
 			.withMessageContaining("70112")
 			.withMessageContaining("submarine.cluster.metadata.max-value-size");
@@ -247,7 +247,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void entriesVanishWithTheirLease() {
+	void entryIsDeletedWhenItsLeaseIsRevoked() {
 		long lease = metadata().leases().grant(Duration.ofMinutes(1));
 		MetadataEntry<String> bound = metadata().put("lease/1", "x", WriteOptions.lease(lease));
 		assertThat(bound.leaseId()).isEqualTo(lease);
@@ -259,7 +259,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void endedLeaseIsNotFound() {
+	void usingARevokedLeaseFailsWithLeaseNotFound() {
 		ClusterLeases leases = metadata().leases();
 		long lease = leases.grant(Duration.ofMinutes(1));
 		leases.revoke(lease);
@@ -279,7 +279,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void watchBeginsWithThePresentEntriesAndSeesAllThatFollowsInOrder() {
+	void watchDeliversExistingEntriesAndThenLaterChangesInOrder() {
 		metadata().put("watch/0", 0);
 		metadata().put("watch", 0);
 		List<MetadataChange<Integer>> seen = new CopyOnWriteArrayList<>();
@@ -297,7 +297,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void watchAfterARevisionSeesWhatFollowsItOfOneKey() {
+	void keyWatchFromARevisionDeliversOnlyLaterChangesOfThatKey() {
 		MetadataEntry<Integer> first = metadata().put("watch/after", 1);
 		metadata().put("watch/after", 2);
 		metadata().put("watch/after/all", 7);
@@ -312,7 +312,7 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void watchGetsATransactionInOneBatch() {
+	void watchDeliversTheChangesOfATransactionInOneBatch() {
 		List<List<String>> seen = new CopyOnWriteArrayList<>();
 		WatchListener<MetadataChange<String>> listener = new WatchListener<>() {
 			@Override

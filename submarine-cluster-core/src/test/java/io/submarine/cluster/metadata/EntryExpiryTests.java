@@ -45,7 +45,7 @@ class EntryExpiryTests {
 	}
 
 	@Test
-	void noWriteRenewsATimeToLiveThatCountsFromCreation() {
+	void laterWritesDoNotExtendATimeToLiveSetWithExpireAfterCreation() {
 		WriteOptions window = WriteOptions.expireAfterCreation(Duration.ofSeconds(5));
 		this.metadata.update("a", Integer.class, (value) -> 1, window);
 		this.client.setTime(3_000, 3_000);

@@ -71,13 +71,13 @@ class IncrementTests {
 	}
 
 	@Test
-	void conditionsAndReservedKeysAreRejected() {
+	void incrementWithAWriteConditionOrAReservedKeyIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.metadata.increment("n", WriteOptions.ifAbsent()));
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.increment("_cluster/n"));
 	}
 
 	@Test
-	void windowEndsOnTimeDespiteFurtherIncrements() {
+	void counterExpiresOnTimeDespiteFurtherIncrements() {
 		List<Long> counts = new ArrayList<>();
 		for (long time : new long[] { 1_000, 2_999, 3_000, 4_999, 5_000 }) {
 			this.client.setTime(time, time);
@@ -96,7 +96,7 @@ class IncrementTests {
 	}
 
 	@Test
-	void timeToLiveThatCannotTakeEffectIsLoggedOnce(CapturedOutput output) {
+	void ignoredTimeToLiveIsLoggedOnceWhenTheCounterExistsWithoutAnExpiry(CapturedOutput output) {
 		this.metadata.put("n", 0);
 		this.metadata.increment("n", WriteOptions.expireAfter(Duration.ofSeconds(2)));
 		this.metadata.increment("n", WriteOptions.expireAfter(Duration.ofSeconds(2)));

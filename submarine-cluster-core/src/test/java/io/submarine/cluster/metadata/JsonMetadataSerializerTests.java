@@ -46,7 +46,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void moduleThatADependencyBringsRenamesNoField() {
+	void jacksonModulesOnTheClasspathAreNotRegisteredAutomatically() {
 		Note note = new Note("x", 2);
 		assertThat(JsonMapper.builder().findAndAddModules().build().writeValueAsString(note)).contains("title");
 		assertThat(JsonMetadataSerializer.mapperBuilder().build().writeValueAsString(note)).doesNotContain("title");
@@ -69,7 +69,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void usesTheMapperGiven() {
+	void customJsonMapperIsUsedForWritingAndReading() {
 		JsonMapper mapper = JsonMapper.builder()
 			.propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
 			.build();
@@ -81,19 +81,19 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void readsWhatANewerVersionWroteMore() {
+	void unknownJsonFieldsAreIgnoredOnRead() {
 		this.metadata.put("a", Map.of("name", "x", "paragraphs", 2, "color", "red"));
 		assertThat(this.metadata.get("a", Note.class)).contains(new Note("x", 2));
 	}
 
 	@Test
-	void fieldThatAnOlderVersionDidNotHaveIsEmpty() {
+	void missingPrimitiveFieldIsReadAsItsDefaultValue() {
 		this.metadata.put("a", Map.of("name", "x"));
 		assertThat(this.metadata.get("a", Note.class)).contains(new Note("x", 0));
 	}
 
 	@Test
-	void enumConstantIsStoredByNameSinceItsTextMayChange() {
+	void enumConstantIsStoredByNameInsteadOfToString() {
 		Levels levels = new Levels(Level.HIGH, Map.of(Level.LOW, 1));
 		this.metadata.put("a", levels);
 		assertThat(this.metadata.get("a", Levels.class)).contains(levels);
@@ -101,7 +101,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void timesAreReadAsTheyWereWritten() {
+	void javaTimeValuesAreStoredAsIsoTextAndReadBackUnchanged() {
 		Times times = new Times(Instant.parse("2026-01-02T03:04:05.123456789Z"),
 				ZonedDateTime.parse("2026-07-02T09:00:00+02:00[Europe/Berlin]"),
 				OffsetDateTime.parse("2026-07-02T09:00:00+02:00"), LocalDate.EPOCH, Duration.ofMillis(1500));
@@ -113,7 +113,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void nullIsAValueOfNoTypeButJson() {
+	void storedJsonNullCanBeReadAsJsonNodeButNotAsAnApplicationType() {
 		this.metadata.put("a", "null".getBytes(StandardCharsets.UTF_8));
 		assertThat(this.metadata.get("a", JsonNode.class))
 			.hasValueSatisfying((node) -> assertThat(node.isNull()).isTrue());
@@ -122,7 +122,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void valueThatCannotBeSerializedIsRefusedAndNothingIsSent() {
+	void unserializableValueIsRejectedWithoutSendingARequest() {
 		List<Object> endless = new ArrayList<>();
 		endless.add(endless);
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.put("a", endless))
@@ -132,7 +132,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void nothingIsNoValue() {
+	void nullValueIsRejected() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.put("a", null))
 			.withMessageContaining("because the value is null");
 		assertThatNotApplied(Reason.INVALID_REQUEST)
@@ -140,7 +140,7 @@ class JsonMetadataSerializerTests {
 	}
 
 	@Test
-	void rawBytesAreTheCallersOwn() {
+	void byteArraysAreCopiedOnWriteAndOnRead() {
 		byte[] bytes = { 1, 2 };
 		this.metadata.put("a", bytes);
 		bytes[0] = 9;

@@ -8,7 +8,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 
-/** Requests for leases that block no thread, for the simulation. */
+/** Acquires leases without blocking a thread, as the simulation requires. */
 public final class LeaseRequests {
 
 	private static final ValueCodec CODEC = new ValueCodec(new JsonMetadataSerializer());

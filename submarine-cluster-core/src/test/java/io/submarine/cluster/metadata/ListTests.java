@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Lists that need more than one answer. */
+/** Tests list results that do not fit into a single response. */
 @ExtendWith(OutputCaptureExtension.class)
 class ListTests {
 
@@ -42,14 +42,14 @@ class ListTests {
 	}
 
 	@Test
-	void allEntriesAreOfOneRevision() {
+	void multiPageListReturnsAllEntriesInOrderWithTheCurrentRevision() {
 		MetadataList<Integer> all = this.metadata.list("a/", Integer.class);
 		assertThat(all.values()).hasSize(1_100).isSorted();
 		assertThat(all.revision()).isEqualTo(1_100);
 	}
 
 	@Test
-	void firstPageIsNotSentTwice() {
+	void unlimitedListQueryReturnsOnlyAMoreFlagWhenTheResultExceedsOnePage() {
 		assertThat(this.client.state().list("a/", "", Integer.MAX_VALUE))
 			.isEqualTo(ListResult.newBuilder().setMore(true).build());
 		this.metadata.delete("a/1000");
@@ -57,14 +57,14 @@ class ListTests {
 	}
 
 	@Test
-	void serverLostInTheMiddleIsAFailureNotAShortAnswer() {
+	void listFailsInsteadOfReturningAPartialResultWhenTheConnectionIsLost() {
 		this.client.failNextScan(() -> new ReadFailedException("connection lost", null));
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.list("a/", Integer.class))
 			.withMessage("list 'a/' failed: connection lost");
 	}
 
 	@Test
-	void pagesThatDoNotComeAreAFailure() {
+	void listTimesOutAndCancelsTheScanWhenNoPagesArrive() {
 		this.client.silenceScans();
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(50)).list("a/", Integer.class))
@@ -73,7 +73,7 @@ class ListTests {
 	}
 
 	@Test
-	void interruptEndsItAndIsKept() {
+	void interruptedListFailsAndPreservesTheInterruptFlag() {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.list("a/", Integer.class))
@@ -82,7 +82,7 @@ class ListTests {
 	}
 
 	@Test
-	void valueOfAnotherTypeIsReportedOnceAndHidesNoOther(CapturedOutput output) {
+	void valueOfTheWrongTypeIsLoggedOnceAndTheOtherEntriesAreStillListed(CapturedOutput output) {
 		this.metadata.put("a/1500", "five");
 		MetadataList<Integer> all = this.metadata.list("a/", Integer.class);
 		assertThat(all.values()).hasSize(1_099);
@@ -101,7 +101,7 @@ class ListTests {
 	}
 
 	@Test
-	void pageOfOneKeyIsRejected() {
+	void limitOptionIsRejectedForASingleKeyRead() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> this.metadata.get("a/1500", Integer.class, ReadOptions.limit(1)));
 	}

@@ -37,7 +37,7 @@ class LocalReadTests {
 	}
 
 	@Test
-	void costsNoRequestAndFailsIfItIsTooOld() {
+	void localReadSendsNoRequestAndFailsWhenMaxStalenessIsExceeded() {
 		MetadataEntry<Integer> put = this.metadata.put("a", 1);
 		this.server.lag(1_500);
 		assertThat(this.metadata.getEntry("a", Integer.class, ReadOptions.local())).contains(put);
@@ -50,7 +50,7 @@ class LocalReadTests {
 	}
 
 	@Test
-	void revisionReachedIsReadHereAndOneAheadWaitsInTheQuery() {
+	void localReadSendsAQueryOnlyWhenTheMinimumRevisionIsNotYetApplied() {
 		MetadataEntry<Integer> put = this.metadata.put("a", 1);
 		this.metadata.get("a", Integer.class, ReadOptions.notBefore(put.modRevision()));
 		assertThat(this.client.queries()).isEmpty();
@@ -62,7 +62,7 @@ class LocalReadTests {
 	}
 
 	@Test
-	void serverThatRefusesIsNotReadAndNothingIsNotAnAnswer() {
+	void localReadFailsInsteadOfReturningEmptyWhenTheServerAndClusterAreUnavailable() {
 		this.server.refuse(Refusal.newBuilder().setCode(Refusal.Code.UNAVAILABLE).build());
 		this.client.failNext(() -> new ReadFailedException("get 'a' failed: quorum lost", null));
 		assertThatExceptionOfType(ReadFailedException.class)
@@ -71,14 +71,14 @@ class LocalReadTests {
 	}
 
 	@Test
-	void linearizableReadAsksTheCluster() {
+	void defaultReadSendsALinearizableQueryEvenOnAServer() {
 		this.metadata.get("a", Integer.class);
 		assertThat(this.client.queries()).singleElement()
 			.satisfies((query) -> assertThat(query.getConsistency()).isEqualTo(Query.Consistency.LINEARIZABLE));
 	}
 
 	@Test
-	void malformedKeyIsRefusedHereToo() {
+	void localReadRejectsAMalformedKey() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.get("a//b", Integer.class, ReadOptions.local()))
 			.withMessageStartingWith("get 'a//b' was rejected because the key 'a//b' is invalid: ");

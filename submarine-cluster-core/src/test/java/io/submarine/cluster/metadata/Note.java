@@ -1,6 +1,6 @@
 package io.submarine.cluster.metadata;
 
-/** What the tests store. */
+/** A sample value for tests to store. */
 record Note(String name, int paragraphs) {
 
 }

@@ -17,7 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** What users of the template see of a real server that starts, stops and expires. */
+/**
+ * Tests how the template behaves when a real server stops or restarts, and when entries
+ * and leases expire.
+ */
 @Tag("server")
 class OneServerLifeTests {
 
@@ -25,7 +28,7 @@ class OneServerLifeTests {
 	private Path directory;
 
 	@Test
-	void stoppedServerIsNotAnEmptyOne() {
+	void operationsFailInsteadOfReturningEmptyResultsWhenTheServerIsStopped() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()), new JsonMetadataSerializer(),
 					Duration.ofMillis(300));
@@ -41,7 +44,7 @@ class OneServerLifeTests {
 	}
 
 	@Test
-	void watchEntriesAndLeasesOutliveARestart() {
+	void watchesEntriesAndLeasesSurviveAServerRestart() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
@@ -60,7 +63,7 @@ class OneServerLifeTests {
 	}
 
 	@Test
-	void leaseThatIsNotKeptAliveExpiresAndOneThatIsHeldDoesNot() {
+	void unrenewedLeaseExpiresButAnAutomaticallyRenewedLeaseDoesNot() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClient("test")).withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);
@@ -81,7 +84,7 @@ class OneServerLifeTests {
 	}
 
 	@Test
-	void entryExpiresAfterItsTimeAlsoOverARestart() {
+	void timeToLiveOfAnEntryStillAppliesAfterAServerRestart() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);

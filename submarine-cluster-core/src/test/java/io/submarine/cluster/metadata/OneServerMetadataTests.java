@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract in the process of a real server. */
+/** Runs the contract tests with a client that has direct access to a real server. */
 @Tag("server")
 class OneServerMetadataTests extends ClusterMetadataOperationsContract {
 

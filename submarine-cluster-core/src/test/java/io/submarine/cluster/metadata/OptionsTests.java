@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class OptionsTests {
 
 	@Test
-	void numbersThatCannotBeAreRejectedByName() {
+	void outOfRangeOptionValuesAreRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> WriteOptions.ifVersion(-1)).withMessageContaining("-1");
 		assertThatIllegalArgumentException().isThrownBy(() -> WriteOptions.ifRevision(0)).withMessageContaining("0");
 		assertThatIllegalArgumentException().isThrownBy(() -> WriteOptions.lease(0)).withMessageContaining("0");
@@ -25,7 +25,7 @@ class OptionsTests {
 	}
 
 	@Test
-	void optionsCombine() {
+	void combinedOptionsKeepAllSettingsAndAreComparedByValue() {
 		ReadOptions read = ReadOptions.of(ReadOptions.notBefore(5), ReadOptions.limit(3), ReadOptions.after("a"));
 		assertThat(read.local).isTrue();
 		assertThat(read.minRevision).isEqualTo(5);
@@ -41,7 +41,7 @@ class OptionsTests {
 	}
 
 	@Test
-	void combinationsThatMakeNoSenseAreRejected() {
+	void conflictingOptionsAreRejected() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> WriteOptions.of(WriteOptions.ifAbsent(), WriteOptions.ifVersion(1)))
 			.withMessageContaining("no entry")

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract over the cluster port of a real server. */
+/**
+ * Runs the contract tests with a client that connects to the cluster port of a real
+ * server.
+ */
 @Tag("server")
 class OutsideClientMetadataTests extends ClusterMetadataOperationsContract {
 

@@ -62,7 +62,7 @@ class PrefixTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "", "_", "_clus" })
-	void onlyAReservedPrefixSelectsReservedKeys(String prefix) {
+	void reservedKeysAreHiddenUnlessThePrefixIsInTheReservedNamespace(String prefix) {
 		this.client.apply(
 				Command.newBuilder().setReservedKeys(true).setPut(Put.newBuilder().setKey("_cluster/jobs/a")).build());
 		long last = this.metadata.put("_clusters", 1).modRevision();

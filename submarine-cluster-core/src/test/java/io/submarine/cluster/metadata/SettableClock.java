@@ -8,7 +8,10 @@ import java.util.List;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 
-/** A loop whose time passes when a test says so. Other threads may use it meanwhile. */
+/**
+ * An event loop with a clock that the test advances manually. Other threads may use the
+ * loop concurrently.
+ */
 final class SettableClock implements Loop, Clock {
 
 	private final List<Due> due = new ArrayList<>();
@@ -32,7 +35,7 @@ final class SettableClock implements Loop, Clock {
 		return this.wallMillis;
 	}
 
-	/** As while the machine sleeps: only the wall clock advances. */
+	/** Simulates a suspended machine by advancing only the wall clock. */
 	synchronized void sleep(Duration time) {
 		this.wallMillis += time.toMillis();
 	}
@@ -57,7 +60,10 @@ final class SettableClock implements Loop, Clock {
 		return this.due.size();
 	}
 
-	/** As after a pause of the whole process: nothing was run. */
+	/**
+	 * Simulates a process pause by advancing the monotonic clock without running any
+	 * tasks.
+	 */
 	synchronized void jump(Duration time) {
 		this.now += time.toNanos();
 	}

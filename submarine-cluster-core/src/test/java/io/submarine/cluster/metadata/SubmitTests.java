@@ -24,16 +24,19 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 
-/** Changes in the background. */
+/** Tests writes that are queued and committed in the background. */
 class SubmitTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
 	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
-	/** It would end the life that it is to keep. */
+	/**
+	 * Replacing the earlier queued write would discard the expiry that the later write is
+	 * supposed to keep.
+	 */
 	@Test
-	void submissionThatKeepsAnExpiryDoesNotReplaceTheOneBeforeIt() {
+	void submitWithKeepExpiryDoesNotReplaceAnEarlierQueuedWrite() {
 		ClusterClient recorded = mock(ClusterClient.class);
 		given(recorded.enqueue(any(), any(), anyBoolean())).willReturn(CompletableFuture.completedFuture(1L));
 		given(recorded.callbacks()).willReturn(Runnable::run);
@@ -50,7 +53,7 @@ class SubmitTests {
 	}
 
 	@Test
-	void submissionIsCommittedAndTellsItsRevision() {
+	void submittedWriteIsCommittedAndCompletesWithItsRevision() {
 		assertThat(this.metadata.submit("a", "x").join()).isEqualTo(1);
 		assertThat(this.metadata.get("a", String.class)).contains("x");
 		assertThat(this.metadata.submitDelete("a").join()).isEqualTo(2);
@@ -58,7 +61,7 @@ class SubmitTests {
 	}
 
 	@Test
-	void entryIsBoundToTheLease() {
+	void submitAttachesTheEntryToTheGivenLeaseAndFailsForAnUnknownLease() {
 		long lease = this.metadata.leases().grant(Duration.ofSeconds(10));
 		this.metadata.submit("a", "x", WriteOptions.lease(lease)).join();
 		assertThat(this.metadata.getEntry("a", String.class).orElseThrow().leaseId()).isEqualTo(lease);
@@ -68,14 +71,14 @@ class SubmitTests {
 	}
 
 	@Test
-	void badKeyIsRejectedAtOnce() {
+	void submitThrowsImmediatelyForAnInvalidKeyOrAWriteCondition() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.submit("_cluster/a", "x"));
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.submitDelete("//"));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.metadata.submit("a", "x", WriteOptions.ifAbsent()));
 	}
 
 	@Test
-	void refusalFailsTheFutureOnAThreadForUserCode() {
+	void rejectedSubmitFailsItsFutureOutsideTheClientsInternalThread() {
 		this.client.failNext(() -> new NotAppliedException(Reason.QUEUE_FULL, "full", null));
 		String thread = this.metadata.submit("a", "x").handle((result, failure) -> {
 			assertThat(failure).satisfies(notApplied(Reason.QUEUE_FULL));

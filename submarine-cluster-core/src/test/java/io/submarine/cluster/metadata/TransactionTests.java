@@ -26,7 +26,8 @@ class TransactionTests {
 	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	/**
-	 * "a" is created at revision 1, changed at 2; "leased" is created at 3 with lease 1.
+	 * Creates "a" at revision 1 and changes it at revision 2. Then creates "leased" at
+	 * revision 3, attached to lease 1.
 	 */
 	@BeforeEach
 	void fill() {
@@ -46,7 +47,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void conditionsThatHoldTakeTheThenSteps() {
+	void thenBranchRunsWhenAllConditionsAreMet() {
 		assertThat(Stream
 			.of(Transaction.when("a").isPresent(), Transaction.when("none").isAbsent(),
 					Transaction.when("a").hasVersion(2), Transaction.when("none").hasVersion(0),
@@ -56,7 +57,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void conditionsThatDoNotHoldTakeTheOtherwiseSteps() {
+	void otherwiseBranchRunsWhenAnyConditionIsNotMet() {
 		MetadataEntry<Integer> old = entry("a");
 		this.metadata.put("a", 3);
 		assertThat(Stream
@@ -67,7 +68,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void stepsSeeThoseBeforeThem() {
+	void eachStepSeesTheWritesOfEarlierSteps() {
 		TransactionResult result = this.metadata.commit(Transaction.create()
 			.thenPut("b", 1)
 			.thenGet("b")
@@ -85,7 +86,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void otherwiseStepsPutDeleteAndGet() {
+	void otherwiseBranchSupportsPutDeleteAndGet() {
 		TransactionResult result = this.metadata.commit(Transaction.when("a")
 			.isAbsent()
 			.thenPut("never", 1)
@@ -99,7 +100,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void resultsAreReadByKeyAndType() {
+	void resultLookupFailsForAKeyOutsideTheTransactionOrForTheWrongType() {
 		TransactionResult result = this.metadata.commit(Transaction.create().thenGet("a").thenGet("none"));
 		assertThat(result.entry("none", Integer.class)).isEmpty();
 		assertThatIllegalArgumentException().isThrownBy(() -> result.entry("b", Integer.class))
@@ -109,7 +110,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void failureOfManyConditionsNamesOneOfThem() {
+	void failureMessageReportsOnlyTheConditionCountWhenThereAreManyConditions() {
 		Transaction transaction = Transaction.create();
 		for (int i = 0; i < 10; i++) {
 			transaction.and("a").isPresent();
@@ -121,7 +122,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void badPartIsNamedAndNothingIsSent() {
+	void invalidKeyIsReportedWithoutSendingTheTransaction() {
 		List<Duration> before = this.client.timeouts();
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.commit(Transaction.when("a//b").isAbsent()))
@@ -136,7 +137,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void tooManyOperationsAreRefusedByTheCluster() {
+	void transactionWithTooManyOperationsIsRejected() {
 		Transaction large = Transaction.create();
 		for (int i = 0; i <= 256; i++) {
 			large.thenPut("b/" + i, i);
@@ -146,7 +147,7 @@ class TransactionTests {
 	}
 
 	@Test
-	void eventIsPublishedWithTheChangesOfItsTransactionOrNotAtAll() {
+	void eventsAndWritesOfATransactionAreCommittedAtomically() {
 		this.client.encodeEventsWith(
 				(event, target) -> new EventMessage("id", "moved", "me", new byte[] { '1' }).withTarget(target));
 		long before = this.client.state().revision();

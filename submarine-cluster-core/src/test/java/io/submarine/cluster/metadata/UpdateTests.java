@@ -66,7 +66,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void anotherWriterInBetweenIsSeenByTheNextAttemptWithoutARead() {
+	void retryAfterAConflictUsesTheNewValueWithoutAnotherRead() {
 		this.metadata.put("a", 1);
 		beOvertaken(1, () -> this.client.apply(put("a", "10")));
 		MetadataEntry<Integer> updated = this.metadata.update("a", Integer.class, UpdateTests::increment);
@@ -76,7 +76,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void entryDeletedAndCreatedAnewWithTheSameVersionIsNotTakenForTheOldOne() {
+	void updateDetectsAConflictWhenTheEntryIsRecreatedWithTheSameVersion() {
 		this.metadata.put("a", 1);
 		beOvertaken(1, () -> {
 			this.client.apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build());
@@ -86,7 +86,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void entryDeletedInBetweenIsCreated() {
+	void updateRecreatesAnEntryThatWasDeletedConcurrently() {
 		this.metadata.put("a", 5);
 		beOvertaken(1,
 				() -> this.client.apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build()));
@@ -96,7 +96,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void givesUpAfterItsTimeWithWhatItFound() {
+	void updateFailsAndReportsTheCurrentValueWhenConflictsPersistUntilTheTimeout() {
 		this.metadata.put("a", 1);
 		beOvertaken(Integer.MAX_VALUE, () -> this.client.apply(put("a", "7")));
 		assertThatExceptionOfType(ConditionFailedException.class)
@@ -110,7 +110,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void allAttemptsShareOneTimeLimit() {
+	void allAttemptsOfAnUpdateShareOneTimeout() {
 		this.metadata.put("a", 1);
 		beOvertaken(2, () -> this.client.apply(put("a", "7")));
 		this.metadata.withTimeout(Duration.ofSeconds(30)).update("a", Integer.class, UpdateTests::increment);
@@ -121,7 +121,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void whatTheChangeThrowsIsThrownOnAndNothingChanges() {
+	void exceptionFromTheUpdateFunctionIsPropagatedAndTheEntryIsUnchanged() {
 		MetadataEntry<Integer> stored = this.metadata.put("a", 1);
 		assertThatIllegalStateException().isThrownBy(() -> this.metadata.update("a", Integer.class, (present) -> {
 			throw new IllegalStateException("no");
@@ -130,7 +130,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void changeThatGivesNoValueIsRefused() {
+	void updateIsRejectedWhenTheFunctionReturnsNull() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.update("a", Integer.class, (present) -> null))
 			.withMessage("update 'a' was not applied because the update function returned null. "
@@ -138,14 +138,14 @@ class UpdateTests {
 	}
 
 	@Test
-	void presentValueOfAnotherTypeIsAFailedRead() {
+	void updateThrowsReadFailedExceptionWhenTheStoredValueHasTheWrongType() {
 		this.metadata.put("a", "text");
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.metadata.update("a", Integer.class, UpdateTests::increment));
 	}
 
 	@Test
-	void unknownOutcomeIsNotTriedAgain() {
+	void updateIsNotRetriedWhenTheOutcomeOfTheWriteIsUnknown() {
 		this.metadata.put("a", 0);
 		AtomicInteger calls = new AtomicInteger();
 		this.client.beforeApply((command) -> {
@@ -157,7 +157,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void keepsTheLeaseUnlessAnotherIsGiven() {
+	void updateKeepsTheLeaseOfTheEntryUnlessAnotherLeaseIsSpecified() {
 		long first = this.metadata.leases().grant(Duration.ofMinutes(1));
 		long second = this.metadata.leases().grant(Duration.ofMinutes(1));
 		this.metadata.put("a", 1, WriteOptions.lease(first));
@@ -183,7 +183,7 @@ class UpdateTests {
 	}
 
 	@Test
-	void waitingUpdateEndsAtItsTimeoutOrInterruptAndDoesNotBlockLaterUpdates() {
+	void queuedUpdateFailsOnTimeoutOrInterruptAndDoesNotBlockLaterUpdates() {
 		this.metadata.withTimeout(Duration.ofMinutes(1)).update("a", Integer.class, (present) -> {
 			assertThatNotApplied(Reason.QUEUE_FULL)
 				.isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(10))

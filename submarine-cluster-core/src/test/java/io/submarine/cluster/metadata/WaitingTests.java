@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** The thread that waits for an answer. */
+/** Tests the interrupts, timeouts and stack traces of blocking calls. */
 class WaitingTests {
 
 	private final StateMachineClient client = new StateMachineClient();
@@ -32,7 +32,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void interruptedWriteMayBeAppliedAndTheInterruptIsKept() {
+	void interruptedWriteThrowsOutcomeUnknownAndPreservesTheInterruptFlag() {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.metadata.put("a", 1))
@@ -42,7 +42,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void interruptedReadFailsAndTheInterruptIsKept() {
+	void interruptedReadFailsAndPreservesTheInterruptFlag() {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.get("a", Integer.class))
@@ -51,7 +51,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void failureShowsWhoCalled() {
+	void stackTraceOfAFailureIncludesTheCaller() {
 		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "put 'a' not applied: no leader", null));
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> this.metadata.put("a", 1))
 			.satisfies((ex) -> assertThat(ex.getStackTrace())
@@ -59,7 +59,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void eachCallHasTheTimeLimitOfItsTemplate() {
+	void eachCallUsesTheTimeoutOfItsTemplate() {
 		Duration own = Duration.ofSeconds(2);
 		ClusterMetadataTemplate hurried = this.metadata.withTimeout(own);
 		this.metadata.put("a", 1);
@@ -78,7 +78,7 @@ class WaitingTests {
 	}
 
 	@Test
-	void timeLimitIsBetweenAMillisecondAndAnHour() {
+	void timeoutMustBeBetweenOneMillisecondAndOneHour() {
 		assertThatNoException().isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(1)));
 		assertThatNoException().isThrownBy(() -> this.metadata.withTimeout(Duration.ofHours(1)));
 		for (Duration bad : new Duration[] { Duration.ZERO, Duration.ofNanos(999_999), Duration.ofSeconds(-1),

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.RepeatedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A watch that is closed and resumed at random, against what was done. */
+/**
+ * Closes and resumes a watch at random, and compares the delivered changes with the
+ * contents of the store.
+ */
 class WatchHistoryTests {
 
 	private static final int CHANGES = 300;
@@ -45,7 +48,8 @@ class WatchHistoryTests {
 			last = Math.max(last, change(random, i));
 			if (random.nextInt(10) == 0) {
 				watch.close();
-				// A call of the listener that is in progress still moves the revision.
+				// Wait for any running listener call, because that call can still advance
+				// the revision of the watch.
 				this.listenerThread.submit(() -> {
 				}).get();
 				watch = watch(seen, watch.revision());

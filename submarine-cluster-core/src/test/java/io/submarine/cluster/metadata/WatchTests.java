@@ -48,7 +48,7 @@ class WatchTests {
 	}
 
 	@Test
-	void fromNowIsARevisionBeforeTheWatchIsOpen() {
+	void watchWithFromNowStartsAtTheCurrentRevision() {
 		MetadataEntry<Integer> before = this.metadata.put("a", 1);
 		try (Watch watch = this.metadata.watch("a", Integer.class, new Recorder(), WatchOptions.fromNow())) {
 			assertThat(watch.revision()).isEqualTo(before.modRevision());
@@ -57,7 +57,7 @@ class WatchTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void failsWithoutAQuorumAndOpensNothing(boolean present) {
+	void openingAWatchAtTheCurrentStateFailsWithoutAQuorum(boolean present) {
 		this.client.failNext(() -> new ReadFailedException("watch 'a' failed: no quorum", null));
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.watch("a", Integer.class,
 				new Recorder(), present ? new WatchOptions[0] : new WatchOptions[] { WatchOptions.fromNow() }));
@@ -65,7 +65,7 @@ class WatchTests {
 	}
 
 	@Test
-	void afterARevisionNeedsNoQuorum() {
+	void watchFromAGivenRevisionDoesNotNeedAQuorum() {
 		this.metadata.put("a", 1);
 		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "none", null));
 		Recorder recorder = new Recorder();
@@ -75,7 +75,7 @@ class WatchTests {
 	}
 
 	@Test
-	void presentEntriesAreHandledWhenTheMethodReturns() {
+	void existingEntriesAreDeliveredBeforeTheWatchMethodReturns() {
 		this.metadata.put("a/2", 2);
 		this.metadata.put("a/1", 1);
 		this.metadata.put("b", 3);
@@ -91,7 +91,7 @@ class WatchTests {
 	}
 
 	@Test
-	void errorHandlerThatThrowsCostsNoOtherChange(CapturedOutput output) {
+	void remainingChangesAreDeliveredWhenTheErrorHandlerThrows(CapturedOutput output) {
 		List<Integer> values = new CopyOnWriteArrayList<>();
 		WatchListener<MetadataChange<Integer>> listener = new WatchListener<>() {
 
@@ -117,7 +117,7 @@ class WatchTests {
 	}
 
 	@Test
-	void changeOnWhichTheListenerThrowsCostsNoOtherOfItsBatch() {
+	void restOfTheBatchIsDeliveredWhenTheListenerThrowsOnOneChange() {
 		this.metadata.commit(Transaction.create().thenPut("a/1", 1).thenPut("a/2", 2).thenPut("a/3", 3));
 		Recorder recorder = new Recorder();
 		recorder.before = () -> {
@@ -134,7 +134,7 @@ class WatchTests {
 	}
 
 	@Test
-	void readThatKeepsFailingInAnAvailableClusterIsLogged(CapturedOutput output) {
+	void repeatedFailureOfTheInitialReadIsLoggedOnceWhileTheClusterIsAvailable(CapturedOutput output) {
 		this.metadata.put("a", 1);
 		this.client.startLater();
 		Recorder recorder = new Recorder();
@@ -149,7 +149,7 @@ class WatchTests {
 	}
 
 	@Test
-	void watchOfAKeySeesNoOtherThatBeginsWithIt() {
+	void singleKeyWatchIgnoresLongerKeysWithTheSamePrefix() {
 		this.metadata.put("a", 1);
 		this.metadata.put("ab", 2);
 		this.metadata.put("a/b", 3);
@@ -161,7 +161,7 @@ class WatchTests {
 	}
 
 	@Test
-	void executorThatTakesNoMoreTasksEndsTheWatch(CapturedOutput output) {
+	void watchIsClosedWhenItsExecutorRejectsATask(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		Watch ending = this.metadata.watch("a", Integer.class, new Recorder(), WatchOptions.fromNow(),
 				WatchOptions.executor((task) -> {
@@ -217,7 +217,7 @@ class WatchTests {
 	}
 
 	@Test
-	void watchClosedAmongThePresentEntriesIsResumedWhereItWas() throws Exception {
+	void watchClosedWhileDeliveringExistingEntriesReportsTheLastDeliveredRevision() throws Exception {
 		for (int i = 1; i <= 5; i++) {
 			this.metadata.put("a/" + i, i);
 		}
@@ -233,7 +233,8 @@ class WatchTests {
 				}
 			}, WatchOptions.executor(listener)));
 			this.client.runStartTasks().join();
-			// The close ends the wait for the start before the listener has returned.
+			// Closing the watch completes the startup task before the listener returns,
+			// so wait for the listener separately.
 			listener.submit(() -> {
 			}).get();
 		}
@@ -245,7 +246,7 @@ class WatchTests {
 	}
 
 	@Test
-	void batchThatWasHandledBeforeTheWatchIsClosedDoesNotComeAgain() {
+	void revisionAdvancesToTheEndOfTheBatchWhenTheBatchListenerClosesTheWatch() {
 		AtomicReference<Watch> watch = new AtomicReference<>();
 		watch.set(this.metadata.watch("a/", Integer.class, new WatchListener<>() {
 
@@ -264,12 +265,12 @@ class WatchTests {
 	}
 
 	@Test
-	void watchThatCannotBeOpenedWaitsForTheNextStartOfTheClient() {
+	void watchOpensAfterARestartWhenTheClientStoppedDuringTheFirstAttempt() {
 		this.client.startLater();
 		Recorder recorder = new Recorder();
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder)) {
 			this.client.failNext(() -> {
-				// Stopped meanwhile.
+				// Simulate a client that stops while the watch is opening.
 				this.client.startLater();
 				return new ReadFailedException("this client is not running", null);
 			});
@@ -282,7 +283,7 @@ class WatchTests {
 	}
 
 	@Test
-	void watchOpenedBeforeTheApplicationHasStartedBeginsWithIt() {
+	void watchCreatedBeforeStartupDeliversEntriesOnceTheApplicationStarts() {
 		this.metadata.put("a", 1);
 		this.client.startLater();
 		Recorder recorder = new Recorder();
@@ -311,7 +312,7 @@ class WatchTests {
 	}
 
 	@Test
-	void copyThatMissedChangesReceivesTheDifferences() throws Exception {
+	void watchThatFallsBehindTheChangeFeedResynchronizesByDeliveringOnlyTheDifferences() throws Exception {
 		this.metadata.put("a/kept", 1);
 		this.metadata.put("a/changed", 2);
 		this.metadata.put("a/deleted", 3);
@@ -350,7 +351,7 @@ class WatchTests {
 	}
 
 	@Test
-	void gapThatNobodyHandlesIsLogged(CapturedOutput output) {
+	void missedRevisionsAreLoggedWhenTheListenerHasNoGapHandler(CapturedOutput output) {
 		for (int i = 1; i <= 30; i++) {
 			this.metadata.put("a", i);
 		}
@@ -377,7 +378,7 @@ class WatchTests {
 	}
 
 	@Test
-	void errorThatNobodyHandlesIsLogged(CapturedOutput output) {
+	void listenerExceptionIsLoggedWhenThereIsNoErrorHandler(CapturedOutput output) {
 		this.metadata.put("a", 1);
 		this.metadata.put("a", 2);
 		List<MetadataChange<Integer>> seen = new CopyOnWriteArrayList<>();
@@ -395,7 +396,7 @@ class WatchTests {
 	}
 
 	@Test
-	void listenerRunsOnTheExecutorChosen() {
+	void listenerRunsOnTheConfiguredExecutor() {
 		ExecutorService own = Executors.newSingleThreadExecutor((task) -> new Thread(task, "own"));
 		Recorder recorder = new Recorder();
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.fromNow(),
@@ -409,9 +410,9 @@ class WatchTests {
 		assertThat(recorder.threads).containsOnly("own");
 	}
 
-	// As a pool does that is full and has the policy to run tasks in their caller.
+	// A saturated thread pool with {@code CallerRunsPolicy} behaves like this executor.
 	@Test
-	void executorThatRunsTasksInItsCallerDoesNotLendTheEngineToTheListener() {
+	void listenerDoesNotRunOnTheClientsInternalThreadEvenWithACallerRunsExecutor() {
 		Recorder recorder = new Recorder();
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.fromNow(),
 				WatchOptions.executor(Runnable::run))) {
@@ -426,7 +427,7 @@ class WatchTests {
 	}
 
 	@Test
-	void listenerMayUseTheTemplateAndWaitForIt() {
+	void listenerCanMakeBlockingTemplateCalls() {
 		List<Integer> seen = new CopyOnWriteArrayList<>();
 		try (Watch watch = this.metadata.watch("from/", Integer.class, (change) -> {
 			this.metadata.put("to/copy", change.value().orElseThrow());
@@ -439,7 +440,7 @@ class WatchTests {
 	}
 
 	@Test
-	void listenersMayWaitForFuturesHoweverManyThereAre() {
+	void manyListenersCanBlockOnAsyncCallsWithoutDeadlock() {
 		AsyncClusterMetadataOperations async = this.metadata.async();
 		List<String> seen = new CopyOnWriteArrayList<>();
 		for (int i = 0; i < 10; i++) {
@@ -454,7 +455,7 @@ class WatchTests {
 	}
 
 	@Test
-	void watchThatClosesItselfSeesNothingMoreOfTheTransaction() {
+	void watchClosedByItsListenerStopsMidTransactionAndCanBeResumedFromThatRevision() {
 		List<String> seen = new CopyOnWriteArrayList<>();
 		AtomicReference<Watch> watch = new AtomicReference<>();
 		watch.set(this.metadata.watch("a/", Integer.class, (change) -> {
@@ -477,13 +478,13 @@ class WatchTests {
 	}
 
 	@Test
-	void malformedPrefixIsRefused() {
+	void malformedPrefixIsRejected() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.watch("a//b", Integer.class, new Recorder()))
 			.withMessageStartingWith("watch 'a//b' was rejected because the prefix 'a//b' is invalid:");
 	}
 
-	/** Keeps what it receives. */
+	/** Records the changes, gaps and errors that a watch delivers. */
 	private static class Recorder implements WatchListener<MetadataChange<Integer>> {
 
 		final List<Object> seen = new CopyOnWriteArrayList<>();

@@ -52,7 +52,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** What a write accepts, a read brings back. */
+/** Tests that every value that a write accepts can be read back without data loss. */
 class WholeValuesTests {
 
 	private static final ParameterizedTypeReference<List<Item>> ITEMS = new ParameterizedTypeReference<>() {
@@ -68,7 +68,7 @@ class WholeValuesTests {
 	}
 
 	@Test
-	void finalListSurvivesAnUpdate() {
+	void updatePreservesAFinalListFieldThatHasNoSetter() {
 		Owner owner = new Owner();
 		owner.add(new Pet());
 		this.metadata.put("owner", owner);
@@ -102,7 +102,7 @@ class WholeValuesTests {
 
 	@ParameterizedTest
 	@MethodSource("damaged")
-	void valueThatWouldComeBackDifferentlyIsRefused(Object value, String reason) {
+	void valueThatWouldNotSurviveAJsonRoundTripIsRejected(Object value, String reason) {
 		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> this.metadata.put("a", value))
 			.withMessageContaining(reason);
 		assertThat(this.metadata.get("a", byte[].class)).isEmpty();
@@ -126,7 +126,7 @@ class WholeValuesTests {
 
 	@ParameterizedTest
 	@MethodSource("whole")
-	void ordinaryValueIsAccepted(Object value) {
+	void valueThatSurvivesAJsonRoundTripIsAccepted(Object value) {
 		this.metadata.put("a", value);
 		assertThat(this.metadata.get("a", byte[].class))
 			.hasValue(JsonMetadataSerializer.mapperBuilder().build().writeValueAsBytes(value));
@@ -136,13 +136,13 @@ class WholeValuesTests {
 	@CsvSource({ "1.9, java.lang.Long", "4294967296, java.lang.Integer", "200, java.lang.Byte",
 			"40000, java.lang.Short", "1e300, java.lang.Float", "1e999, java.lang.Double", "2, java.lang.Boolean",
 			"2, java.time.DayOfWeek" })
-	void numberThatDoesNotFitIsNotRead(String json, Class<?> type) {
+	void readFailsWhenTheStoredNumberDoesNotFitTheRequestedType(String json, Class<?> type) {
 		this.metadata.put("a", json.getBytes(StandardCharsets.UTF_8));
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.get("a", type));
 	}
 
 	@Test
-	void eachCallTakesAGenericType() {
+	void readsUpdatesAndWatchesAcceptAParameterizedTypeReference() {
 		List<Item> items = List.of(new Item("a"));
 		List<List<Item>> watched = new CopyOnWriteArrayList<>();
 		this.metadata.watch("k", ITEMS, (change) -> watched.add(change.value().orElseThrow()));
@@ -158,7 +158,7 @@ class WholeValuesTests {
 	}
 
 	@Test
-	void updateWritesForItsType() {
+	void updateSerializesAndValidatesTheValueAsTheDeclaredType() {
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> this.metadata.update("a", Pet.class, (none) -> new Dog()));
 		ParameterizedTypeReference<List<Shape>> shapes = new ParameterizedTypeReference<>() {
@@ -168,7 +168,7 @@ class WholeValuesTests {
 	}
 
 	@Test
-	void updateThatChangesNothingWritesOnlyWithAnOption() {
+	void updateWithAnUnchangedValueSkipsTheWriteUnlessAWriteOptionIsGiven() {
 		MetadataEntry<String> stored = this.metadata.put("a", "same");
 		assertThat(this.metadata.update("a", String.class, (value) -> value)).isEqualTo(stored);
 		assertThat(this.metadata.async().update("a", String.class, (value) -> value).join()).isEqualTo(stored);
@@ -179,7 +179,7 @@ class WholeValuesTests {
 	}
 
 	@Test
-	void copyOfAWatchDropsAValueThatBecomesUnreadable() {
+	void watchDeliversAChangeWithoutAValueWhenTheEntryBecomesUnreadable() {
 		Map<String, Object> copy = new ConcurrentHashMap<>();
 		this.metadata.put("a/1", 1);
 		this.metadata.watch("a/", Integer.class, (change) -> copy.put(change.key(),
@@ -190,7 +190,7 @@ class WholeValuesTests {
 	}
 
 	@Test
-	void allKeysAreThoseOfTheApplication() {
+	void listAndWatchWithAnEmptyPrefixExcludeInternalKeys() {
 		new Registrations(this.client).joinServer("server");
 		this.metadata.put("A", 1);
 		this.metadata.put("z", 2);
@@ -226,7 +226,7 @@ class WholeValuesTests {
 	record Circle(int radius) implements Shape {
 	}
 
-	@SuppressWarnings("ArrayRecordComponent") // It is never compared.
+	@SuppressWarnings("ArrayRecordComponent") // This record is never compared.
 	record Drawing(Set<Shape> shapes, Optional<String> title, byte[] image) {
 	}
 
@@ -270,7 +270,10 @@ class WholeValuesTests {
 
 	}
 
-	/** Its equals sees no loss. */
+	/**
+	 * A value that loses a field during serialization, which its {@code equals} method
+	 * does not detect.
+	 */
 	static final class Hidden {
 
 		long offset;

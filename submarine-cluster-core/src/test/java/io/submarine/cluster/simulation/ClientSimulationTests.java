@@ -26,12 +26,12 @@ class ClientSimulationTests {
 	static Path directory;
 
 	@Test
-	void writesLocksLeasesAndWatchesKeepTheirPromisesUnderFaults() {
+	void invariantsOfWritesLocksLeasesAndWatchesHoldUnderRandomFaults() {
 		Seeds.forEach(Seeds.count(300), ClientSimulationTests::run);
 	}
 
 	@Test
-	void seedReplaysItsRunExactly() {
+	void sameSeedProducesTheSameEvents() {
 		for (long seed = 1; seed <= 8; seed++) {
 			assertThat(run(seed)).as("seed " + seed).hasSizeGreaterThan(10).isEqualTo(run(seed));
 		}

@@ -330,7 +330,10 @@ final class History implements SimulatedCluster.Observer {
 		return this.leases.get(id);
 	}
 
-	/** Ignores the leases of replaced data, whose holders cannot know immediately. */
+	/**
+	 * Returns whether a lease has expired or was revoked. Leases of a replaced data set
+	 * are ignored, because their holders cannot detect the replacement immediately.
+	 */
 	boolean hasEnded(long lease) {
 		return lease(lease).data == current() && current().state.hasLeaseEnded(lease);
 	}

@@ -17,7 +17,10 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests an instance that is elected again while its run without a lock continues. */
+/**
+ * Tests an instance that is re-elected to run jobs while one of its runs has lost the
+ * job's lock and is still hanging.
+ */
 class HungRunTests {
 
 	private static final Schedule OFTEN = JobSimulation.every(ofSeconds(10));
@@ -34,7 +37,7 @@ class HungRunTests {
 
 	@ParameterizedTest
 	@MethodSource("schedules")
-	void anotherInstanceRunsTheJob(Schedule schedule) {
+	void anotherInstanceTakesOverTheJobWhenAHungRunLosesItsLock(Schedule schedule) {
 		Task task = hangAndLoseTheLock(schedule);
 		Instance other = this.simulation.start(task, HEALTHY);
 		this.simulation.advance(ofMinutes(1));
@@ -44,7 +47,7 @@ class HungRunTests {
 	}
 
 	@Test
-	void onlyInstanceKeepsItsOtherJobsAndResumesTheJobAfterTheRun() {
+	void singleInstanceKeepsRunningOtherJobsAndResumesTheHungJobWhenItsRunFinishes() {
 		hangAndLoseTheLock(OFTEN);
 		int before = this.simulation.starts("healthy").size();
 		this.simulation.advance(ofMinutes(1));
@@ -58,7 +61,7 @@ class HungRunTests {
 	}
 
 	@Test
-	void runThatDelaysNoOtherRunRecordsItsOutcome() {
+	void runThatLostItsLockRecordsItsOutcomeIfItFinishesBeforeTheNextRunIsDue() {
 		this.simulation.start(hangAndLoseTheLock(new Schedule.FixedRate(Duration.ofHours(1), Duration.ZERO)), HEALTHY);
 		this.simulation.advance(ofMinutes(3));
 		assertThat(this.simulation.record("job").run().outcome()).isEqualTo(Outcome.SUCCEEDED);

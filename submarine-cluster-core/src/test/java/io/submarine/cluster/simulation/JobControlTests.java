@@ -49,7 +49,7 @@ class JobControlTests {
 	}
 
 	@Test
-	void instructionsDuringARunWaitForThatRunAndPreserveItsOutcome() {
+	void pauseAndManualRunRequestsWaitForTheCurrentRunAndPreserveItsOutcome() {
 		Instance instance = start(
 				new Task("job", new Schedule.FixedDelay(ofSeconds(1), Duration.ZERO), () -> ofSeconds(30)));
 		List.of(Instruction.PAUSE, Instruction.RUN, Instruction.RUN).forEach((each) -> instruct(instance, each));
@@ -62,7 +62,7 @@ class JobControlTests {
 	}
 
 	@Test
-	void requestWaitsForTheNextInstance() {
+	void manualRunRequestWaitsUntilAnInstanceWithTheJobStarts() {
 		stop(start(HOURLY));
 		instruct(start(), Instruction.RUN);
 		start(HOURLY);
@@ -71,7 +71,7 @@ class JobControlTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 140 })
-	void pauseSurvivesADeploymentAndMissesNothing(int minutes) {
+	void jobStaysPausedAcrossADeploymentAndSkippedRunsAreNotCountedAsMissed(int minutes) {
 		Instance old = start(HOURLY);
 		instruct(old, Instruction.PAUSE);
 		stop(old);
@@ -86,7 +86,7 @@ class JobControlTests {
 	}
 
 	@Test
-	void pauseOutlastsTheRetentionOfTheRecord() {
+	void recordOfAPausedJobIsKeptBeyondTheNormalRetentionPeriod() {
 		instruct(start(HOURLY), Instruction.PAUSE);
 		assertThat(this.simulation.cluster.committed().get(Keys.JOBS + "job").getExpiresAtMillis()
 				- this.simulation.time.clock().wallMillis())
@@ -95,7 +95,7 @@ class JobControlTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 140 })
-	void disabledJobMissesNothing(int minutes) {
+	void runsOfADisabledJobAreNeitherCaughtUpNorCountedAsMissed(int minutes) {
 		Instance old = start(HOURLY);
 		Instance disabled = startDisabled();
 		assertThat(job().disabled()).isFalse();

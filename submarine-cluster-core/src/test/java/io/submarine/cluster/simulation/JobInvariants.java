@@ -22,7 +22,10 @@ import io.submarine.cluster.job.JobRun.Outcome;
 /** Checks each change of a job's record, and each run, against the committed state. */
 final class JobInvariants {
 
-	/** Clocks that are further apart may move a record back, as documented. */
+	/**
+	 * If the clock skew is larger than this, the time in a job's record may move
+	 * backward, as documented.
+	 */
 	private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
 	private final Map<String, JobRecord> records = new HashMap<>();

@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Instances with the real client, locks and jobs, in simulated time. The calendar of the
- * jobs can jump, so that a run need not simulate the heartbeats of idle hours.
+ * Runs instances with the real client, locks and jobs in simulated time. The clock of the
+ * jobs can jump forward, so that a test does not need to simulate hours of idle
+ * heartbeats.
  */
 final class JobSimulation implements AutoCloseable {
 
@@ -62,7 +63,7 @@ final class JobSimulation implements AutoCloseable {
 
 	final SimulatedCluster cluster;
 
-	/** Those that have not ended. */
+	/** The instances that have not been stopped or killed. */
 	final List<Instance> instances = new ArrayList<>();
 
 	/** Faults, runs and what the jobs have logged, each with its time. */
@@ -86,7 +87,10 @@ final class JobSimulation implements AutoCloseable {
 
 	private final List<Start> starts = new ArrayList<>();
 
-	/** By their bytes, since a condition may read a record after each step. */
+	/**
+	 * Caches parsed job records by their bytes, because an awaited condition may read a
+	 * record after every simulation step.
+	 */
 	private final Map<ByteString, JobRecord> records = new HashMap<>();
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>() {
@@ -132,14 +136,14 @@ final class JobSimulation implements AutoCloseable {
 		this.library.setLevel(this.level);
 	}
 
-	/** The times that are multiples of a period. */
+	/** Returns a cron schedule that fires at every multiple of the period. */
 	static Schedule.Cron every(Duration period) {
 		long seconds = period.toSeconds();
 		return new Schedule.Cron("every " + period,
 				(after) -> Instant.ofEpochSecond((after.getEpochSecond() / seconds + 1) * seconds));
 	}
 
-	/** What a correct clock shows. */
+	/** Returns the current simulated time without any clock skew. */
 	Instant now() {
 		return BEGIN.plus(this.time.elapsed()).plus(this.jumped);
 	}
@@ -191,7 +195,9 @@ final class JobSimulation implements AutoCloseable {
 			.toList();
 	}
 
-	/** The times that the log names as missed, skipped or interrupted. */
+	/**
+	 * Returns the scheduled runs that the log reports as missed, skipped or interrupted.
+	 */
 	List<Instant> reported(String job, Schedule.Cron cron) {
 		List<Instant> times = new ArrayList<>();
 		for (ILoggingEvent event : this.log.list) {
@@ -237,7 +243,7 @@ final class JobSimulation implements AutoCloseable {
 		/** How far the clock has been set back. */
 		Duration setBack = Duration.ZERO;
 
-		/** What waits for a thread. */
+		/** The runs that are waiting for a free thread. */
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
 		private int freeThreads;
@@ -340,14 +346,14 @@ final class JobSimulation implements AutoCloseable {
 			}, (run != null) ? task.duration().get() : Duration.ZERO);
 		}
 
-		/** What the meter of missed times reads on this instance. */
+		/** Returns this instance's metric of missed runs, by cause. */
 		Map<Jobs.Cause, Long> missed() {
 			Map<Jobs.Cause, Long> counts = new HashMap<>();
 			this.jobs.observe((job, cause, count) -> counts.merge(cause, count.getAsLong(), Long::sum));
 			return counts;
 		}
 
-		/** Ends this instance when its runs have ended. */
+		/** Shuts down this instance gracefully, after its current runs have finished. */
 		CompletableFuture<?> stop() {
 			note(this.name + " stops");
 			JobSimulation.this.instances.remove(this);

@@ -41,12 +41,12 @@ class JobSimulationTests {
 	private static final int MAX_SKEW_SECONDS = 180;
 
 	@Test
-	void eachTimeOfAFrequentJobStartsOnceOrIsReported() {
+	void eachScheduledRunStartsOnceOrIsLoggedAsMissedSkippedOrInterruptedUnderFaults() {
 		forSeeds(10, JobSimulationTests::frequentJob);
 	}
 
 	@Test
-	void seedReplaysItsRunExactly() {
+	void sameSeedProducesTheSameEvents() {
 		for (long seed = 1; seed <= 2; seed++) {
 			assertThat(run(seed, JobSimulationTests::frequentJob)).as("seed " + seed)
 				.hasSizeGreaterThan(50)
@@ -59,7 +59,8 @@ class JobSimulationTests {
 				() -> upTo(simulation, (simulation.random.nextInt(10) > 0) ? 500 : 8_000));
 		Task other = new Task("other", JobSimulation.every(Duration.ofSeconds(7)), () -> upTo(simulation, 3_000));
 		int skew = simulation.random.nextBoolean() ? 3 : MAX_SKEW_SECONDS;
-		// Two sets of jobs, and so two leaders with a common job.
+		// Each set of jobs has a separate election, so two election leaders compete for
+		// the job that is in both sets.
 		Runnable start = () -> start(simulation, skew,
 				simulation.random.nextBoolean() ? List.of(often) : List.of(often, other));
 		Stream.of(start, start, start).forEach(Runnable::run);
@@ -72,9 +73,11 @@ class JobSimulationTests {
 			disturb(simulation, start);
 		}
 		heal(simulation);
-		// An instance that is stopping ends its run, which would else cover the jump.
+		// Let stopping instances finish their runs. Otherwise, a run would span the clock
+		// jump.
 		simulation.advance(Duration.ofSeconds(20));
-		// Past all that a clock which is ahead may have covered.
+		// Jump past all scheduled runs that an instance whose clock is ahead may already
+		// have handled.
 		simulation.jumpTo(simulation.now().plusSeconds(2L * skew));
 		int before = simulation.starts("often").size();
 		Instant until = simulation.now().minusSeconds(skew);
@@ -84,7 +87,7 @@ class JobSimulationTests {
 	}
 
 	@Test
-	void dailyJobRunsOnEachDayOfAYearOnWhichAnInstanceIsThere() {
+	void dailyJobIsMissedOnlyOnDaysWhenAllInstancesAreDown() {
 		forSeeds(1_000, (simulation) -> {
 			List<Task> tasks = List.of(new Task("daily", DAILY, () -> upTo(simulation, 5_000)),
 					new Task("hourly", HOURLY));
@@ -104,7 +107,8 @@ class JobSimulationTests {
 					Stream.of(start, start).forEach(Runnable::run);
 				}
 				else {
-					// Timers notice a jump within a minute. The oldest instance leads.
+					// Timers detect a clock jump within a minute. Use the clock of the
+					// oldest instance, which is the election leader.
 					simulation.jumpTo(due.minus(simulation.instances.get(0).skew).minusSeconds(62));
 					simulation.advance(Duration.ofSeconds(57));
 					for (int step = 0; step < 3; step++) {
@@ -131,7 +135,7 @@ class JobSimulationTests {
 	}
 
 	@Test
-	void jobsWithAnIntervalNeverRunEarly() {
+	void fixedRateAndFixedDelayJobsNeverRunEarlyUnderFaults() {
 		forSeeds(25, (simulation) -> {
 			Duration interval = Duration.ofSeconds(3);
 			Duration work = Duration.ofMillis(700);
@@ -247,7 +251,7 @@ class JobSimulationTests {
 	}
 
 	private static void disturb(JobSimulation simulation, Runnable start) {
-		// The oldest instance is most likely to lead.
+		// Prefer the oldest instance, which is most likely to be the election leader.
 		Instance instance = simulation.instances
 			.get(simulation.random.nextBoolean() ? 0 : simulation.random.nextInt(simulation.instances.size()));
 		Duration duration = upTo(simulation, simulation.random.nextBoolean() ? 1_500 : 12_000);

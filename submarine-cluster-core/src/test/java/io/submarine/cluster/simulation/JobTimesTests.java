@@ -20,7 +20,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When jobs run, in simulated time. */
+/** Tests when jobs run, using a simulated clock. */
 class JobTimesTests {
 
 	private static final Instant ONE = Instant.parse("2030-01-01T01:00:00Z");
@@ -30,7 +30,7 @@ class JobTimesTests {
 	@AutoClose
 	private final JobSimulation simulation = new JobSimulation(1);
 
-	/** Starts an instance, and lets it take over. */
+	/** Starts an instance and gives it enough time to take over the jobs. */
 	private Instance start(Task... tasks) {
 		Instance instance = this.simulation.start(tasks);
 		this.simulation.advance(ofSeconds(15));
@@ -52,7 +52,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void evenTheFirstTimeIsMadeUpWithinTheMaximumDelay() {
+	void missedRunIsCaughtUpWithinMaxDelayEvenIfTheJobHasNeverRun() {
 		stop(start(HOURLY));
 		this.simulation.jumpTo(ONE.plus(ofMinutes(14)));
 		start(HOURLY);
@@ -63,7 +63,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void olderTimeIsReportedOnce() {
+	void runOverdueByMoreThanMaxDelayIsSkippedAndReportedOnce() {
 		stop(start(HOURLY));
 		this.simulation.jumpTo(ONE.plus(ofMinutes(16)));
 		stop(start(HOURLY));
@@ -76,7 +76,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void onlyTheLastOfMillionsOfTimesIsMadeUp() {
+	void onlyTheLatestOfMillionsOfMissedRunsIsCaughtUp() {
 		Task task = new Task("job", JobSimulation.every(ofSeconds(1)));
 		stop(start(task));
 		int before = planned().size();
@@ -90,7 +90,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void runThatACrashCutShortIsReportedAndNotRepeated() {
+	void runInterruptedByACrashIsReportedAndNotRetried() {
 		Task slow = new Task("job", HOURLY.schedule(), () -> ofMinutes(10));
 		Instance leader = start(slow);
 		start(slow);
@@ -114,7 +114,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void timesDuringARunAreSkippedAndLoggedButNotMissed() {
+	void runsDueDuringAnotherRunAreSkippedAndLoggedButNotCountedAsMissed() {
 		start(new Task("job", JobSimulation.every(ofMinutes(1)), () -> ofSeconds(150)));
 		this.simulation.advance(ofMinutes(4));
 		assertThat(planned()).map(Instant::toString).containsExactly("2030-01-01T00:01:00Z", "2030-01-01T00:04:00Z");
@@ -128,17 +128,18 @@ class JobTimesTests {
 	}
 
 	@Test
-	void recordExpiresThirtyDaysAfterItsNextTime() {
+	void jobRecordExpiresThirtyDaysAfterTheNextScheduledRun() {
 		start(new Task("job", new Schedule.FixedRate(Duration.ofDays(100), Duration.ZERO)));
 		long expiry = this.simulation.cluster.committed().get(Keys.JOBS + "job").getExpiresAtMillis();
-		// The servers have another calendar than the jobs.
+		// Convert the expiry time, because the simulated servers and the jobs use
+		// different clocks.
 		Instant end = this.simulation.now().plusMillis(expiry - this.simulation.time.clock().wallMillis());
 		assertThat(Duration.between(this.simulation.record("job").next(), end)).isCloseTo(Duration.ofDays(30),
 				ofSeconds(1));
 	}
 
 	@Test
-	void runCostsFourWritesHoweverManyInstancesThereAre() {
+	void eachRunNeedsFourWritesRegardlessOfTheNumberOfInstances() {
 		Task task = new Task("job", new Schedule.FixedRate(ofMinutes(1), Duration.ZERO));
 		for (int instances = 1; instances <= 3; instances++) {
 			start(task);
@@ -151,7 +152,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void longRunDelaysOnlyItsOwnHandOver() {
+	void longRunDuringShutdownDoesNotDelayTheHandoverOfOtherJobs() {
 		Task slow = new Task("slow", new Schedule.FixedDelay(ofSeconds(1), Duration.ZERO), () -> ofMinutes(1));
 		Task quick = new Task("job", JobSimulation.every(ofSeconds(1)));
 		Instance leader = this.simulation.start(Duration.ZERO, 2, List.of(slow, quick));
@@ -187,7 +188,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void rateContinuesAcrossDeploymentsWithoutABurst() {
+	void fixedRateScheduleContinuesAcrossDeploymentsWithoutExtraRuns() {
 		Task task = new Task("job", new Schedule.FixedRate(ofMinutes(1), ofSeconds(10)));
 		stop(start(task));
 		stop(start(task));
@@ -203,7 +204,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void delayCountsFromTheEndOnAnotherInstance() {
+	void fixedDelayIsMeasuredFromTheEndOfThePreviousRunOnAnotherInstance() {
 		Task task = new Task("job", new Schedule.FixedDelay(ofSeconds(40), Duration.ZERO), () -> ofSeconds(20));
 		stop(start(task));
 		start(task);
@@ -212,7 +213,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void clockThatIsBehindDoesNotHoldADelayUp() {
+	void fixedDelayJobIsNotPostponedWhenTheClockOfTheNewInstanceIsBehind() {
 		Task task = new Task("job", new Schedule.FixedDelay(ofSeconds(10), Duration.ZERO));
 		stop(start(task));
 		this.simulation.start(ofMinutes(-5), 1, List.of(task));
@@ -221,7 +222,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void clockThatWasFarAheadDoesNotStopACronJob() {
+	void cronJobStillRunsWhenTheClockOfThePreviousInstanceWasFarAhead() {
 		Instance wrong = this.simulation.start(Duration.ofDays(400), 1, List.of(HOURLY));
 		this.simulation.advance(ofSeconds(5));
 		stop(wrong);
@@ -233,7 +234,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void newScheduleHasNoPastTimes() {
+	void changedScheduleDoesNotCatchUpOrReportRunsFromBeforeTheChange() {
 		stop(start(HOURLY));
 		this.simulation.jumpTo(ONE.minus(ofMinutes(29)));
 		start(new Task("job", JobSimulation.every(ofMinutes(10))));
@@ -243,7 +244,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void twoSchedulesThatAreInForceAtOnceAreWarnedOf() {
+	void warningIsLoggedWhenInstancesRunTheSameJobOnDifferentSchedules() {
 		start(HOURLY);
 		start(new Task("job", JobSimulation.every(ofMinutes(7))), new Task("added", JobSimulation.every(ofHours(1))));
 		this.simulation.jumpTo(ONE);
@@ -253,7 +254,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void instanceRunsTheJobThatOnlyItHas() {
+	void jobDefinedOnOnlyOneInstanceRunsOnThatInstance() {
 		Task own = new Task("own", new Schedule.FixedRate(ofHours(1), Duration.ZERO));
 		start(HOURLY);
 		Instance worker = start(HOURLY, own);
@@ -264,7 +265,7 @@ class JobTimesTests {
 	}
 
 	@Test
-	void oneTimeTaskRunsOnceForEachLeader() {
+	void oneTimeTaskRunsOnceOnEachInstanceThatTakesOverTheJobs() {
 		Task once = new Task("job", new Schedule.Once(ofSeconds(1)));
 		Instance first = start(once);
 		Instance second = start(once);

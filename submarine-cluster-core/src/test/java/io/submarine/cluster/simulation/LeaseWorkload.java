@@ -65,7 +65,9 @@ final class LeaseWorkload implements Workload {
 		var unused = this.registration.start();
 	}
 
-	/** Returns a lease that may have ended, or 0. */
+	/**
+	 * Returns the ID of a lease that may already have expired, or 0 if there is none.
+	 */
 	long anyLease() {
 		return (this.held != null && this.process.random.nextBoolean()) ? this.held.id() : this.shortLease;
 	}

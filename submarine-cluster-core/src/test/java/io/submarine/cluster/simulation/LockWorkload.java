@@ -27,7 +27,10 @@ final class LockWorkload implements Workload {
 
 	static final Duration TTL = Duration.ofSeconds(6);
 
-	/** A holder must stop trusting its lock a third of the time to live early. */
+	/**
+	 * A holder must treat its lock as lost when a third of the time to live remains, so
+	 * that it has time to stop its work.
+	 */
 	private static final Duration TIME_TO_STOP = TTL.dividedBy(3).minusMillis(10);
 
 	/** The name of one lock is a prefix of the name of the other lock. */
@@ -224,7 +227,8 @@ final class LockWorkload implements Workload {
 			if (!this.seenLost) {
 				this.seenLost = true;
 				Loop loop = LockWorkload.this.process.loop;
-				// Two steps, because a pause makes the first step due immediately.
+				// Use two consecutive timers, because the first timer fires immediately
+				// after a process pause.
 				loop.schedule(
 						() -> loop.schedule(() -> LockWorkload.this.history.check(this.reportedLost || !isActive(),
 								"the loss of a lock is not reported", this.lock), 1_000_000),
@@ -266,8 +270,8 @@ final class LockWorkload implements Workload {
 
 		void check() {
 			History history = LockWorkload.this.history;
-			// A lock whose ticket was deleted or replaced with all other data excludes
-			// nobody until its holder notices.
+			// If the ticket was deleted or the cluster's data was replaced, mutual
+			// exclusion is not guaranteed until the holder detects the loss.
 			if (this.sabotaged || this.stored.data() != history.current()) {
 				return;
 			}

@@ -38,7 +38,10 @@ final class SimulatedCluster {
 	/** The change feed is so short that a reader finds a gap after a brief absence. */
 	private static final Limits LIMITS = DefaultLimits.limits().toBuilder().setFeedMaxItems(24).build();
 
-	/** So high that terms can go back without being used twice for the same data. */
+	/**
+	 * The first term is high, so that a fault can lower the term without reusing a term
+	 * for the same data set.
+	 */
 	private static final long FIRST_TERM = 1_000_000;
 
 	final List<SimulatedServer> servers;
@@ -240,7 +243,10 @@ final class SimulatedCluster {
 		install((backup != null) ? backup.restored(newDataSet(), this.time.wallMillis()) : bootstrap());
 	}
 
-	/** Restarts all servers from older copies that lack elections, but no write. */
+	/**
+	 * Restarts all servers with a lower term, as if from older disk copies that contain
+	 * every write but not the latest elections.
+	 */
 	void forgetElections(Duration downtime) {
 		crashAll(downtime);
 		this.termsFrom -= 1_000;

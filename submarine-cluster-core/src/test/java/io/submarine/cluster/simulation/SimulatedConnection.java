@@ -151,7 +151,7 @@ final class SimulatedConnection implements Connection {
 		breakDown();
 	}
 
-	/** The connection from one break to the next. */
+	/** One underlying socket, which is replaced whenever the connection breaks. */
 	private static final class Socket {
 
 		private final List<StreamCall> streams = new ArrayList<>();

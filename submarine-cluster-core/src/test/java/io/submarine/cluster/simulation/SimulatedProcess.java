@@ -59,7 +59,7 @@ final class SimulatedProcess {
 
 	private final List<Workload> workloads;
 
-	/** The number of calls without an outcome. */
+	/** The number of calls that have not completed yet. */
 	private int pending;
 
 	/**
@@ -121,7 +121,10 @@ final class SimulatedProcess {
 		});
 	}
 
-	/** Checks that a call ends in time, and that a failure states the call's outcome. */
+	/**
+	 * Checks that a call completes within its timeout, and that any failure is a {@code
+	 * ClusterException}, which reports the outcome of the call.
+	 */
 	<T> void expect(CompletableFuture<T> call, Consumer<T> answered, Consumer<Throwable> failed) {
 		expect(call, 1, answered, failed);
 	}

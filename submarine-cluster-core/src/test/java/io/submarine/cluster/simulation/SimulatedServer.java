@@ -82,7 +82,7 @@ final class SimulatedServer {
 		this.faults.schedule(() -> followAfter(0), duration);
 	}
 
-	/** Keeps the server from applying log entries while it is a follower. */
+	/** Prevents the server from applying log entries while it is a follower. */
 	void lag(Duration duration) {
 		this.laggingUntil = this.scheduler.elapsed().plus(duration);
 		this.faults.schedule(() -> followAfter(0), duration);

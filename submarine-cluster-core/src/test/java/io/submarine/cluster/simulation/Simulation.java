@@ -71,7 +71,8 @@ final class Simulation {
 		this.cluster.refusals = this.random.nextBoolean() ? this.random.nextDouble(0.2) : 0;
 		this.cluster.appliesWhileSending = this.random.nextBoolean();
 		Stream.of(Fault.values()).filter((fault) -> this.random.nextInt(4) == 0).forEach(this.faults::add);
-		// If a clock is set back and also stands still, no code can measure the time.
+		// Do not combine these faults. If the wall clock is set back while the monotonic
+		// clock is suspended, the elapsed time cannot be measured.
 		if (this.faults.contains(Fault.MACHINE_SLEEP)) {
 			this.faults.remove(Fault.CLOCK_STEP);
 		}
@@ -172,8 +173,9 @@ final class Simulation {
 	}
 
 	/**
-	 * Deposes the leader while several writes of a process are in its log, and keeps the
-	 * process from asking the next leader for their outcome until they time out.
+	 * Deposes the leader while several writes of a process are in its log, and prevents
+	 * the process from querying the next leader for their outcome until the writes time
+	 * out.
 	 */
 	private void electDuringWrites(SimulatedProcess process) {
 		this.cluster.pauseDisks(Duration.ofMillis(60));
@@ -260,7 +262,8 @@ final class Simulation {
 			advance(Duration.ofSeconds(1));
 			this.history.check(written.getAsBoolean(), "a write fails", process.name);
 		}
-		// Losing the Raft leader for a moment must not cost a lock or a leadership.
+		// A brief Raft election must not cause a lock holder or an election leader to
+		// lose its role.
 		this.cluster.elect(upTo(300));
 		advance(Duration.ofSeconds(5));
 		for (SimulatedProcess process : this.processes) {

@@ -10,22 +10,22 @@ import java.util.function.UnaryOperator;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 
-/** An authority of a test, and what it issues. */
+/** A certificate authority that issues certificates for tests. */
 public final class Certificates {
 
 	private final X509Bundle authority = self((certificate) -> certificate.subject("CN=authority"));
 
-	/** The certificate of a server of this machine. */
+	/** Issues a server certificate for localhost. */
 	public X509Bundle server() {
 		return issue((certificate) -> certificate.addSanIpAddress("127.0.0.1").addSanDnsName("localhost"));
 	}
 
-	/** The certificate of a client. */
+	/** Issues a client certificate. */
 	public X509Bundle client() {
 		return issue((certificate) -> certificate.addSanDnsName("interpreter.example.com"));
 	}
 
-	/** Any other certificate of this authority. */
+	/** Issues a certificate with the given details. */
 	public X509Bundle issue(UnaryOperator<CertificateBuilder> details) {
 		try {
 			return details.apply(builder()).buildIssuedBy(this.authority);
@@ -35,7 +35,7 @@ public final class Certificates {
 		}
 	}
 
-	/** A certificate that nobody vouches for. */
+	/** Creates a self-signed certificate. */
 	public static X509Bundle self(UnaryOperator<CertificateBuilder> details) {
 		try {
 			return details.apply(builder()).setIsCertificateAuthority(true).buildSelfSigned();
@@ -52,7 +52,7 @@ public final class Certificates {
 			.notAfter(Instant.now().plus(Duration.ofDays(2)));
 	}
 
-	/** The authority itself. */
+	/** Returns the certificate and key of the certificate authority. */
 	public X509Bundle authority() {
 		return this.authority;
 	}
@@ -68,7 +68,8 @@ public final class Certificates {
 			authorities.append(one.authority.getCertificatePEM());
 		}
 		Files.writeString(folder.resolve("authorities.pem"), authorities);
-		// One file, so that nobody reads a certificate with the key of another.
+		// Write both to one file, so that a reload cannot combine a certificate with the
+		// wrong key.
 		Files.writeString(folder.resolve("own.pem"), own.getPrivateKeyPEM() + own.getCertificatePEM());
 		String bundle = "spring.ssl.bundle.pem.cluster.";
 		return new String[] { bundle + "keystore.certificate=file:" + folder.resolve("own.pem"),

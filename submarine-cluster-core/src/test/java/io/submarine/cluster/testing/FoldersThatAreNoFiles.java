@@ -31,7 +31,8 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 
 /**
- * The files of this machine, but no folder can be opened as a file: so it is on Windows.
+ * Wraps the default file system so that a directory cannot be opened as a file, as is the
+ * case on Windows.
  */
 public final class FoldersThatAreNoFiles extends FileSystem {
 

@@ -1,6 +1,4 @@
-/**
- * What tests of all packages use.
- */
+/** Utilities that are shared by the tests of all packages. */
 @NullMarked
 package io.submarine.cluster.testing;
 

@@ -67,7 +67,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void groupIsStartedAtTheServerWithTheFewestProcesses() {
+	void interpreterIsStartedOnTheServerWithTheFewestProcesses() {
 		assertThat(this.starter.start("g1", LONG, this::register)).isPresent();
 		assertThat(this.starter.start("g2", LONG, this::register)).map(ClusterMember::id).contains("g2");
 		this.starter.start("about-to-start", LONG, (start) -> {
@@ -80,7 +80,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void secondChoiceIsTakenWhenTheFirstFails() {
+	void nextServerIsTriedWhenTheLaunchFailsOnTheFirstServer() {
 		Optional<ClusterMember> result = this.starter.start("g", LONG, (start) -> {
 			if (start.server().equals("a:1")) {
 				this.launchedAt.add(start.server());
@@ -93,7 +93,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void secondChoiceIsTakenWhenTheProcessDoesNotRegisterInTime() {
+	void nextServerIsTriedWhenTheProcessDoesNotRegisterInTime() {
 		List<InterpreterStart> late = new ArrayList<>();
 		Optional<ClusterMember> result = this.starter.start("g", Duration.ofSeconds(1), (start) -> {
 			if (start.server().equals("a:1")) {
@@ -110,7 +110,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void processThatRegistersAsTheLastAttemptFailsCounts() {
+	void startSucceedsWhenTheProcessRegistersAlthoughTheLastLaunchAttemptThrows() {
 		assertThat(this.starter.start("g", LONG, (start) -> {
 			if (start.server().equals("b:1")) {
 				register(start);
@@ -120,7 +120,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void lockIsReleasedWhenNoServerCanStartIt() {
+	void startFailsAndReleasesTheLockWhenTheLaunchFailsOnEveryServer() {
 		assertThatNotApplied(Reason.SERVER_UNAVAILABLE).isThrownBy(() -> this.starter.start("g", LONG, (start) -> {
 			throw new IOException("no room at " + start.server());
 		}))
@@ -134,7 +134,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void groupThatRunsOrIsStartedElsewhereIsNotStarted() {
+	void interpreterThatIsAlreadyRunningOrStartingIsNotLaunchedAgain() {
 		long running = this.registrations.joinInterpreter("running");
 		assertThat(this.starter.start("running", LONG, this::register)).map(ClusterMember::incarnation)
 			.contains(running);
@@ -147,7 +147,7 @@ class InterpreterStarterTests {
 	}
 
 	@Test
-	void suspectServerGetsNoProcess() {
+	void interpreterIsNotStartedOnAServerThatIsSuspectedToBeDown() {
 		this.registrations.report(MemberKeys.SERVERS + "a:1", this.lease, MemberState.MEMBER_STATE_SUSPECT, "{}");
 		await().until(() -> this.starter.loads().size() == 1);
 		this.starter.start("g", LONG, this::register);

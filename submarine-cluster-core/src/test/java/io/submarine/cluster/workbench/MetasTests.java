@@ -18,7 +18,10 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What is known of a member, under the names that the workbench uses. */
+/**
+ * Tests the server and interpreter metadata, which uses the field names of the Submarine
+ * workbench.
+ */
 class MetasTests {
 
 	private static final String SERVER = "10.0.0.1:6060";
@@ -39,7 +42,7 @@ class MetasTests {
 	}
 
 	@Test
-	void serverHasWhatItRegisteredAndWhatWasReported() {
+	void serverMetadataCombinesRegistrationDataAndReportedResourceUsage() {
 		String key = MemberKeys.SERVERS + SERVER;
 		long lease = this.registrations.join(key, """
 				{"SUBMARINE_SERVER_HOST":"10.0.0.1","SUBMARINE_SERVER_PORT":6060,"WORKBENCH_SERVER_HOST":null,
@@ -61,7 +64,7 @@ class MetasTests {
 	}
 
 	@Test
-	void interpreterHasTheNamesOfItsFieldsInCapitals() {
+	void interpreterMetadataIsSerializedWithUpperCaseFieldNames() {
 		String key = MemberKeys.CLIENTS + "python-1";
 		long lease = this.registrations.join(key, """
 				{"INTP_TSERVER_HOST":"10.0.0.9","INTP_TSERVER_PORT":9000,"INTP_START_TIME":"2026-01-02T03:04:05Z",
@@ -80,7 +83,7 @@ class MetasTests {
 	}
 
 	@Test
-	void reportOfAnEarlierIncarnationIsNotShown() {
+	void oldUsageReportIsHiddenAfterTheMemberRegistersAgain() {
 		String key = MemberKeys.CLIENTS + "a";
 		long first = this.registrations.joinInterpreter("a");
 		this.registrations.report(key, first, MemberState.MEMBER_STATE_UP, USAGE);

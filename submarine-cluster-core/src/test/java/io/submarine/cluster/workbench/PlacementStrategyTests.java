@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PlacementStrategyTests {
 
 	@Test
-	void leastProcessesCountsThoseThatAreAboutToStart() {
+	void leastProcessesRanksServersByRunningPlusStartingProcesses() {
 		assertThat(rank(PlacementStrategy.leastProcesses(), load("a", 1, 2), load("b", 2, 0), load("c", 0, 2),
 				load("d", 5, 0)))
 			.containsExactly("b", "c", "a", "d");

@@ -34,8 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A group gets only one process. If placement looked and then started without a lock, it
- * could get two, and the orphan would keep the record alive.
+ * Tests that an interpreter group gets only one process. Without a lock between the check
+ * and the launch, two processes could start, and the orphaned process would keep the
+ * group's record alive.
  */
 @Tag("server")
 class TwoProcessesOfOneGroupTests {
@@ -90,9 +91,10 @@ class TwoProcessesOfOneGroupTests {
 	}
 
 	@Test
-	void oneOfTwoServersGetsTheLockHoweverTheyRace() throws Exception {
+	void exactlyOneOfTwoRacingServersAcquiresTheLock() throws Exception {
 		SplittableRandom random = new SplittableRandom(SEED);
-		// The leader would be faster than either of them.
+		// Let the two followers race, because the Raft leader would be faster than either
+		// follower.
 		int[] followers = IntStream.range(0, 3)
 			.filter((i) -> this.cluster.servers().get(i).view().role() != RaftRole.LEADER)
 			.toArray();
@@ -130,7 +132,7 @@ class TwoProcessesOfOneGroupTests {
 	}
 
 	@Test
-	void serversThatStartOneGroupAtOnceEndWithOneProcess() throws Exception {
+	void concurrentStartsOfOneInterpreterGroupLaunchOnlyOneProcess() throws Exception {
 		List<CompletableFuture<?>> starts = new ArrayList<>();
 		List<InterpreterStart> launched = new CopyOnWriteArrayList<>();
 		RoutedClusterClient process = this.cluster.newClient("python-1");
@@ -150,7 +152,7 @@ class TwoProcessesOfOneGroupTests {
 	}
 
 	@Test
-	void lockOfAStarterThatEndedIsReleasedAndItsProcessStaysOut() {
+	void stoppedInstanceLosesItsLockAndTheInterpreterItLaunchedCannotRegister() {
 		RoutedClusterClient doomed = this.cluster.newClient("doomed");
 		InterpreterStart dead = attempt(locks(doomed, "doomed"));
 		assertThat(this.locks.get(1).tryAcquire("interpreter/python-1", Duration.ZERO)).isNull();

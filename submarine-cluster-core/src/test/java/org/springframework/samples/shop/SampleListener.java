@@ -3,7 +3,10 @@ package org.springframework.samples.shop;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.DeadLetter;
 
-/** A bean in a package such as those of Spring's sample applications. */
+/**
+ * A listener bean whose package is named like the packages of Spring's sample
+ * applications.
+ */
 public class SampleListener {
 
 	@ClusterEventListener(id = "sample")

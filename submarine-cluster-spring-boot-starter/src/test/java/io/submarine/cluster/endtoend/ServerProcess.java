@@ -32,7 +32,7 @@ final class ServerProcess {
 		return Awaitility.await(description).atMost(Duration.ofSeconds(90));
 	}
 
-	/** Sends a command, and repeats it while the cluster is unavailable. */
+	/** Sends a command, and retries while the cluster is unavailable. */
 	String call(String command) {
 		return await("the response to '" + command + "' from the server that logs to " + this.log)
 			.until(() -> callOnce(command), (response) -> !response.startsWith(ServerApplication.FAILED));

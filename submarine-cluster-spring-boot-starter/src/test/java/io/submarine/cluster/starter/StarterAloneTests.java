@@ -38,12 +38,12 @@ class StarterAloneTests {
 	@ValueSource(strings = { "org.springframework.boot.actuate.endpoint.annotation.Endpoint",
 			"org.springframework.boot.health.contributor.HealthIndicator",
 			"io.micrometer.core.instrument.MeterRegistry", "org.springframework.boot.web.server.WebServer" })
-	void optionalLibraryIsAbsent(String type) {
+	void starterDoesNotPutOptionalLibrariesOnTheClasspath(String type) {
 		assertThat(ClassUtils.isPresent(type, getClass().getClassLoader())).isFalse();
 	}
 
 	@Test
-	void applicationIsAClusterOfItsOwn(@TempDir Path directory, CapturedOutput output) {
+	void applicationWithOnlyTheStarterRunsAsASingleInstanceCluster(@TempDir Path directory, CapturedOutput output) {
 		try (ConfigurableApplicationContext context = SpringApplication.run(Application.class,
 				"--submarine.cluster.data-dir=" + directory)) {
 			assertThat(output).contains("Started").doesNotContain("MissingStarterCheck");

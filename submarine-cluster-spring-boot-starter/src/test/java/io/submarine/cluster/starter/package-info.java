@@ -1,6 +1,6 @@
 /**
- * An application that has the starter and nothing else. Nothing here is for use by
- * others.
+ * Tests an application whose only dependency is the starter. This package is not a public
+ * API.
  */
 @NullMarked
 package io.submarine.cluster.starter;

@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class MessageTests {
 
 	@Test
-	void lineCarriesAnyText() {
+	void messageWithSpecialCharactersRoundTripsAsASingleLine() {
 		Message message = Message.of("failed").with("why", "a = b,\n\"ü\" & more").with("number", 7);
 		assertThat(message.toLine()).doesNotContain("\n");
 		assertThat(Message.parse(message.toLine())).isEqualTo(message);
 	}
 
 	@Test
-	void missingValueIsNamed() {
+	void readingAMissingValueThrowsAnExceptionThatNamesTheKey() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Message.of("load").number("callers"))
 			.withMessageContaining("callers");
 	}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.TestInstance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests of every runner, with a real process. */
+/** Contains the tests that every code runner must pass. The tests use a real process. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CodeRunnerContract {
 
@@ -26,16 +26,16 @@ abstract class CodeRunnerContract {
 		this.runner = runner;
 	}
 
-	/** Code that prints a word, then never ends. */
+	/** Returns code that prints a word and then loops forever. */
 	abstract String endless(String word);
 
-	/** Code that prints a word, then waits for an hour. */
+	/** Returns code that prints a word and then sleeps for an hour. */
 	abstract String asleep(String word);
 
-	/** Code that ends its process. */
+	/** Returns code that exits the process. */
 	abstract String exitProcess();
 
-	/** Code that gives {@code answer} the value 42. */
+	/** Returns code that assigns 42 to the variable {@code answer}. */
 	abstract String define();
 
 	@AfterAll
@@ -53,7 +53,7 @@ abstract class CodeRunnerContract {
 	}
 
 	@Test
-	void whatIsDefinedIsKeptAndTheLastValueShown() {
+	void variablesPersistBetweenRunsAndTheLastExpressionIsPrinted() {
 		assertThat(run(define())).as(output()).isTrue();
 		assertThat(output()).isEmpty();
 		assertThat(run("answer")).isTrue();
@@ -67,7 +67,7 @@ abstract class CodeRunnerContract {
 	}
 
 	@Test
-	void endlessCodeCanBeInterruptedAndWhatWasDefinedIsKept() {
+	void infiniteLoopOrSleepCanBeInterruptedWithoutLosingVariables() {
 		run(define());
 		assertThat(interrupted(endless("turning"))).isFalse();
 		assertThat(interrupted(asleep("sleeping"))).isFalse();
@@ -83,7 +83,7 @@ abstract class CodeRunnerContract {
 	}
 
 	@Test
-	void endOfTheProcessIsReportedAndTheNextRunStartsAnother() {
+	void processExitIsReportedAndTheNextRunStartsANewProcess() {
 		run(define());
 		assertThat(run(exitProcess())).isFalse();
 		assertThat(output()).contains("definitions are lost");
@@ -92,7 +92,7 @@ abstract class CodeRunnerContract {
 	}
 
 	@Test
-	void closeEndsWhatRuns() {
+	void closeAbortsRunningCode() {
 		assertThat(end(endless("turning"), this.runner::close)).isFalse();
 		assertThat(run(define())).isTrue();
 	}

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Java, with a real JShell. */
+/** Tests the Java runner with a real JShell. */
 class JavaRunnerTests extends CodeRunnerContract {
 
 	JavaRunnerTests() {
@@ -34,7 +34,7 @@ class JavaRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void manySnippetsRunInTheirOrderAndMayBeOfAnyForm() {
+	void mixedDeclarationsStatementsAndExpressionsRunInOrder() {
 		assertThat(run("""
 				// a comment first
 				record Point(int x, int y) {
@@ -50,7 +50,7 @@ class JavaRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void mistakesAreShownWithTheirLinesAndWhatFollowsIsNotRun() {
+	void compileErrorReportsItsLineNumberAndSkipsTheRemainingCode() {
 		assertThat(run("int fine = 1;\n\nint wrong = \"text\";\nSystem.out.println(\"not reached\");")).isFalse();
 		assertThat(output()).startsWith("line 3: incompatible types").doesNotContain("not reached");
 		assertThat(run("int half(int x) {\n\treturn x / 2;")).isFalse();
@@ -67,7 +67,7 @@ class JavaRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void lackOfMemoryHarmsOnlyTheCodeThatCausedIt() {
+	void outOfMemoryErrorFailsOnlyTheCurrentRun() {
 		assertThat(run("byte[][] much = new byte[1000][]; for (int i = 0; i < 1000; i++) much[i] = new byte[1 << 20];"))
 			.isFalse();
 		assertThat(output()).contains("OutOfMemoryError");

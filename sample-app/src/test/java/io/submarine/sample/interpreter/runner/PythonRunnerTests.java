@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Python, with a real interpreter if one is installed. */
+/**
+ * Tests the Python runner with a real interpreter. The tests are skipped if Python is not
+ * installed.
+ */
 class PythonRunnerTests extends CodeRunnerContract {
 
 	PythonRunnerTests() {
@@ -46,7 +49,7 @@ class PythonRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void everythingPrintedComesInItsOrder() {
+	void stdoutStderrAndChildProcessOutputAreCapturedInOrder() {
 		assertThat(run("""
 				import os, sys
 				print('größer \uD83D\uDE00')
@@ -61,7 +64,7 @@ class PythonRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void mistakesAreShownWithTheirLines() {
+	void errorsAreReportedWithLineNumbersAndWithoutInternalStackFrames() {
 		assertThat(run("\nx = 1\nx / 0")).isFalse();
 		assertThat(output()).contains("\"<paragraph>\", line 3")
 			.contains("x / 0")
@@ -72,7 +75,7 @@ class PythonRunnerTests extends CodeRunnerContract {
 	}
 
 	@Test
-	void exitEndsTheRunOnlyAndInputIsEmpty() {
+	void callingExitOrInputFailsTheRunButKeepsVariables() {
 		run(define());
 		assertThat(run("exit(1)")).isFalse();
 		assertThat(run("input()")).isFalse();

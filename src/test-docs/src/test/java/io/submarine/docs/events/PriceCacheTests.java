@@ -26,7 +26,7 @@ class PriceCacheTests {
 	private static final Duration WAIT = Duration.ofSeconds(30);
 
 	@Test
-	void cachedPriceIsReloadedAfterAnEventAndAfterAGap(@Autowired JdbcClient jdbc, @Autowired PriceCache cache,
+	void cachedPriceIsReloadedAfterAChangeEventAndAfterMissedEvents(@Autowired JdbcClient jdbc, @Autowired PriceCache cache,
 			@Autowired ClusterMembers members) {
 		// An instance registers as a member only after its listeners have started.
 		await().atMost(WAIT).until(() -> !members.list().isEmpty());

@@ -183,7 +183,7 @@ class StompBridgeTests {
 	}
 
 	@Test
-	void gapClosesTheConnectionsOfThatInstanceUnlessDisabled() throws InterruptedException {
+	void instanceThatMissedMessagesClosesItsWebSocketsUnlessCloseOnGapIsDisabled() throws InterruptedException {
 		second.getBean(ClusterInstance.class).topics().dataReplaced();
 		third.getBean(ClusterInstance.class).topics().dataReplaced();
 		assertThat(this.bob.socket.next()).startsWith("ERROR").contains("Messages were missed");
@@ -194,7 +194,7 @@ class StompBridgeTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.application.name=other", "submarine.cluster.stomp.enabled=false" })
-	void otherApplicationAndDisabledBridgeAreSeparate(String property) throws InterruptedException {
+	void messageIsNotForwardedFromAnotherApplicationOrWhenTheBridgeIsDisabled(String property) throws InterruptedException {
 		try (ConfigurableApplicationContext other = instances.start(Application.class, property)) {
 			template(other).convertAndSend("/topic/chat", "Hello");
 		}

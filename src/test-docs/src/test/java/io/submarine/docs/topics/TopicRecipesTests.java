@@ -49,7 +49,7 @@ class TopicRecipesTests {
 	}
 
 	@Test
-	void eventStreamReceivesNewsFromAnotherInstanceAndEndsAfterAGap() throws Exception {
+	void sseStreamReceivesMessagesFromAnotherInstanceAndClosesAfterMissedMessages() throws Exception {
 		try (Stream<String> lines = BrowserSocket.HTTP
 			.send(HttpRequest.newBuilder(WebInstances.uri(second, "http", "/news")).build(),
 					HttpResponse.BodyHandlers.ofLines())
@@ -70,7 +70,7 @@ class TopicRecipesTests {
 	}
 
 	@Test
-	void socketReceivesMessagesFromAnotherInstanceAndClosesAfterAGap() throws Exception {
+	void webSocketReceivesMessagesFromAnotherInstanceAndClosesAfterMissedMessages() throws Exception {
 		try (BrowserSocket alice = new BrowserSocket(first, "/chat", "");
 				BrowserSocket bob = new BrowserSocket(second, "/chat", "")) {
 			awaitSubscriptions(1);

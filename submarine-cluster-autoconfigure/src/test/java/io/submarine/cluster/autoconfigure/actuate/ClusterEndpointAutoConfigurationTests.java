@@ -34,14 +34,14 @@ class ClusterEndpointAutoConfigurationTests {
 		.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster);
 
 	@Test
-	void exposedEndpointIsCreated() {
+	void jmxExposureCreatesTheEndpointWithoutTheWebExtension() {
 		this.runner.withPropertyValues(EXPOSED)
 			.run((context) -> assertThat(context).hasSingleBean(ClusterEndpoint.class)
 				.doesNotHaveBean(ClusterEndpointWebExtension.class));
 	}
 
 	@Test
-	void endpointExposedOverHttpHasItsExtension() {
+	void httpExposureCreatesTheEndpointAndTheWebExtension() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterEndpointAutoConfiguration.class))
 			.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster)
 			.withPropertyValues("management.endpoints.web.exposure.include=cluster")
@@ -53,7 +53,7 @@ class ClusterEndpointAutoConfigurationTests {
 	@CsvSource({ "other=1, other=2, false", "endpoint.cluster.access=unrestricted, other=2, true",
 			"endpoints.access.default=unrestricted, other=2, true",
 			"endpoint.cluster.access=unrestricted, endpoints.access.max-permitted=read-only, false" })
-	void consoleOffersOperationsOnlyIfActuatorDoes(String first, String second, boolean writable) {
+	void webConsoleIsWritableOnlyWithUnrestrictedEndpointAccess(String first, String second, boolean writable) {
 		this.runner
 			.withInitializer(
 					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
@@ -65,7 +65,7 @@ class ClusterEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void consoleServesOnlyItsOwnFilesAndNeedsNoSpringSecurity() {
+	void webConsoleServesOnlyItsOwnFilesAndWorksWithoutSpringSecurity() {
 		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, "management.endpoint.cluster.access=UNRESTRICTED")
 			.withClassLoader(new FilteredClassLoader("org.springframework.security"))
 			.run((context) -> {
@@ -79,32 +79,32 @@ class ClusterEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void endpointMustBeExposed() {
+	void endpointIsNotCreatedUnlessExposed() {
 		this.runner.run((context) -> assertThat(context).doesNotHaveBean(ClusterEndpoint.class));
 	}
 
 	@Test
-	void endpointNeedsAccess() {
+	void endpointIsNotCreatedWhenAccessIsNone() {
 		this.runner.withPropertyValues(EXPOSED, "management.endpoint.cluster.access=NONE")
 			.run((context) -> assertThat(context).doesNotHaveBean(ClusterEndpoint.class));
 	}
 
 	@Test
-	void endpointNeedsACluster() {
+	void endpointIsNotCreatedWithoutAClusterBean() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterEndpointAutoConfiguration.class))
 			.withPropertyValues("spring.jmx.enabled=true", EXPOSED)
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(ClusterEndpoint.class));
 	}
 
 	@Test
-	void endpointNeedsActuator() {
+	void endpointIsNotCreatedWithoutActuator() {
 		this.runner.withPropertyValues(EXPOSED)
 			.withClassLoader(new FilteredClassLoader(Endpoint.class))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("submarine.clusterEndpoint"));
 	}
 
 	@Test
-	void endpointOfTheApplicationReplacesIt() {
+	void customEndpointBeanReplacesTheDefault() {
 		ClusterEndpoint own = new ClusterEndpoint(List.of(), ShowEntries.NONE);
 		this.runner.withPropertyValues(EXPOSED)
 			.withBean(ClusterEndpoint.class, () -> own)
@@ -112,7 +112,7 @@ class ClusterEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void extensionOfTheApplicationReplacesIt() {
+	void customWebExtensionBeanReplacesTheDefault() {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterEndpointAutoConfiguration.class))
 			.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster)
 			.withBean("own", ClusterEndpointWebExtension.class,
@@ -123,7 +123,7 @@ class ClusterEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void backupNeedsAccessEvenIfAllEndpointsAreExposed() {
+	void backupEndpointRequiresExplicitAccessEvenIfAllEndpointsAreExposed() {
 		ApplicationContextRunner exposed = this.runner
 			.withPropertyValues("management.endpoints.web.exposure.include=*");
 		exposed.run((context) -> assertThat(context).doesNotHaveBean(ClusterBackupEndpoint.class));

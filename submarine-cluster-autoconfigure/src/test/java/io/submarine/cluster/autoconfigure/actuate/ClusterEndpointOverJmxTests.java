@@ -54,7 +54,7 @@ class ClusterEndpointOverJmxTests {
 	}
 
 	@Test
-	void showsTheClusterAndIsReadOnly() {
+	void endpointReportsTheClusterStatusAndIsReadOnlyByDefault() {
 		runner().run((context) -> {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
@@ -71,7 +71,7 @@ class ClusterEndpointOverJmxTests {
 	}
 
 	@Test
-	void operatesTheClusterIfAllowedAndReportsProblems() {
+	void unrestrictedEndpointRunsWriteOperationsAndReportsTheirFailures() {
 		runner().withPropertyValues("management.endpoint.cluster.access=UNRESTRICTED").run((context) -> {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
@@ -91,7 +91,7 @@ class ClusterEndpointOverJmxTests {
 
 	@ParameterizedTest
 	@CsvSource({ "keys,,", "values,7,/w==" })
-	void showsPagesOfEntriesWithValuesOnlyIfAllowed(String shown, String text, String binary) {
+	void entriesArePaginatedAndIncludeValuesOnlyIfConfigured(String shown, String text, String binary) {
 		runner().withPropertyValues("management.endpoint.cluster.show-entries=" + shown).run((context) -> {
 			await().atMost(TIMEOUT)
 				.until(() -> context.getBean(ClusterServer.class).view().status() == ClusterStatus.AVAILABLE);

@@ -25,13 +25,13 @@ class ClusterHealthContributorAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(ClusterHealthContributorAutoConfiguration.class));
 
 	@Test
-	void processInOneClusterHasOneIndicator() {
+	void singleClusterGetsASingleHealthIndicator() {
 		this.runner.withBean("submarine", Cluster.class, () -> cluster("submarine-server"))
 			.run((context) -> assertThat(context.getBean(BEAN)).isInstanceOf(ClusterHealthIndicator.class));
 	}
 
 	@Test
-	void processInTwoClustersHasACompositeContributor() {
+	void twoClustersGetACompositeHealthContributor() {
 		this.runner.withBean("submarine", Cluster.class, () -> cluster("submarine-server"))
 			.withBean("workbench", Cluster.class, () -> cluster("workbench-server"))
 			.run((context) -> {
@@ -42,7 +42,7 @@ class ClusterHealthContributorAutoConfigurationTests {
 	}
 
 	@Test
-	void contributorNeedsACluster() {
+	void contributorIsNotCreatedWithoutAClusterBean() {
 		this.runner.run((context) -> assertThat(context).doesNotHaveBean(HealthContributor.class));
 	}
 
@@ -54,14 +54,14 @@ class ClusterHealthContributorAutoConfigurationTests {
 	}
 
 	@Test
-	void contributorNeedsTheHealthModule() {
+	void contributorIsNotCreatedWithoutSpringBootsHealthModule() {
 		this.runner.withBean(Cluster.class, () -> cluster("submarine-server"))
 			.withClassLoader(new FilteredClassLoader(HealthIndicator.class))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(BEAN));
 	}
 
 	@Test
-	void indicatorOfTheApplicationReplacesIt() {
+	void customHealthIndicatorBeanReplacesTheDefault() {
 		this.runner.withBean(Cluster.class, () -> cluster("submarine-server"))
 			.withBean("submarineClusterHealthIndicator", HealthIndicator.class, () -> () -> Health.unknown().build())
 			.run((context) -> assertThat(context).hasSingleBean(HealthContributor.class).doesNotHaveBean(BEAN));

@@ -35,7 +35,7 @@ class ClusterInfoContributorTests {
 	}
 
 	@Test
-	void clustersOfTheProcessAreShown() {
+	void infoContainsTheInstanceIdRoleAndServerList() {
 		inCluster().run((context) -> {
 			Info.Builder info = new Info.Builder();
 			context.getBean(ClusterInfoContributor.class).contribute(info);
@@ -53,14 +53,14 @@ class ClusterInfoContributorTests {
 	}
 
 	@Test
-	void contributorNeedsAClusterAndActuator() {
+	void contributorIsNotCreatedWithoutAClusterBeanOrWithoutActuator() {
 		this.runner.run((context) -> assertThat(context).doesNotHaveBean(InfoContributor.class));
 		inCluster().withClassLoader(new FilteredClassLoader(Endpoint.class))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean("submarine.clusterInfoContributor"));
 	}
 
 	@Test
-	void contributorOfTheApplicationReplacesIt() {
+	void customInfoContributorBeanReplacesTheDefault() {
 		inCluster().withBean("own", ClusterInfoContributor.class, () -> new ClusterInfoContributor(List.of()))
 			.run((context) -> assertThat(context).hasSingleBean(InfoContributor.class).hasBean("own"));
 	}

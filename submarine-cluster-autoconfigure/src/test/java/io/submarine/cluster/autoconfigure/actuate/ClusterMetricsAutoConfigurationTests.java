@@ -45,7 +45,7 @@ class ClusterMetricsAutoConfigurationTests {
 				SimpleMetricsExportAutoConfiguration.class, CompositeMeterRegistryAutoConfiguration.class));
 
 	@Test
-	void callsOfAServerAreCountedAndTimed() {
+	void serverRecordsMetricsForWritesReadsSnapshotsAndStorage() {
 		inDirectory(this.runner).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
@@ -88,7 +88,7 @@ class ClusterMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void metersDoNotContainKeys() {
+	void meterNamesAndTagsDoNotContainEntryKeys() {
 		inDirectory(this.runner).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			int before = registry.getMeters().size();
@@ -100,7 +100,7 @@ class ClusterMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void clientHasTheMetersOfAClient() {
+	void clientRegistersStatusAndRetryMetersButNoRaftLogMeter() {
 		this.runner.withPropertyValues("submarine.server.addr=233.252.0.1, 233.252.0.2, 233.252.0.3").run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			assertThat(registry.get("submarine.cluster.status").tag("status", "STARTING").gauge().value()).isOne();
@@ -118,7 +118,7 @@ class ClusterMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void metersNeedARegistry() {
+	void meterBinderIsNotCreatedWithoutAMeterRegistry() {
 		inDirectory(this.alone).run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(BEAN));
 	}
 
@@ -143,7 +143,7 @@ class ClusterMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void meterBinderOfTheApplicationReplacesIt() {
+	void customMeterBinderWithTheSameBeanNameReplacesTheDefault() {
 		inDirectory(this.runner).withBean(BEAN, MeterBinder.class, () -> (registry) -> {
 		})
 			.run((context) -> assertThat(context.getBean(MeterRegistry.class).find("submarine.cluster.term").meter())

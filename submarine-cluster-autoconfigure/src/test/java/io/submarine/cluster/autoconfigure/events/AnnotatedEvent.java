@@ -2,17 +2,19 @@ package io.submarine.cluster.autoconfigure.events;
 
 import io.submarine.cluster.event.ClusterEventType;
 
-/** Found by its annotation. */
+/** An event type that the class path scan finds by its annotation. */
 @ClusterEventType("annotated")
 public record AnnotatedEvent(String text) {
 
-	/** Found as well: one type for all that implement it. */
+	/**
+	 * The scan also finds annotated interfaces. All implementations share one event type.
+	 */
 	@ClusterEventType("annotated.sealed")
 	public sealed interface Family permits Only {
 
 	}
 
-	/** Not annotated itself. */
+	/** An implementation that inherits its event type from the interface. */
 	public record Only() implements Family {
 
 	}

@@ -1,4 +1,4 @@
-/** Payloads that a scan finds, or not. */
+/** Event payloads for testing the class path scan. */
 @NullMarked
 package io.submarine.cluster.autoconfigure.events;
 

@@ -50,7 +50,7 @@ class DeploymentCheckTests {
 	}
 
 	@Test
-	void dataDirectoryOutsideAVolumeIsAnError(CapturedOutput log) {
+	void dataDirectoryOutsideAVolumeIsLoggedAsAnError(CapturedOutput log) {
 		check("/shop-data-2");
 		assertThat(log).containsPattern("ERROR.*shop-data-2 is not on a volume");
 	}
@@ -78,7 +78,7 @@ class DeploymentCheckTests {
 			readiness | exclude=submarineCluster                 | false
 			liveness  | include[0]=submarineCluster              | true
 			""")
-	void probeThatDependsOnTheQuorumIsReported(String group, String property, boolean reported, CapturedOutput log) {
+	void probeHealthGroupThatIncludesTheClusterIndicatorIsReported(String group, String property, boolean reported, CapturedOutput log) {
 		this.environment.setProperty(
 				"management.endpoint.health.group.%s.%s".formatted(group, property.replaceFirst("=.*", "")),
 				property.replaceFirst(".*=", ""));
@@ -102,7 +102,7 @@ class DeploymentCheckTests {
 	}
 
 	@Test
-	void databaseModeIsCheckedOnlyForSigterm(CapturedOutput log) throws IOException {
+	void databaseModeReportsUnforwardedSigtermButNotAMissingVolume(CapturedOutput log) throws IOException {
 		this.environment.setProperty("submarine.server.addr", "database:shop");
 		write("proc/self/status", "PPid:\t1\n");
 		write("proc/1/status", "PPid:\t0\nSigCgt:\t0000000000010002\n");

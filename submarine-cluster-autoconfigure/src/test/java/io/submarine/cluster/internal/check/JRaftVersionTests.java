@@ -19,13 +19,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class JRaftVersionTests {
 
 	@Test
-	void testedVersionIsThatOfTheBuild() {
+	void jraftVersionUsedByTheBuildIsAccepted() {
 		assertThatNoException()
 			.isThrownBy(() -> JRaftVersion.check(getClass().getClassLoader(), ClusterName.SUBMARINE, null));
 	}
 
 	@Test
-	void otherVersionIsRefusedUnlessThePropertyNamesIt(@TempDir Path folder) throws IOException {
+	void untestedJRaftVersionIsRejectedUnlessExplicitlyAllowed(@TempDir Path folder) throws IOException {
 		try (URLClassLoader loader = new URLClassLoader(new URL[] { folder.toUri().toURL() }, null)) {
 			assertThatThrownBy(() -> JRaftVersion.check(loader, ClusterName.SUBMARINE, null))
 				.hasMessageContaining("is unknown");

@@ -43,7 +43,7 @@ class PropertyCheckTests {
 	@ValueSource(strings = { "submarine.cluster.security.secret", "submarine.cluster.security.secret[0]",
 			"submarine.cluster.data-dir", "submarine.server.addr", "submarine.interpreter.group-id",
 			"submarine.cluster.caches" })
-	void placeholderWithoutAValueIsRefused(String property) {
+	void unresolvedPlaceholderIsRejected(String property) {
 		for (String placeholder : List.of("${MISSING}", "$(MISSING)")) {
 			this.environment.setProperty(property, "confidential" + placeholder);
 			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
@@ -56,7 +56,7 @@ class PropertyCheckTests {
 	}
 
 	@Test
-	void placeholderThatHasAValueOrIsNotInForceIsAccepted() {
+	void placeholderIsAcceptedIfItHasADefaultOrItsPropertyIsOverriddenOrUnused() {
 		this.environment.withProperty("submarine.cluster.security.secret", "${MISSING}")
 			.withProperty("submarine.cluster.data-dir", "${MISSING:data}")
 			.withProperty("workbench.cluster.self", "${MISSING}");
@@ -83,7 +83,7 @@ class PropertyCheckTests {
 			submarine.data-dir, submarine.cluster.data-dir
 			submarine.cluster.enviroment, submarine.cluster.environment
 			""")
-	void nearMissIsRefusedWithTheRightName(String written, String meant) {
+	void misspelledPropertyIsRejectedAndTheCorrectNameIsSuggested(String written, String meant) {
 		this.environment.setProperty(written, "a");
 
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
@@ -140,7 +140,7 @@ class PropertyCheckTests {
 	}
 
 	@Test
-	void misspeltVariableIsRefusedUnlessAPropertyRefersToIt() {
+	void misspelledEnvironmentVariableIsRejectedUnlessAPlaceholderRefersToIt() {
 		variables(Map.of("SUBMARINE_SERVER_ADDRESS", "a"));
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
 
@@ -169,7 +169,7 @@ class PropertyCheckTests {
 	}
 
 	@Test
-	void variablesOfKubernetesServicesGetNoWarning(CapturedOutput log) {
+	void kubernetesServiceVariablesAreNotReportedAsUnknownProperties(CapturedOutput log) {
 		variables(Map.of("SUBMARINE_SERVER_PORT", "tcp://10.0.0.1:6060", "WORKBENCH_CLUSTER_PORT",
 				"tcp://10.0.0.2:6060", "SUBMARINE_INTERPRETER_PORT", "tcp://10.0.0.3:80"));
 		Stream.of("SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_WEB", "PORT_6060_TCP", "PORT_6060_TCP_ADDR")
@@ -182,7 +182,7 @@ class PropertyCheckTests {
 	}
 
 	@Test
-	void negativeMaximumDelayOfJobsIsRefusedWithItsName() {
+	void negativeJobMaxDelayIsRejectedWithThePropertyName() {
 		this.environment.setProperty("submarine.cluster.jobs.max-delay", "0");
 		assertThat(bind().jobs().maxDelay()).isZero();
 

@@ -19,7 +19,7 @@ class SupportedLibrariesTests {
 	}
 
 	@Test
-	void otherGenerationOfBootOrNettyIsRefused() {
+	void unsupportedSpringBootOrNettyVersionIsRejected() {
 		assertRefused(() -> SupportedLibraries.checkBoot("3.5.16"),
 				"requires Spring Boot 4, but the application uses Spring Boot 3.5.16");
 		assertRefused(() -> SupportedLibraries.checkNetty(new FilteredClassLoader("io.netty.channel.IoHandler")),
@@ -27,7 +27,7 @@ class SupportedLibrariesTests {
 	}
 
 	@Test
-	void modulesOfGrpcNeedOneVersionThatIsNotTooOld() {
+	void mismatchedOrOutdatedGrpcModulesAreRejected() {
 		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.75.0", "grpc-netty", "1.84.1")),
 				"grpc-core=1.75.0");
 		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.74.0")), "1.75 or later");
@@ -42,7 +42,7 @@ class SupportedLibrariesTests {
 	}
 
 	@Test
-	void protobufThatLacksAClassIsRefused() {
+	void protobufVersionThatLacksARequiredClassIsRejected() {
 		assertRefused(() -> SupportedLibraries.checkProtobuf(() -> {
 			throw new NoClassDefFoundError("GeneratedMessageV3");
 		}), "protobuf-java that the application uses. Cause: java.lang.NoClassDefFoundError: GeneratedMessageV3");

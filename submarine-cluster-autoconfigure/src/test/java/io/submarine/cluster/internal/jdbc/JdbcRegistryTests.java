@@ -70,9 +70,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/**
- * The contract of the registry, on every supported database.
- */
+/** Tests the contract of the registry on every supported database. */
 @Tag("server")
 @ParameterizedClass
 @ValueSource(strings = { "h2", "postgresql", "pgbouncer", "mariadb", "mysql" })
@@ -143,7 +141,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void clusterRowIsInsertedOnceAndReplacedOnlyAtItsVersion() {
+	void clusterRowIsInsertedOnceAndReplacedOnlyIfTheVersionMatches() {
 		Registry registry = open("shop");
 		assertThat(registry.readCluster()).isNull();
 		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other");
@@ -159,7 +157,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void renewalRequiresTheDataSetAndNeverLowersAValue() {
+	void clusterRowRenewalRequiresAMatchingDataSetIdAndNeverLowersStoredMaximums() {
 		Registry registry = open("shop");
 		registry.insertCluster(ROW);
 		assertThat(registry.renew(6, 1, 1, 1, 1)).isFalse();
@@ -182,7 +180,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void backupCountsOnlyWhenAllItsChunksExist() {
+	void backupIsIgnoredUntilAllItsChunksExist() {
 		Registry registry = open("shop");
 		byte[] bytes = new byte[Chunk.MAX_BYTES];
 		new Random(1).nextBytes(bytes);
@@ -223,7 +221,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void twentySimultaneousFirstStartsHaveOneWinner() throws Exception {
+	void onlyOneOfTwentyConcurrentInstancesInsertsOrReplacesTheClusterRow() throws Exception {
 		Phaser together = new Phaser(20);
 		AtomicInteger inserts = new AtomicInteger();
 		AtomicInteger takeovers = new AtomicInteger();
@@ -314,7 +312,8 @@ class JdbcRegistryTests {
 		this.admin.execute(readOnly + "ON");
 		this.resources.push(() -> this.admin.execute(readOnly + "OFF"));
 		assertStartFails(Access.CREATE, limited, "is read-only", "writable primary");
-		// PostgreSQL keeps this connection read-only, as if it led to a former primary.
+		// PostgreSQL keeps this connection read-only, like a connection to a former
+		// primary.
 		Registry connected = open("shop", Access.READ, pool(limited));
 		this.admin.execute(readOnly + "OFF");
 		assertThat(connected.renew(7, 1, 1, 1, 1)).isTrue();
@@ -349,7 +348,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void chunkFitsIntoOnePacketIfEveryByteIsEscaped() {
+	void largestBackupChunkCanBeStoredEvenIfEveryByteIsEscaped() {
 		Registry registry = open("shop");
 		Chunk zeros = new Chunk(ByteString.copyFrom(new byte[Chunk.MAX_BYTES]), true);
 		registry.writeChunk(EARLY, 0, zeros);
@@ -358,13 +357,13 @@ class JdbcRegistryTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void firstStartupLogsTheSchemaAndNoMissingTable(CapturedOutput log) {
+	void firstStartupLogsTheSchemaNameButNoMissingTableError(CapturedOutput log) {
 		open("shop");
 		assertThat(log).containsPattern("(?i)in the schema '(public|shop\\d+)'").doesNotContain("doesn't exist");
 	}
 
 	@Test
-	void connectionLimitIsExplained() {
+	void startupFailsWithAdviceWhenTheConnectionLimitIsReached() {
 		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "The test needs a server with several users");
 		if (this.product.equals("postgresql")) {
 			this.admin.execute("CREATE USER capped PASSWORD 'capped' CONNECTION LIMIT 1");
@@ -378,7 +377,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void missingDatabaseOrSchemaIsExplained() {
+	void startupFailsWithAdviceWhenTheDatabaseOrSchemaIsMissing() {
 		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "One test for each network driver is enough");
 		String noSchema = this.product.equals("postgresql") ? this.url + "&currentSchema=missing"
 				: this.url.replaceFirst("\\w+\\?", "?");
@@ -388,7 +387,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void writeThatOutlastsItsTimeoutIsNotConfirmed() {
+	void writeThatCompletesAfterItsTimeoutFailsAsUnconfirmed() {
 		open("shop").insertCluster(ROW);
 		Clock slow = mock(Clock.class);
 		given(slow.nanoTime()).willReturn(0L, Duration.ofSeconds(4).toNanos());
@@ -411,7 +410,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void rowsThatHaveJustDisappearedAreLeftToARestore() {
+	void vanishedRowsAreReinsertedOnlyAfterADelayInCaseARestoreIsRunning() {
 		Registry registry = open("shop");
 		registry.insertCluster(ROW);
 		registry.writeInstance(instance(1, 1));
@@ -475,7 +474,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void connectionFollowsAMovedDatabaseAfterItsLifetimeAndIsKeptIfThatFails() {
+	void connectionSwitchesToANewUrlAfterMaxLifetimeUnlessReconnectingFails() {
 		String moved = databases.get();
 		open("shop", Access.CREATE, pool(moved)).insertCluster(ROW);
 		HikariDataSource pool = pool(this.url);

@@ -52,7 +52,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * The results and errors of PostgreSQL that can mean something other than they seem to.
+ * Tests how the registry handles PostgreSQL results and errors that are easy to
+ * misinterpret.
  */
 @Tag("server")
 class PostgresTests {
@@ -95,7 +96,7 @@ class PostgresTests {
 	}
 
 	@Test
-	void renewalFailsIfItsTimeoutCancelsTheWaitForTheStandby() {
+	void clusterRowRenewalFailsWhenItTimesOutWaitingForTheSynchronousStandby() {
 		Registry registry = open("shop", this.url);
 		registry.insertCluster(ROW);
 		loseStandby();
@@ -105,7 +106,7 @@ class PostgresTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "synchronous_commit=on", "synchronous_commit=off", "synchronous_commit=local",
 			"client_min_messages=error" })
-	void writeThatNoStandbyHasFailsWhateverTheSessionSettings(String setting) {
+	void writeNotReplicatedToTheSynchronousStandbyFailsRegardlessOfSessionSettings(String setting) {
 		String location = this.url + "&options=-c%20" + setting;
 		Registry registry = open("shop", location);
 		loseStandby();
@@ -131,7 +132,7 @@ class PostgresTests {
 	}
 
 	@Test
-	void tablesAreNotRecreatedWhileARestoreIsConnected() throws SQLException {
+	void tablesAreNotRecreatedWhilePgRestoreIsConnected() throws SQLException {
 		Registry registry = open("shop", this.url);
 		try (Connection restore = DriverManager.getConnection(this.url + "&ApplicationName=pg_restore");
 				Statement statement = restore.createStatement()) {
@@ -146,7 +147,7 @@ class PostgresTests {
 			"ALTER SCHEMA public RENAME TO web | Another schema",
 			"GRANT ALL ON ALL TABLES IN SCHEMA public TO PUBLIC; DROP TABLE submarine_backup | Another schema",
 			"GRANT ALL ON ALL TABLES IN SCHEMA public TO PUBLIC; ALTER SCHEMA public RENAME TO web | Another schema" })
-	void userWithASchemaDoesNotCreateASecondSetOfTables(String change, String cause) {
+	void startupFailsInsteadOfDuplicatingTheTablesInTheUsersOwnSchema(String change, String cause) {
 		open("shop", this.url).insertCluster(ROW);
 		this.admin.execute(change);
 		String location = createWorker();
@@ -157,7 +158,7 @@ class PostgresTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void selectedSchemaIsSeparateButHidingTablesByAccidentIsReported(CapturedOutput log) {
+	void tablesShadowingAnotherSchemaAreLoggedUnlessTheSchemaWasSelectedExplicitly(CapturedOutput log) {
 		open("shop", this.url).insertCluster(ROW);
 		String location = createWorker();
 		assertThat(open("shop", location + "&currentSchema=" + this.worker).readCluster()).isNull();
@@ -167,13 +168,13 @@ class PostgresTests {
 	}
 
 	@Test
-	void tablesThatContainOnlyAnotherClusterAreNoObstacle() {
+	void tablesOfADifferentClusterInAnotherSchemaDoNotPreventStartup() {
 		open("billing", createWorker()).insertCluster(ROW);
 		assertThat(open("shop", this.url).insertCluster(ROW)).isTrue();
 	}
 
 	@Test
-	void searchPathOfAUserDoesNotSeparateClusters() {
+	void startupFailsWhenTheUsersSearchPathHidesTheExistingClusterTables() {
 		open("shop", this.url).insertCluster(ROW);
 		String location = createWorker();
 		this.admin.execute("ALTER USER %1$s SET search_path = %1$s".formatted(this.worker));
@@ -191,7 +192,7 @@ class PostgresTests {
 	}
 
 	@Test
-	void schemaThatContainsOnlyTablesOfAnExtensionStaysEmpty() {
+	void droppedTableIsNotRecreatedWhenTheOnlyUnrelatedTablesBelongToAnExtension() {
 		this.admin
 			.execute("CREATE TABLE orders (id INT); CREATE TABLE geo (id INT); ALTER EXTENSION plpgsql ADD TABLE geo");
 		Registry registry = open("shop", this.url);
@@ -312,7 +313,10 @@ class PostgresTests {
 		return this.url.replaceFirst("user=.*", "user=%s&password=worker".formatted(this.worker));
 	}
 
-	/** Requires a standby that does not exist, and waits until commits block. */
+	/**
+	 * Configures a synchronous standby that does not exist, and waits until commits
+	 * block.
+	 */
 	private void loseStandby() {
 		this.admin.execute("CREATE TABLE probe (id INT)");
 		requireStandby("missing");

@@ -12,13 +12,13 @@ class MemberPropertiesTests {
 	private final InterpreterProperties interpreter = new InterpreterProperties("python-1");
 
 	@Test
-	void eitherNameSetsAValue() {
+	void memberPropertiesAreMergedWithTheirInterpreterAliases() {
 		assertThat(this.interpreter.addTo(new Member(null, "10.0.0.9", 80)))
 			.isEqualTo(new Member("python-1", "10.0.0.9", 80));
 	}
 
 	@Test
-	void twoValuesForOnePropertyAreRefused() {
+	void conflictingValuesForAPropertyAndItsAliasAreRejected() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> this.interpreter.addTo(new Member("worker", null, null)))
 			.withMessageContainingAll("submarine.cluster.member.id is 'worker'", "submarine.interpreter.group-id");

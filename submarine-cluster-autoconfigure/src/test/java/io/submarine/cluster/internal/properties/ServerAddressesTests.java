@@ -23,7 +23,7 @@ class ServerAddressesTests {
 	@ValueSource(strings = { "10.0.0.1:6061,server-2,[fd00::3]:6063,fd00::4",
 			"10.0.0.1:6061, server-2:6060, [fd00::3]:6063, [fd00::4]",
 			"  10.0.0.1:6061 ,\tserver-2 ,  [fd00::3]:6063,[fd00::4]:6060  " })
-	void readsHostNamesAndBothKindsOfAddressesWithOrWithoutBlanksAndPorts(String list) {
+	void parsesHostNamesIpv4AndIpv6WithOptionalPortsAndWhitespace(String list) {
 		this.environment.setProperty(PROPERTY, list);
 		assertThat(ServerAddresses.read(this.environment, PROPERTY)).containsExactly(
 				new ServerAddress("10.0.0.1", 6061), new ServerAddress("server-2", 6060),
@@ -38,7 +38,7 @@ class ServerAddressesTests {
 	}
 
 	@Test
-	void readsNothingWhereNothingIsSet() {
+	void missingOrEmptyPropertyYieldsAnEmptyList() {
 		assertThat(ServerAddresses.read(this.environment, PROPERTY)).isEmpty();
 		this.environment.setProperty(PROPERTY, "");
 		assertThat(ServerAddresses.read(this.environment, PROPERTY)).isEmpty();
@@ -47,7 +47,7 @@ class ServerAddressesTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "10.0.0.1:sixty", "10.0.0.1:70000", "[fd00::3", "server one", "http://server", "[server]" })
-	void malformedAddressIsNamedWithTheProperty(String address) {
+	void errorForAMalformedAddressNamesTheAddressAndTheProperty(String address) {
 		this.environment.setProperty(PROPERTY, "10.0.0.9, " + address);
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
@@ -57,7 +57,7 @@ class ServerAddressesTests {
 	}
 
 	@Test
-	void emptyElementIsRefused() {
+	void emptyListElementIsRejected() {
 		this.environment.setProperty(PROPERTY, "10.0.0.1,,10.0.0.2");
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
@@ -65,7 +65,7 @@ class ServerAddressesTests {
 	}
 
 	@Test
-	void portZeroIsRefused() {
+	void portZeroIsRejected() {
 		this.environment.setProperty(PROPERTY, "10.0.0.1:0");
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
@@ -74,7 +74,7 @@ class ServerAddressesTests {
 	}
 
 	@Test
-	void duplicateIsRefusedAlsoWhereOneIsWrittenOtherwise() {
+	void duplicateAddressIsRejectedRegardlessOfCaseOrAnOmittedDefaultPort() {
 		for (List<String> list : List.of(List.of("a:6060", "b", "a"), List.of("Host", "b", "host"))) {
 			this.environment.setProperty(PROPERTY, String.join(", ", list));
 			assertThatExceptionOfType(ClusterStartException.class)
@@ -86,7 +86,7 @@ class ServerAddressesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "dns:shop", "DNS:shop:6060", "dns:", "dns:///shop", "10.0.0.1, dns:shop" })
-	void dnsPrefixIsRejectedWithBothAlternatives(String value) {
+	void dnsPrefixIsRejectedWithAdviceToUseAServerListOrDatabaseMode(String value) {
 		this.environment.setProperty(PROPERTY, value);
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))

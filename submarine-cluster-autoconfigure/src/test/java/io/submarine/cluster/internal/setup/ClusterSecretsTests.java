@@ -63,7 +63,7 @@ class ClusterSecretsTests {
 			"op://production/cluster/secret", "file:/run/secrets/cluster", "/run/secrets/production/shop-cluster",
 			"\u200B# Ansible managed", "short", "mysecretpassword", "submarine-cluster-secret",
 			"q1Zk0m9XuJd7Yt3bW5cR8aLhN2eVf6G" })
-	void otherTextIsRejectedInTheFileAndInThePropertyWithoutBeingQuoted(String text) {
+	void weakOrMalformedSecretIsRejectedWithoutAppearingInTheErrorMessage(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> fromFile(NEW + "\n\n" + text))
 			.withMessageStartingWith("Line 3 of the secret file " + file())
 			.withMessageNotContaining(text);
@@ -122,7 +122,7 @@ class ClusterSecretsTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void reloadAppliesTheSameRulesAndLogsEachChangeOnce(CapturedOutput log) throws IOException {
+	void reloadAppliesOnlyValidSecretFilesAndLogsEachChangeOnce(CapturedOutput log) throws IOException {
 		ClusterSecrets secrets = fromFile(OLD);
 		assertThat(reload(secrets, OLD + "\n" + NEW)).containsExactly(OLD, NEW);
 		assertThat(reload(secrets, OLD + "\n" + NEW)).containsExactly(OLD, NEW);

@@ -20,7 +20,7 @@ class ClusterSecurityTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "17.0.3+7", "17.0.4.1+1", "18.0.1+10", "19+36", "21+35" })
-	void laterJavaVersionIsAccepted(String version) {
+	void javaVersionWithTheSignatureVerificationFixIsAccepted(String version) {
 		assertThatNoException().isThrownBy(() -> ClusterSecurity.checkJava(Runtime.Version.parse(version)));
 	}
 

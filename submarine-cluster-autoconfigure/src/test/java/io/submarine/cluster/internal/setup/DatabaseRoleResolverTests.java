@@ -33,7 +33,7 @@ class DatabaseRoleResolverTests {
 	}
 
 	@Test
-	void databaseModePrefersTheNetworkOfADatabaseThatIsNotOnLoopback() {
+	void addressDetectionPrefersTheRouteToTheDatabaseUnlessItIsLoopback() {
 		List<String> own = List.of("198.51.100.2", "10.0.0.2", "127.0.0.1");
 		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(List.of("10.0.0.1"), own)).detectHost("shop"))
 			.isEqualTo("10.0.0.2");
@@ -42,13 +42,13 @@ class DatabaseRoleResolverTests {
 	}
 
 	@Test
-	void movedInstanceAlsoPrefersTheNetworkOfTheDatabase() {
+	void detectionAfterAnAddressChangeAlsoPrefersTheRouteToTheDatabase() {
 		Machine machine = new Machine(List.of("10.0.0.1"), List.of("198.51.100.2", "10.0.0.2"));
 		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).hostDetector("shop").get()).isEqualTo("10.0.0.2");
 	}
 
 	@Test
-	void databaseInAContainerOfThisMachineIsNoHint() {
+	void addressDetectionIgnoresTheDockerBridgeToALocalDatabase() {
 		Machine machine = new Machine(List.of("172.17.0.5"), List.of("10.0.0.2", "172.17.0.1"));
 		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).detectHost("shop")).isEqualTo("10.0.0.2");
 	}
@@ -65,7 +65,7 @@ class DatabaseRoleResolverTests {
 	}
 
 	@Test
-	void instanceMovesOnlyIfItsMachineHasLostTheAddress() {
+	void advertisedAddressChangesOnlyIfTheMachineNoLongerHasTheOldAddress() {
 		assertThat(new MachineRoutes(ServerAddress.parse("127.0.0.1:7000"), () -> "10.0.0.2").movedTo()).isNull();
 		assertThat(new MachineRoutes(ServerAddress.parse("203.0.113.7:7000"), () -> "10.0.0.2").movedTo())
 			.isEqualTo(ServerAddress.parse("10.0.0.2:7000"));

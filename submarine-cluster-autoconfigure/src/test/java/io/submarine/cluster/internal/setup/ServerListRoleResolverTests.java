@@ -65,7 +65,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void processWithOneListedAddressIsThatServer() {
+	void instanceIsAServerWhenExactlyOneListedAddressIsLocal() {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.2");
 		assertThat(processRole.server()).isTrue();
 		assertThat(processRole.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
@@ -77,7 +77,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void processWithNoListedAddressIsClientAndSaysWhy() {
+	void instanceIsAClientAndReportsWhyWhenNoListedAddressIsLocal() {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.self()).isNull();
@@ -86,7 +86,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void processWithSeveralListedAddressesIsClientUnlessToldWhichItIs() {
+	void instanceIsAClientWhenSeveralListedAddressesAreLocalUnlessSelfIsSet() {
 		ProcessRole client = resolve(ONE_MACHINE, Role.AUTO, null, "localhost");
 		assertThat(client.server()).isFalse();
 		assertThat(client.reason()).contains("set submarine.cluster.self", "set submarine.cluster.role=client");
@@ -96,7 +96,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void serverThatIsNotListedDoesNotStartAndListsTheLocalAddresses() {
+	void unlistedServerFailsWithAnErrorThatShowsTheLocalAddresses() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, null, "10.0.0.9", "127.0.0.1"))
 			.withMessage("submarine.cluster.role is 'server', but none of the addresses in submarine.server.addr "
@@ -107,7 +107,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void serverWithSeveralAddressesDoesNotStartUntilSelfIsSet() {
+	void serverRoleRequiresTheSelfPropertyWhenSeveralListedAddressesAreLocal() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(ONE_MACHINE, Role.SERVER, null, "localhost"))
 			.withMessageContaining("localhost:6061, localhost:6062, localhost:6063")
@@ -117,12 +117,12 @@ class ServerListRoleResolverTests {
 
 	@ParameterizedTest
 	@EnumSource(value = Role.class, names = { "AUTO", "SERVER" })
-	void selfIsTrustedWhereTheAddressIsOfNoInterface(Role role) {
+	void selfAddressIsUsedEvenIfNoLocalInterfaceHasThatAddress(Role role) {
 		assertThat(resolve(THREE, role, "10.0.0.3", "172.17.0.2").self()).isEqualTo(ServerAddress.parse("10.0.0.3"));
 	}
 
 	@Test
-	void serverWhoseSelfIsNotListedFails() {
+	void serverRoleIsRejectedWhenTheSelfAddressIsNotInTheServerList() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:6061", "10.0.0.3"))
 			.withMessage("submarine.cluster.self is 10.0.0.3:6061, which is not listed in submarine.server.addr "
@@ -130,7 +130,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void selfThatIsNotListedMakesAClientWithAWarning() throws IOException {
+	void autoRoleResolvesToClientWithAWarningWhenTheSelfAddressIsNotListed() throws IOException {
 		store("10.0.0.5", THREE + ",10.0.0.5");
 		ProcessRole processRole = resolve(THREE, Role.AUTO, "10.0.0.4", "10.0.0.4");
 		assertThat(processRole.server()).isFalse();
@@ -140,7 +140,7 @@ class ServerListRoleResolverTests {
 
 	@ParameterizedTest
 	@CsvSource({ "AUTO,true", "AUTO,false", "SERVER,true", "SERVER,false" })
-	void serverThatLeftTheListIsFoundByItsData(Role role, boolean configured) throws IOException {
+	void serverRemovedFromTheListIsIdentifiedByItsDataDirectory(Role role, boolean configured) throws IOException {
 		this.dataDir = configured ? this.home : null;
 		Path directory = store("fd00::4", THREE + ",fd00::4");
 		assertThat(List.of(resolve(THREE, role, null, "fd00::4"), resolve(THREE, role, "fd00::4")))
@@ -154,7 +154,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void severalServersThatLeftTheListNeedSelf() throws IOException {
+	void selfPropertyIsRequiredWhenTheMachineHoldsDataOfSeveralUnlistedServers() throws IOException {
 		store("10.0.0.4:1", THREE + ",10.0.0.4:1,10.0.0.4:2");
 		store("10.0.0.4:2", THREE + ",10.0.0.4:1,10.0.0.4:2");
 		assertThatExceptionOfType(ClusterStartException.class)
@@ -164,7 +164,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void defaultDirectoriesOfOtherProcessesMakeNoServer() throws IOException {
+	void dataDirectoriesOfOtherLocalInstancesDoNotMakeAnInstanceAServer() throws IOException {
 		store("localhost:6064", ONE_MACHINE + ",localhost:6064");
 		Files.writeString(store("localhost:6065", THREE).resolve("identity"), "damaged");
 		assertThat(resolve(THREE, Role.AUTO, null, "localhost").server()).isFalse();
@@ -172,7 +172,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void singleServerWithANewAddressHasNotLeftTheList() throws IOException {
+	void singleServerUsesItsNewListedAddressInsteadOfTheStoredAddress() throws IOException {
 		this.dataDir = this.home;
 		store("localhost:6061", "localhost:6061");
 		assertThat(resolve("localhost:6062", Role.AUTO, null, "localhost").self())
@@ -180,7 +180,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void unknownNameDelaysNoProcessThatKnowsItsRole(CapturedOutput log) {
+	void unresolvableHostNameDoesNotDelayStartupWhenTheRoleIsUnambiguous(CapturedOutput log) {
 		String servers = "10.0.0.1,10.0.0.2,dead.invalid";
 		assertThat(resolve(servers, Role.SERVER, null, "10.0.0.1").server()).isTrue();
 		assertThat(resolve("dead.invalid", Role.CLIENT, null).suspicious()).isFalse();
@@ -193,7 +193,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void processThatMayBeAServerWaitsBeforeItBecomesAClient(CapturedOutput log) throws IOException {
+	void possibleServerWaitsForUnresolvedHostNamesBeforeBecomingAClient(CapturedOutput log) throws IOException {
 		assertThat(resolve("all.invalid", Role.AUTO, null).server()).isFalse();
 		String machine = new ServerAddress(LocalAddresses.hostName() + ".invalid", 0).host();
 		assertThat(resolve(THREE + "," + machine, Role.AUTO, null).server()).isFalse();
@@ -206,14 +206,14 @@ class ServerListRoleResolverTests {
 
 	@ParameterizedTest
 	@CsvSource({ "SERVER,", "AUTO,own.invalid" })
-	void serverWhoseNameStaysUnknownDoesNotStart(Role role, @Nullable String self) {
+	void serverFailsToStartWhenItsHostNameRemainsUnresolvable(Role role, @Nullable String self) {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE + ",own.invalid", role, self))
 			.withMessageEndingWith("still cannot be resolved after 0 seconds: own.invalid.");
 	}
 
 	@Test
-	void nameThatMeansLoopbackOpensAllInterfacesOnlyForServersElsewhere() throws IOException {
+	void serverWhoseHostNameResolvesToLoopbackBindsAllInterfacesOnlyIfPeersAreRemote() throws IOException {
 		assertThat(resolve("debian," + THREE, Role.AUTO, null, "debian").bindAddress()).isEqualTo("0.0.0.0");
 		assertThat(resolve("debian,debian:1", Role.AUTO, "debian", "debian").bindAddress()).isNull();
 		assertThat(resolve("localhost," + THREE, Role.AUTO, null, "localhost").bindAddress()).isNull();
@@ -226,7 +226,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void nameOfSeveralMachinesIsNoServer() {
+	void hostNameThatResolvesToSeveralMachinesIsRejectedExceptOnClients() {
 		for (String self : new String[] { null, "app" }) {
 			assertThatExceptionOfType(ClusterStartException.class)
 				.isThrownBy(() -> resolve("app", Role.AUTO, self, "app", "10.0.0.1"))
@@ -236,20 +236,20 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void nameWithSeveralAddressesOfOneMachineIsAServer() {
+	void hostNameThatResolvesToSeveralAddressesOfThisMachineIsAccepted() {
 		assertThat(resolve("app", Role.AUTO, null, "app", "10.0.0.1", "10.0.0.2").server()).isTrue();
 		assertThat(resolve("app", Role.AUTO, null, "app", "fd00::1").server()).isTrue();
 	}
 
 	@Test
-	void selfWithoutAListIsNoClusterOfItsOwn() {
+	void selfPropertyWithoutAServerListIsRejected() {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("", Role.AUTO, "10.0.0.1"))
 			.withMessage(
 					"submarine.cluster.self is '10.0.0.1', which requires server addresses, but submarine.server.addr is not set.");
 	}
 
 	@Test
-	void clientWithTheDataOfAListedServerWarns() throws IOException {
+	void clientWarnsWhenItsDataDirectoryBelongsToAListedServer() throws IOException {
 		this.dataDir = this.home;
 		store("10.0.0.1", THREE);
 
@@ -257,7 +257,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void clientNoticesThatAListedNameHasBecomeItsOwn() {
+	void clientDetectsWhenAListedHostNameStartsResolvingOnlyToItsMachine() {
 		List<String> local = new CopyOnWriteArrayList<>(List.of("app", "10.0.0.1"));
 		CompletableFuture<ServerAddress> found = new CompletableFuture<>();
 		try (OwnNameCheck check = new OwnNameCheck(Scheduler.SYSTEM,
@@ -272,20 +272,20 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void malformedSelfIsNamed() {
+	void malformedSelfAddressIsRejectedWithThePropertyName() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:x", "10.0.0.3"))
 			.withMessageContainingAll("submarine.cluster.self", "invalid", "'10.0.0.3:x'");
 	}
 
 	@Test
-	void clientIsNeverServer() {
+	void explicitClientRoleAppliesEvenIfTheInstanceIsInTheServerList() {
 		assertThat(resolve(THREE, Role.CLIENT, "10.0.0.2", "10.0.0.2").server()).isFalse();
 	}
 
 	@ParameterizedTest
 	@EnumSource(value = Role.class, names = { "AUTO", "SERVER" })
-	void processWithoutListIsClusterOfItsOwn(Role role) {
+	void instanceWithoutAServerListRunsAsASingleInstanceCluster(Role role) {
 		ProcessRole processRole = resolve("", role, null, "127.0.0.1");
 		assertThat(processRole.embedded()).isTrue();
 		assertThat(new ServerListInstanceMode().describe(processRole, ServerAddress.parse("127.0.0.1:40000")))
@@ -294,7 +294,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void clientWithoutListFails() {
+	void clientRoleWithoutAServerListIsRejected() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve("", Role.CLIENT, null, "127.0.0.1"))
 			.withMessageContainingAll("submarine.cluster.role", "'client'", "submarine.server.addr is not set");
@@ -311,7 +311,7 @@ class ServerListRoleResolverTests {
 	}
 
 	@Test
-	void addressesOfThisMachineAreLocal() {
+	void onlyInterfaceAndLoopbackAddressesAreDetectedAsLocal() {
 		LocalAddresses local = LocalAddresses.ofThisMachine();
 		assertThat(local.describe()).contains("127.0.0.1").allMatch(local::isLocal);
 		assertThat(local.isLocal("localhost")).isTrue();

@@ -20,7 +20,7 @@ import static org.mockito.BDDMockito.given;
 class MockElectionsTests {
 
 	@Test
-	void electionBeanOfMockedLocksIsAMock(@Autowired LeaderElection election) {
+	void leaderElectionBeanIsAMockWhenClusterLocksIsMocked(@Autowired LeaderElection election) {
 		assertThat(election.isLeader()).isFalse();
 		given(election.isLeader()).willReturn(true);
 		assertThat(election.isLeader()).isTrue();

@@ -33,7 +33,10 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the tests of an application find, run as a runner of tests does. */
+/**
+ * Tests the isolated cluster that an application's tests receive. The contexts are loaded
+ * through Spring's test framework, as a test runner would load them.
+ */
 @Tag("server")
 class TestClusterCustomizerFactoryTests {
 
@@ -45,7 +48,7 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void eachRunStartsWithoutDataAndFarFromTheServersOfTheApplication() throws Exception {
+	void eachTestContextGetsAnEmptyClusterAndIgnoresTheConfiguredServers() throws Exception {
 		System.setProperty("submarine.server.addr", "233.252.0.1:6060, 233.252.0.2:6060, 233.252.0.3:6060");
 		for (int run = 1; run <= 2; run++) {
 			TestContext test = new TestContextManager(UsersTests.class).getTestContext();
@@ -64,7 +67,7 @@ class TestClusterCustomizerFactoryTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { UsersTests.class, TestsWithServers.class })
-	void applicationInBothClustersHasBoth(Class<?> tests) throws Exception {
+	void testContextGetsPrimaryAndWorkbenchClustersWhenBothAreConfigured(Class<?> tests) throws Exception {
 		System.setProperty("submarine.server.addr", "${UNKNOWN_HERE}");
 		System.setProperty("submarine.cluster.security.secret", "${UNKNOWN_HERE}");
 		System.setProperty("workbench.server.addr", "233.252.0.1:6060");
@@ -77,7 +80,7 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void applicationInTheWorkbenchClusterHasNoOther() throws Exception {
+	void testContextGetsOnlyTheWorkbenchClusterWhenNoOtherIsConfigured() throws Exception {
 		System.setProperty("workbench.server.addr", "233.252.0.1:6060");
 		TestContext test = new TestContextManager(UsersTests.class).getTestContext();
 		assertThat(test.getApplicationContext().getBeanProvider(Cluster.class).stream()).extracting(Cluster::name)
@@ -89,7 +92,7 @@ class TestClusterCustomizerFactoryTests {
 	@CsvSource({ "security.secret-file, /run/secrets/cluster", "security.ssl.bundle, cluster",
 			"security.ssl.server-names, a.example", "security.mode, mtls", "security.secret, changeme",
 			"member.id, ${POD_NAME}", "member.port, ${POD_PORT}" })
-	void whatOnlyProductionHasIsNotNeeded(String name, String value) throws Exception {
+	void testClusterIgnoresProductionSecurityAndMemberProperties(String name, String value) throws Exception {
 		System.setProperty("submarine.cluster." + name, value);
 		try {
 			TestContext test = new TestContextManager(UsersTests.class).getTestContext();
@@ -102,7 +105,7 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void serversFromAConfigurationServerAreNotUsedAndItsOtherPropertiesKeepTheirRank() {
+	void serverListFromAConfigServerIsIgnoredButOtherPropertiesKeepTheirPrecedence() {
 		GenericApplicationContext context = new GenericApplicationContext();
 		TestPropertyValues.of("other=of the test").applyTo(context);
 		context.getEnvironment()
@@ -119,7 +122,7 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void propertiesOfTheTestCountMore() throws Exception {
+	void springBootTestPropertiesOverrideTheTestClusterDefaults() throws Exception {
 		TestContext test = new TestContextManager(TestsWithProperties.class).getTestContext();
 		assertThat(test.getApplicationContext().getEnvironment().getProperty("submarine.cluster.role"))
 			.isEqualTo("server");
@@ -127,7 +130,7 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void clusterMayBeAMock() throws Exception {
+	void clusterCanBeReplacedWithAMockitoBean() throws Exception {
 		TestContext test = new TestContextManager(TestsWithMock.class).getTestContext();
 		assertThat(Mockito.mockingDetails(test.getApplicationContext().getBean(Cluster.class)).isMock()).isTrue();
 		test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);

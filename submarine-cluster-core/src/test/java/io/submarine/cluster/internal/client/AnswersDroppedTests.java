@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Requests and answers are dropped at random, and what was applied is counted: a put, a
- * transaction and an event once each, however often they were sent.
+ * Drops requests and responses at random, and verifies that each put, transaction and
+ * event is applied exactly once, regardless of how often it was sent.
  */
 class AnswersDroppedTests {
 
@@ -41,7 +41,7 @@ class AnswersDroppedTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 31, 32, 33, 34 })
-	void eachChangeIsAppliedOnce(long seed) {
+	void eachWriteIsAppliedExactlyOnceDespiteDroppedRequestsAndResponses(long seed) {
 		Random random = new Random(seed);
 		try (ScriptedServers servers = new ScriptedServers(3);
 				RoutedClusterClient client = new RoutedClusterClient(
@@ -73,7 +73,10 @@ class AnswersDroppedTests {
 		return answer ? Fault.ANSWER_LOST : Fault.REQUEST_LOST;
 	}
 
-	/** Of three kinds in turn, each known by its number. */
+	/**
+	 * Returns a put, a transaction or an event in rotation. The number is used as the key
+	 * or event ID.
+	 */
 	private static Command change(int number) {
 		String name = Integer.toString(number);
 		return switch (number % 3) {
@@ -88,7 +91,9 @@ class AnswersDroppedTests {
 		};
 	}
 
-	/** Every change that was applied is an item of the feed. */
+	/**
+	 * Counts how often each write was applied, by counting its items in the change feed.
+	 */
 	private static Map<String, Long> timesApplied(ClusterState state) {
 		FeedChunk all = state.feed(FeedRequest.newBuilder().addPrefixes("").setEvents(true).build(), 1,
 				Integer.MAX_VALUE, Long.MAX_VALUE);

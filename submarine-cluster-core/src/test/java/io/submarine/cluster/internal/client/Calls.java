@@ -12,7 +12,7 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
 
-/** The calls that tests make again and again. */
+/** Provides shortcuts for client calls that many tests make. */
 final class Calls {
 
 	static final Duration LIMIT = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ final class Calls {
 		return get(client, key, Query.Consistency.LINEARIZABLE, LIMIT).join();
 	}
 
-	/** What a future failed with. */
+	/** Waits for the future to fail, and returns the cause. */
 	static Throwable failure(CompletableFuture<?> future) {
 		try {
 			throw new AssertionError("succeeded with " + future.join());

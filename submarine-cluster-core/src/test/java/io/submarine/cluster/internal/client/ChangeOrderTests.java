@@ -29,7 +29,7 @@ class ChangeOrderTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3 })
-	void changesOfOneThreadAreAppliedInTheirOrderOverLossesAndElections(long seed) {
+	void writesOfOneThreadAreAppliedInOrderDespiteMessageLossAndElections(long seed) {
 		Random random = new Random(seed);
 		try (ScriptedServers servers = new ScriptedServers(3);
 				RoutedClusterClient client = new RoutedClusterClient(
@@ -53,12 +53,12 @@ class ChangeOrderTests {
 	}
 
 	/**
-	 * In one term: no election separates what was sent before the rejection from the
-	 * rest.
+	 * Everything happens in one term, so no election invalidates the writes that were
+	 * sent before the rejection.
 	 */
 	@ParameterizedTest(name = "{0}, at most {1} in a row")
 	@CsvSource({ "UNAVAILABLE, 1", "NO_QUORUM, 1", "UNAVAILABLE, 5" })
-	void rejectedChangeIsNotOvertakenByThoseInFlight(Fault refusal, int refusals) {
+	void rejectedWriteIsRetriedBeforeLaterInFlightWritesAreApplied(Fault refusal, int refusals) {
 		CountDownLatch allUnderWay = new CountDownLatch(1);
 		AtomicInteger left = new AtomicInteger(refusals);
 		try (ScriptedServers servers = new ScriptedServers(1);
@@ -82,7 +82,7 @@ class ChangeOrderTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 21, 22, 23 })
-	void changesOfOneThreadAreAppliedInTheirOrderDespiteRejections(long seed) {
+	void writesOfOneThreadAreAppliedInOrderDespiteRejections(long seed) {
 		Random random = new Random(seed);
 		try (ScriptedServers servers = new ScriptedServers(3);
 				RoutedClusterClient client = new RoutedClusterClient(
@@ -105,9 +105,12 @@ class ChangeOrderTests {
 		}
 	}
 
-	/** The queue of the next leader is full, and has room again a moment later. */
+	/**
+	 * The leader's queue is full when the retry arrives, and has room again a moment
+	 * later.
+	 */
 	@Test
-	void changeInDoubtThatIsRejectedIsNotAppliedAfterTheNext() {
+	void lostWriteWhoseRetryIsRejectedFailsAsUnknownAndIsNotAppliedOutOfOrder() {
 		AtomicInteger commands = new AtomicInteger();
 		try (ScriptedServers servers = new ScriptedServers(1);
 				RoutedClusterClient client = new RoutedClusterClient(

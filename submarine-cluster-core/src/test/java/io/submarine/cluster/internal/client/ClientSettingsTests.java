@@ -21,7 +21,7 @@ class ClientSettingsTests {
 	}
 
 	@Test
-	void messageNamesTheRange() {
+	void outOfRangeSettingIsRejectedWithTheAllowedRangeInTheMessage() {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().maxPending(0).build())
 			.withMessage("'maxPending' must be between 1 and 65536, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().callbackThreads(0).build())

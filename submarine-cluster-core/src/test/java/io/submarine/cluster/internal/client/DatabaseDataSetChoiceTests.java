@@ -22,7 +22,7 @@ class DatabaseDataSetChoiceTests {
 	private boolean leaderless;
 
 	@Test
-	void onlyTheDataSetOfTheRowIsSelected() {
+	void clientSelectsOnlyTheDataSetRecordedInTheDatabase() {
 		assertThat(respond(7)).isZero();
 		read(8, 6000);
 		assertThat(respond(7)).isZero();
@@ -31,7 +31,7 @@ class DatabaseDataSetChoiceTests {
 	}
 
 	@Test
-	void takeoverIsFollowedImmediately() {
+	void clientSwitchesImmediatelyWhenTheDatabaseRecordsANewerDataSet() {
 		read(7, 6000);
 		respond(7);
 		read(8, 6000);
@@ -41,7 +41,7 @@ class DatabaseDataSetChoiceTests {
 	}
 
 	@Test
-	void earlierRowIsIgnoredWhileTheSelectedDataSetHasALeader() {
+	void olderDataSetInTheDatabaseIsIgnoredWhileTheSelectedDataSetHasALeader() {
 		read(8, 6000);
 		respond(8);
 		read(7, 6000);
@@ -54,7 +54,7 @@ class DatabaseDataSetChoiceTests {
 	}
 
 	@Test
-	void locksAreTrustedForAtMostTheLockTimeThatWasReadWithTheSelectedDataSet() {
+	void lockValidityIsCappedAtTheLimitStoredForTheSelectedDataSet() {
 		read(7, 2000);
 		respond(7);
 		read(8, 20_000);

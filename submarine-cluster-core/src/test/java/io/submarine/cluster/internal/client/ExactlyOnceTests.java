@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whatever is lost on the way, a change is applied once or its caller knows. */
+/**
+ * Verifies that, whichever messages are lost, a write is either applied exactly once or
+ * its caller receives an exception.
+ */
 class ExactlyOnceTests {
 
 	private static final int CALLERS = 8;
@@ -37,13 +40,13 @@ class ExactlyOnceTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3, 4 })
-	void acknowledgedChangesAreAppliedOnceAndUnknownOnesAtMostOnce(long seed) throws Exception {
+	void acknowledgedWritesApplyOnceAndUnconfirmedWritesAtMostOnceUnderRandomFaults(long seed) throws Exception {
 		run(seed, false);
 	}
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 11, 12 })
-	void theSameHoldsWhenSessionsAreLost(long seed) throws Exception {
+	void acknowledgedWritesApplyOnceAndUnconfirmedWritesAtMostOnceWhenSessionsExpire(long seed) throws Exception {
 		run(seed, true);
 	}
 

@@ -43,7 +43,7 @@ class ExceptionTranslatorTests {
 
 	@ParameterizedTest
 	@EnumSource(Failure.Code.class)
-	void everyFailureOfACommandHasItsReasonAndItsMessage(Failure.Code code) {
+	void everyCommandFailureCodeMapsToTheMatchingExceptionAndReason(Failure.Code code) {
 		Failure.Builder failure = Failure.newBuilder()
 			.setSubject("notes/7")
 
@@ -68,7 +68,7 @@ class ExceptionTranslatorTests {
 	}
 
 	@Test
-	void messageNamesOperationObjectValueLimitAndProperty() {
+	void valueTooLargeMessageIncludesOperationKeySizeLimitAndProperty() {
 		Failure failure = Failure.newBuilder()
 			.setCode(Failure.Code.TOO_LARGE)
 			.setRule(Failure.Rule.VALUE_SIZE)
@@ -81,7 +81,7 @@ class ExceptionTranslatorTests {
 	}
 
 	@Test
-	void failedConditionCarriesWhatWasFound() {
+	void conditionFailedExceptionContainsTheCurrentVersionAndValue() {
 		Failure found = Failure.newBuilder()
 			.setCode(Failure.Code.CONDITION_FAILED)
 			.setSubject("a")
@@ -101,7 +101,7 @@ class ExceptionTranslatorTests {
 	}
 
 	@Test
-	void badQueryIsInvalidAndAnyOtherFailureAFailedRead() {
+	void invalidQueryMapsToInvalidRequestAndInternalErrorToReadFailedException() {
 		assertThat(ExceptionTranslator.ofQuery("get ''", Failure.newBuilder().setCode(Failure.Code.INVALID).build()))
 			.satisfies(notApplied(Reason.INVALID_REQUEST))
 			.hasMessage("get '' was rejected: INVALID.");
@@ -113,7 +113,7 @@ class ExceptionTranslatorTests {
 
 	@ParameterizedTest
 	@EnumSource(value = Refusal.Code.class, names = "UNRECOGNIZED", mode = EnumSource.Mode.EXCLUDE)
-	void everyRejectionOfAnUnsentChangeIsNotApplied(Refusal.Code code) {
+	void everyRejectionCodeMapsToANotAppliedExceptionWithTheMatchingReason(Refusal.Code code) {
 		Refusal refusal = Refusal.newBuilder().setCode(code).setMessage("why").build();
 		Reason reason = switch (code) {
 			case QUEUE_FULL -> Reason.QUEUE_FULL;
@@ -129,7 +129,7 @@ class ExceptionTranslatorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "PT5S, 5 s", "PT0.25S, 250 ms", "PT1.5S, 1500 ms", "PT2M, 120 s" })
-	void durationsAreWrittenInTheLargestUnitThatFits(Duration duration, String text) {
+	void durationsAreFormattedAsWholeSecondsOrElseAsMilliseconds(Duration duration, String text) {
 		assertThat(ExceptionTranslator.describe(duration)).isEqualTo(text);
 	}
 

@@ -1,33 +1,33 @@
 package io.submarine.cluster.internal.client;
 
-/** What may happen to a request on its way to a server and back. */
+/** The faults that a test can inject into a request or its response. */
 enum Fault {
 
-	/** Nothing. */
+	/** The request is handled normally. */
 	NONE,
 
 	/** The connection breaks before the request arrives. */
 	REQUEST_LOST,
 
-	/** The connection breaks after the request was carried out. */
+	/** The connection breaks after the request was executed. */
 	ANSWER_LOST,
 
-	/** The connection breaks, and the request is carried out some time later. */
+	/** The connection breaks, and the request is executed some time later. */
 	REQUEST_LATE,
 
-	/** The answer is on its way until the test lets it arrive. */
+	/** The response is held back until the test releases it. */
 	ANSWER_HELD,
 
-	/** The server never answers, and has done nothing. */
+	/** The server neither executes the request nor responds. */
 	SILENT,
 
-	/** The server never answers, but has carried the request out. */
+	/** The server executes the request, but never responds. */
 	SILENT_DONE,
 
-	/** The server does not know the outcome; it was carried out. */
+	/** The server executes the request, but reports an unknown outcome. */
 	UNKNOWN_DONE,
 
-	/** The server does not know the outcome; it was not carried out. */
+	/** The server does not execute the request, and reports an unknown outcome. */
 	UNKNOWN_NOT_DONE,
 
 	/** The server's queue is full. */

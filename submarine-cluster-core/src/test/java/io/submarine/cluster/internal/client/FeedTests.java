@@ -47,7 +47,7 @@ class FeedTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3 })
-	void nothingIsLeftOutOrRepeatedOverTheLossOfServers(long seed) {
+	void changesAreDeliveredOnceAndInOrderWhenServersFailOrLag(long seed) {
 		Random random = new Random(seed);
 		Reader reader = new Reader(1);
 		reader.read(this.client, from(1));
@@ -79,7 +79,7 @@ class FeedTests {
 	}
 
 	@Test
-	void nowIsFixedByTheFirstChunkNotByTheNextServer() {
+	void feedStartedAtTheCurrentRevisionDeliversChangesMadeWhileDisconnected() {
 		this.servers.apply(Calls.put("before", "v"));
 		Reader reader = new Reader(1);
 		reader.read(this.client, from(0));
@@ -92,7 +92,7 @@ class FeedTests {
 	}
 
 	@Test
-	void nothingComesThatWasNotAskedForAlsoAfterReconnecting() {
+	void feedDeliversOnlyTheRequestedNumberOfChunksEvenAfterReconnecting() {
 		for (int i = 0; i < 30; i++) {
 			this.servers.apply(Calls.put("k", "v"));
 		}
@@ -110,7 +110,7 @@ class FeedTests {
 	}
 
 	@Test
-	void gapIsReported() {
+	void gapIsReportedWhenTheStartRevisionIsNoLongerRetained() {
 		try (ScriptedServers forgetful = new ScriptedServers(1,
 				DefaultLimits.limits().toBuilder().setFeedMaxItems(10).build());
 				RoutedClusterClient late = new RoutedClusterClient(
@@ -163,7 +163,10 @@ class FeedTests {
 		assertThat(late.failure.get()).hasMessageContaining("not running");
 	}
 
-	/** Collects what comes, and asks for more one by one. */
+	/**
+	 * Collects the received chunks, and requests the configured number of further chunks
+	 * after each one.
+	 */
 	private static final class Reader implements StreamReceiver<FeedChunk> {
 
 		private final int more;

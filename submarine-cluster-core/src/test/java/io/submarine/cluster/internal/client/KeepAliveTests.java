@@ -38,7 +38,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void eachCallerGetsTheTimesOfItsOwnLeases() {
+	void eachConcurrentRenewalReturnsTheTtlsOfItsOwnLeases() {
 		List<Long> leases = LongStream.range(0, 60).mapToObj((i) -> grant(10_000 + i)).toList();
 		List<CompletableFuture<List<Long>>> renewals = LongStream.range(0, 20).mapToObj((i) -> {
 			int from = (int) i * 3;
@@ -52,9 +52,10 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void manyRenewalsTravelInFewMessages() {
+	void concurrentLeaseRenewalsAreBatched() {
 		long lease = grant(10_000);
-		// No answer comes before the last call, however slow the caller is.
+		// Hold back all responses until the last call, so that the speed of the caller
+		// does not matter.
 		CompletableFuture<Fault> called = new CompletableFuture<>();
 		this.servers.script((server, request) -> request.hasKeepAlive() ? called.join() : Fault.NONE);
 		List<CompletableFuture<List<Long>>> renewals = LongStream.range(0, 1_000)
@@ -66,12 +67,12 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void leaseThatHasEndedHasNoTimeLeft() {
+	void renewingAnUnknownLeaseReturnsATtlOfZero() {
 		assertThat(this.client.keepAlive(List.of(99L), Calls.LIMIT).join()).containsExactly(0L);
 	}
 
 	@Test
-	void renewalIsTriedAgainOverLossesAndElections() {
+	void leaseRenewalSucceedsDespiteLostRequestsAndLeaderChanges() {
 		long lease = grant(10_000);
 		this.servers.elect(1);
 		AtomicInteger faults = new AtomicInteger();
@@ -87,7 +88,7 @@ class KeepAliveTests {
 	}
 
 	@Test
-	void renewalWithoutLeasesIsAnsweredAtOnce() {
+	void renewingAnEmptyListOfLeasesSucceedsWithoutALeader() {
 		this.servers.elect(-1);
 		assertThat(this.client.keepAlive(List.of(), Duration.ofSeconds(30)).join()).isEmpty();
 	}

@@ -25,7 +25,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void leaderNamedByARejectionIsUsedAtOnce() {
+	void clientFollowsTheLeaderHintInARejectionImmediately() {
 		this.client.start();
 		for (int i = 0; i < 30; i++) {
 			Calls.put(this.client, "a");
@@ -59,7 +59,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void nextLeaderIsFoundWhenTheLeaderFallsSilent() {
+	void nextLeaderIsFoundWhenTheLeaderStopsResponding() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		ScriptedServer frozen = this.servers.server(0);
@@ -70,7 +70,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void leaderOfAnOldTermIsNotBelieved() {
+	void clientIgnoresAServerThatClaimsLeadershipInAnOldTerm() {
 		this.servers.elect(1);
 		this.client.start();
 		Calls.put(this.client, "a");
@@ -84,7 +84,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void readsGoOnAtOtherServersWhenTheOneInUseDies() {
+	void localReadsFailOverWhenTheCurrentServerCrashes() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		for (int i = 0; i < 2; i++) {
@@ -106,7 +106,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void thereIsOneConnectionToTheServerInUseAndOneToTheLeader() {
+	void clientOpensAtMostOneConnectionPerServerAcrossLeaderChanges() {
 		this.client.start();
 		for (int i = 0; i < 5; i++) {
 			this.servers.elect(i % 3);
@@ -117,7 +117,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void idleClientKeepsOneConnectionAndMakesTheOtherAgainForTheNextChange() {
+	void idleClientKeepsOneConnectionAndReconnectsToTheLeaderForTheNextWrite() {
 		try (RoutedClusterClient polling = new RoutedClusterClient(
 				TestSettings.of("flock", "m", this.servers.addresses()).statusInterval(Duration.ofMillis(50)).build(),
 				this.servers, null)) {
@@ -136,7 +136,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void searchForServersThatAreAllDownIsSlowAndEndsWhenOneIsBack() {
+	void clientBacksOffWhileAllServersAreDownAndReconnectsWhenTheyReturn() {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		long begun = System.nanoTime();
 		this.client.start();
@@ -152,7 +152,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void serverThatIsOnlyTooSlowToSayHowItIsStaysInUse() {
+	void clientKeepsUsingAServerWhenOnlyStatusRequestsTimeOut() {
 		try (RoutedClusterClient polling = new RoutedClusterClient(
 				TestSettings.of("flock", "m", this.servers.addresses()).statusInterval(Duration.ofMillis(50)).build(),
 				this.servers, null)) {
@@ -173,7 +173,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void serverKnownByTwoNamesIsOneServer() {
+	void clientOpensOneConnectionToAServerThatHasTwoHostNames() {
 		ServerAddress name = new ServerAddress("name-of-s0", 6060);
 		this.servers.server(0).alias = name;
 		try (RoutedClusterClient named = new RoutedClusterClient(
@@ -187,7 +187,7 @@ class LeaderChangeTests {
 	}
 
 	@Test
-	void serverThatIsCutOffFromTheOthersIsLeft() {
+	void clientStopsReadingFromAPartitionedServer() {
 		try (RoutedClusterClient polling = new RoutedClusterClient(
 				TestSettings.of("flock", "m", this.servers.addresses()).statusInterval(Duration.ofMillis(50)).build(),
 				this.servers, null)) {

@@ -54,7 +54,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void readsOfBothKindsGoToTheServerInTheSameProcess() {
+	void localAndLinearizableReadsGoToTheServerInTheSameProcess() {
 		Calls.put(this.client, "a");
 		Calls.get(this.client, "a");
 		Calls.get(this.client, "a", Consistency.LOCAL, Calls.LIMIT).join();
@@ -62,7 +62,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void changesGoToTheLeaderElsewhere() {
+	void writesGoDirectlyToTheRemoteLeaderWhenTheLocalServerIsAFollower() {
 		Calls.put(this.client, "a");
 		assertThat(this.servers.server(0).commands).hasValue(2);
 		assertThat(this.servers.server(1).commands).hasValue(0);
@@ -70,7 +70,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void otherServersAreUsedWhileTheOwnOneIsStoppedAndNoLongerAfterwards() {
+	void readsUseRemoteServersOnlyWhileTheLocalServerIsDown() {
 		Calls.put(this.client, "a");
 		this.servers.server(1).kill();
 		assertThat(Calls.get(this.client, "a").getGet().hasEntry()).isTrue();
@@ -84,7 +84,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void leasesAreRenewedThroughAnotherServerWhileTheOwnOneHasNoLeader() {
+	void leasesAreRenewedThroughARemoteServerWhileTheLocalServerHasNoLeader() {
 		long lease = this.servers
 			.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(10_000)).build())
 			.getLease()
@@ -100,7 +100,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void feedOfTheOwnServerGoesOnElsewhereWhileItIsStopped() {
+	void changeFeedContinuesOnARemoteServerWhileTheLocalServerIsDown() {
 		AtomicInteger items = new AtomicInteger();
 		var call = this.client.feed(FeedRequest.newBuilder().setFromRevision(1).addPrefixes("").build(),
 				new StreamReceiver<FeedChunk>() {
@@ -117,7 +117,7 @@ class LocalServerTests {
 
 					@Override
 					public void onFailure(LinkException failure) {
-						// The client stops.
+						// A failure is expected when the client shuts down.
 					}
 				});
 		call.request(1_000);
@@ -135,7 +135,7 @@ class LocalServerTests {
 	}
 
 	@Test
-	void viewIsTheServersOwn() {
+	void clientReportsTheClusterViewOfItsLocalServer() {
 		assertThat(this.client.view()).isEqualTo(this.local.view());
 		assertThat(this.client.localServer()).isSameAs(this.local);
 		assertThat(this.client.cluster()).isEqualTo("flock");

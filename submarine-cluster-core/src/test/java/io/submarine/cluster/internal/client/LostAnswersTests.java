@@ -27,7 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Whatever happens to a request of a lock, no ticket stays and no other lock is released.
+ * Verifies that a failed lock request never leaves a ticket (the entry that queues a
+ * caller for a lock) behind, and never releases another lock.
  */
 class LostAnswersTests {
 
@@ -55,7 +56,10 @@ class LostAnswersTests {
 		});
 	}
 
-	/** Completes with the first request of the step, which has the fault. */
+	/**
+	 * Injects the fault into the first request of the given step, and returns a future
+	 * that completes with that request.
+	 */
 	private CompletableFuture<CallRequest> once(Predicate<CallRequest> step, Fault fault) {
 		CompletableFuture<CallRequest> hit = new CompletableFuture<>();
 		this.servers.script((server, request) -> (step.test(request) && hit.complete(request)) ? fault : Fault.NONE);
@@ -64,7 +68,7 @@ class LostAnswersTests {
 
 	@ParameterizedTest
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = { "NONE", "ANSWER_HELD" })
-	void faultOfEachRequestLeavesNoTicket(Fault fault) {
+	void faultAtAnyStepOfLockingOrUnlockingLeavesNoLockEntryBehind(Fault fault) {
 		for (Predicate<CallRequest> step : STEPS) {
 			TicketLocks locks = locks(Duration.ofMillis(200));
 			CompletableFuture<CallRequest> hit = once(step, fault);
@@ -77,7 +81,7 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void interruptAtEachStepLeavesNoTicket() throws InterruptedException {
+	void interruptAtAnyStepOfLockingLeavesNoLockEntryBehind() throws InterruptedException {
 		for (Predicate<CallRequest> step : STEPS.subList(0, 3)) {
 			TicketLocks locks = locks(LONG);
 			CompletableFuture<CallRequest> hit = once(step, Fault.ANSWER_HELD);
@@ -97,7 +101,7 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void putThatArrivesAfterTheDeletionIsNotApplied() {
+	void delayedLockRequestThatArrivesAfterItsCleanupIsNotApplied() {
 		TicketLocks locks = locks(Duration.ofSeconds(1));
 		CompletableFuture<CallRequest> delayed = once(STEPS.get(1), Fault.SILENT);
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> locks.acquire("free"));
@@ -107,7 +111,7 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void ticketWhoseSessionEndsBeforeTheAnswerIsDeleted() {
+	void lockEntryIsDeletedWhenTheSessionExpiresBeforeTheResponseArrives() {
 		TicketLocks locks = locks(Duration.ofSeconds(1));
 		CompletableFuture<CallRequest> put = once(STEPS.get(1), Fault.SILENT_DONE);
 		this.servers.onApplied((command) -> {
@@ -123,14 +127,14 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void lostLeaseIsNotRenewedWhenTheClusterAnswersAgain() {
+	void leaseOfALostLockIsNotRenewedAfterTheClusterRecovers() {
 		ClusterLock lock = new TicketLocks(this.client, () -> "test", Duration.ofSeconds(3), LONG, (event) -> {
 		}).acquire("x");
 		long lease = this.servers.state().get(lock.key()).getLeaseId();
 		this.servers.script((server, request) -> request.hasKeepAlive() ? Fault.NO_QUORUM : Fault.NONE);
 		await().until(() -> !lock.isHeld());
-		// Requests that began earlier and have a limit that is over have ended before
-		// this one.
+		// When this request has timed out, all earlier requests that are past their
+		// timeout have finished too.
 		assertThat(this.client.keepAlive(List.of(1L), Duration.ofMillis(200))).failsWithin(LONG);
 		CompletableFuture<CallRequest> next = once((request) -> request.getKeepAlive().getLeaseIdsList().contains(999L),
 				Fault.NONE);
@@ -139,7 +143,7 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void releaseThatOvertakesTheAnswerOfTheListIsNotMissed() {
+	void waiterAcquiresALockThatIsReleasedWhileItsReadOfTheLockQueueIsDelayed() {
 		TicketLocks waiter = locks(LONG);
 		// Opens the subscription.
 		assertThat(waiter.tryAcquire("taken", Duration.ofMillis(1))).isNull();
@@ -154,7 +158,7 @@ class LostAnswersTests {
 	}
 
 	@Test
-	void listAfterThePutAsksTheLeaderForItsOwnState() {
+	void acquireReadsTheLockQueueFromTheLeaderWithLocalConsistency() {
 		for (int leader = 0; leader < 3; leader++) {
 			this.servers.elect(leader);
 			CompletableFuture<Map.Entry<ScriptedServer, Query>> asked = new CompletableFuture<>();

@@ -45,7 +45,7 @@ class PausedClusterTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
-	void followerDoesNotOverruleItsPausedLeader(int leader) {
+	void statusIsReadOnlyWhileTheLeaderIsPausedEvenIfFollowersReportAvailable(int leader) {
 		startAndWrite(leader);
 		this.servers.server(leader).paused = true;
 		assertThat(statuses()).containsExactly(ClusterStatus.AVAILABLE, ClusterStatus.READ_ONLY);

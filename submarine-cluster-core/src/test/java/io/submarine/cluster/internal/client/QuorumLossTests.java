@@ -26,8 +26,9 @@ import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Half or more of the servers are down, and the others report it. Time limits are far
- * longer than the tests' own, so that only a call that fails early passes.
+ * Tests the client when the remaining servers report that at least half of the servers
+ * are down. The timeouts of the calls are far longer than the test timeout, so only a
+ * call that fails fast passes.
  */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 class QuorumLossTests {
@@ -66,7 +67,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void changeFailsEarlyAndWasNotApplied() {
+	void writeFailsFastAsNotApplied() {
 		loseQuorum();
 		Throwable failure = Calls.failure(Calls.put(this.client, "b", LONG));
 		assertThat(failure).satisfies(notApplied(Reason.NO_QUORUM))
@@ -77,7 +78,7 @@ class QuorumLossTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void clientWarnsAndSaysWhatToDo(CapturedOutput output) {
+	void clientLogsAWarningWithRecoveryAdvice(CapturedOutput output) {
 		loseQuorum();
 		Awaitility.await()
 			.untilAsserted(() -> assertThat(output)
@@ -85,7 +86,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void changeThatWaitsForALeaderFailsWhenTheLossIsKnown() {
+	void writeWaitingForALeaderFailsOnceQuorumLossIsDetected() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.elect(-1);
@@ -97,7 +98,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void linearizableReadFailsEarlyAndIsNoEmptyAnswer() {
+	void linearizableReadFailsFastInsteadOfReturningAnEmptyResult() {
 		loseQuorum();
 		assertThat(Calls.failure(Calls.get(this.client, "a", Consistency.LINEARIZABLE, LONG)))
 			.isInstanceOf(ReadFailedException.class)
@@ -105,7 +106,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void localReadGoesOnAndSaysHowOldItMayBe() {
+	void localReadSucceedsAndTheClientReportsStaleness() {
 		loseQuorum();
 		QueryReply read = Calls.get(this.client, "a", Consistency.LOCAL, Calls.LIMIT).join();
 		assertThat(read.getGet().getEntry().getKey()).isEqualTo("a");
@@ -115,7 +116,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void clientReadsNothingWithoutQuorumIfSoConfigured() {
+	void localReadFailsWhenReadsWithoutQuorumAreDisabled() {
 		this.client = client(false);
 		loseQuorum();
 		assertThat(this.client.view().status()).isEqualTo(ClusterStatus.UNAVAILABLE);
@@ -124,7 +125,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void serversThatAllFallSilentAreALossToo() {
+	void writeFailsFastWhenAllServersAreDown() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
@@ -133,7 +134,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void directWriteDoesNotWaitForSubmissionsThatCannotBeCommitted() {
+	void directWriteFailsFastWhileAWriteInTheRetryQueueWaitsForAQuorum() {
 		loseQuorum();
 		CompletableFuture<Long> submitted = this.client.enqueue("put 'b'",
 				Operation.newBuilder()
@@ -147,10 +148,11 @@ class QuorumLossTests {
 	}
 
 	/**
-	 * After the loss is known, the servers are not asked for their status for a while.
+	 * The long status interval means that the client does not poll the servers for a
+	 * while after it has detected the quorum loss.
 	 */
 	@Test
-	void changeRightAfterTheQuorumIsBackDoesNotFail() {
+	void writeSucceedsImmediatelyAfterTheQuorumIsRestored() {
 		this.client = new RoutedClusterClient(settings(Duration.ofSeconds(2)).build(), this.servers, null);
 		loseQuorum();
 		lonely(false);
@@ -158,7 +160,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void readRightAfterTheQuorumIsBackDoesNotFail() {
+	void readSucceedsImmediatelyAfterTheQuorumIsRestored() {
 		this.client = new RoutedClusterClient(settings(Duration.ofSeconds(2)).build(), this.servers, null);
 		loseQuorum();
 		lonely(false);
@@ -166,7 +168,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void changeInTheProcessOfAServerIsTakenAsSoonAsThatIsAvailable() {
+	void writeSucceedsAsSoonAsTheLocalServerIsAvailableAgain() {
 		this.client = new RoutedClusterClient(settings(Duration.ofSeconds(2)).build(), this.servers,
 				this.servers.local(1));
 		loseQuorum();
@@ -176,7 +178,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void answerToAnEarlierQuestionFailsNoCall() {
+	void staleStatusResponseReportingQuorumLossDoesNotFailALaterWrite() {
 		this.servers.close();
 		this.servers = new ScriptedServers(1);
 		this.client = client(true);
@@ -190,9 +192,12 @@ class QuorumLossTests {
 		assertThat(change.join().getRevision()).isEqualTo(2);
 	}
 
-	/** It is cut off from those that lead, and this client is not. */
+	/**
+	 * A server that reports a quorum loss may be partitioned from a leader that this
+	 * client can still reach.
+	 */
 	@Test
-	void wordOfOneServerIsNotEnough() {
+	void writeSucceedsOnAReachableLeaderAlthoughOtherServersReportQuorumLoss() {
 		loseQuorum();
 		this.servers.elect(1);
 		this.servers.server(1).lonely = false;
@@ -200,7 +205,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void allGoesOnWhenTheQuorumIsBack() {
+	void readsAndWritesResumeWhenTheQuorumIsRestored() {
 		loseQuorum();
 		lonely(false);
 		Awaitility.await().until(() -> this.client.view().status() == ClusterStatus.AVAILABLE);

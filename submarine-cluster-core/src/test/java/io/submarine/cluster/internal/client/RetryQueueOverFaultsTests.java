@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Requests and answers are lost and leaders change, while one thread submits and writes
- * directly, to few keys, in turn.
+ * One thread mixes queued and direct writes to a few keys, while requests and responses
+ * are lost and the leader changes.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class RetryQueueOverFaultsTests {
@@ -39,7 +39,7 @@ class RetryQueueOverFaultsTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void submissionsAndDirectWritesAreAppliedOnceAndInTheirOrderPerKey(long seed) {
+	void queuedAndDirectWritesAreAppliedOnceAndInOrderPerKey(long seed) {
 		Random random = new Random(seed);
 		Random faults = new Random(seed * 31);
 		try (ScriptedServers servers = new ScriptedServers(3);
@@ -85,7 +85,7 @@ class RetryQueueOverFaultsTests {
 
 	@ParameterizedTest(name = "{0} submissions")
 	@ValueSource(ints = { 1, 500 })
-	void whatWasSubmittedBeforeThereIsALeaderIsCommittedWhenThereIs(int count) {
+	void writesQueuedWithoutALeaderAreCommittedInOrderAfterAnElection(int count) {
 		try (ScriptedServers servers = new ScriptedServers(3);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of("flock", "m", servers.addresses()), servers, null)) {

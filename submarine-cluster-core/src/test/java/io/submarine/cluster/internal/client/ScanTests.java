@@ -69,7 +69,7 @@ class ScanTests {
 	}
 
 	@Test
-	void pagesComeAsAskedForAndThenTheEnd() {
+	void scanDeliversPagesOnDemandAndThenCompletes() {
 		StreamCall scan = scan();
 		scan.request(1);
 		Awaitility.await().until(() -> this.pages.size() == 1);
@@ -80,7 +80,7 @@ class ScanTests {
 	}
 
 	@Test
-	void lossBeforeTheFirstPageBeginsAnew() {
+	void scanRestartsWhenTheConnectionIsLostBeforeTheFirstPage() {
 		StreamCall scan = scan();
 		this.servers.addresses().forEach((address) -> this.servers.cut(this.servers.server(address)));
 		scan.request(9);
@@ -89,7 +89,7 @@ class ScanTests {
 	}
 
 	@Test
-	void lossInTheMiddleFailsTheScan() {
+	void scanFailsWhenTheConnectionIsLostAfterTheFirstPage() {
 		StreamCall scan = scan();
 		scan.request(1);
 		Awaitility.await().until(() -> this.pages.size() == 1);
@@ -99,7 +99,7 @@ class ScanTests {
 	}
 
 	@Test
-	void scanThatNoServerAnswersFailsWithinTheOperationTimeout() {
+	void scanTimesOutWhenNoServerReturnsTheFirstPage() {
 		this.client.close();
 		this.client = client(Duration.ofMillis(500));
 		this.client.start();
@@ -111,7 +111,7 @@ class ScanTests {
 	}
 
 	@Test
-	void scanAfterTheStopFailsAtOnce() {
+	void scanOnAStoppedClientFailsImmediately() {
 		this.client.stop();
 		scan().cancel();
 		assertThat(this.ends).singleElement().asString().contains("not running");

@@ -17,7 +17,7 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that can break, to a server that can be down, or to nowhere. */
+/** A fake connection that a test can break. Its server may be down or may not exist. */
 final class ScriptedConnection implements Connection {
 
 	private final ScriptedServers servers;
@@ -32,7 +32,10 @@ final class ScriptedConnection implements Connection {
 
 	private volatile boolean closed;
 
-	/** Calls fail until those in flight have failed. */
+	/**
+	 * Whether the connection is breaking. New calls fail until all calls in flight have
+	 * failed.
+	 */
 	private volatile boolean losing;
 
 	ScriptedConnection(ScriptedServers servers, ServerAddress address, @Nullable ScriptedServer server) {
@@ -140,7 +143,9 @@ final class ScriptedConnection implements Connection {
 		return stream;
 	}
 
-	/** All calls in flight fail; later ones get a new connection. */
+	/**
+	 * Fails all calls in flight. Later calls behave as if the client had reconnected.
+	 */
 	void lose() {
 		this.losing = true;
 		for (Flight flight : this.flights) {
@@ -159,7 +164,7 @@ final class ScriptedConnection implements Connection {
 		lose();
 	}
 
-	/** A request in flight: its receiver is called once. */
+	/** A request in flight, whose receiver is called at most once. */
 	private final class Flight {
 
 		private final ReplyReceiver receiver;

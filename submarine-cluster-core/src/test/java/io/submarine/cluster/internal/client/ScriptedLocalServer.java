@@ -19,14 +19,14 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** One of the servers as the client in its process sees it. */
+/** Exposes a scripted server to a client as the server that runs in the same process. */
 final class ScriptedLocalServer implements LocalServer {
 
 	private final ScriptedServers servers;
 
 	private final ScriptedServer server;
 
-	/** Reached without a connection that anyone could close. */
+	/** Carries the in-process calls. Unlike a network connection, it is never closed. */
 	private final ScriptedConnection inside;
 
 	ScriptedLocalServer(ScriptedServers servers, ScriptedServer server) {
@@ -35,14 +35,14 @@ final class ScriptedLocalServer implements LocalServer {
 		this.inside = new ScriptedConnection(servers, server.address(), server);
 	}
 
-	/** Ends all streams, as the stop of a server does. */
+	/** Fails all open streams, as a server does at shutdown. */
 	void loseStreams() {
 		this.inside.lose();
 	}
 
 	@Override
 	public void start() {
-		// It always runs.
+		// This fake server is always running.
 	}
 
 	@Override

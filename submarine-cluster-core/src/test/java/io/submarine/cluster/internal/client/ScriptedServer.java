@@ -20,7 +20,7 @@ import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** One of the servers, which can be down, cut off from its leader, or behind. */
+/** A fake server that a test can stop, partition from its leader, or cause to lag. */
 final class ScriptedServer {
 
 	private final ScriptedServers servers;
@@ -37,41 +37,46 @@ final class ScriptedServer {
 
 	final AtomicInteger commands = new AtomicInteger();
 
-	/** Commands that came in a flow which had ended. */
+	/**
+	 * Counts the commands that arrived in a flow in which an earlier command had been
+	 * rejected.
+	 */
 	final AtomicInteger inEndedFlows = new AtomicInteger();
 
 	final AtomicInteger keepAlives = new AtomicInteger();
 
 	private volatile boolean up = true;
 
-	/** Says of itself that there is no leader. */
+	/** Whether the server reports that there is no leader. */
 	volatile boolean lonely;
 
 	/** Whether the server reports that it has no database lease. */
 	volatile boolean paused;
 
-	/** Has no vote, and says that it has the role of a client. */
+	/** Whether the server is no longer a voter and reports the client role. */
 	volatile boolean removed;
 
-	/** Has not caught up since its start. */
+	/** Whether the server is still catching up after startup. */
 	volatile boolean starting;
 
-	/** If set, the servers that it names. */
+	/** If set, overrides the peers that the server reports in its status. */
 	volatile @Nullable List<ServerAddress> peers;
 
-	/** If not 0, claims to lead in this term. */
+	/** If not 0, the term in which the server claims to be the leader. */
 	volatile long claimedTerm;
 
-	/** Ends every stream as soon as it is opened. */
+	/** Whether every stream fails as soon as it is opened. */
 	volatile boolean refusesStreams;
 
-	/** Whether it names the leader in rejections and in its status. */
+	/**
+	 * Whether the server includes the leader's address in rejections and in its status.
+	 */
 	volatile boolean hints = true;
 
 	/** A second address of the server. */
 	volatile @Nullable ServerAddress alias;
 
-	/** By session, the latest flow of which a change was rejected. */
+	/** Maps each session to the latest flow in which a write was rejected. */
 	private final Map<Long, Long> refusedFlows = new ConcurrentHashMap<>();
 
 	/** If set, the last state that the server has applied. */
@@ -104,7 +109,7 @@ final class ScriptedServer {
 	}
 
 	void nothing() {
-		// This server keeps silent.
+		// The server deliberately does not respond.
 	}
 
 	void run(Runnable task) {
@@ -200,7 +205,10 @@ final class ScriptedServer {
 		return reply.setRefusal(Refusal.newBuilder().setCode(Refusal.Code.NOT_LEADER).setLeader(hint())).build();
 	}
 
-	/** As a real leader does: rejects commands that follow a rejected one. */
+	/**
+	 * Returns whether an earlier command in the request's flow was rejected. A real
+	 * leader rejects all later commands of such a flow.
+	 */
 	boolean hasRefusedItsFlow(CallRequest request) {
 		long session = request.getCommand().getSession();
 		return request.getFlow() != 0 && request.getFlow() <= this.refusedFlows.getOrDefault(session, 0L);

@@ -29,8 +29,9 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import org.awaitility.Awaitility;
 
 /**
- * A cluster of servers that share one state, kept by the real state machine, and that
- * fail as a test decides. Each server handles requests on its own thread, in order.
+ * A fake cluster into which a test can inject faults. The servers share one state, which
+ * the real state machine updates. Each server handles requests in order on its own
+ * thread.
  */
 final class ScriptedServers implements Connector {
 
@@ -47,15 +48,15 @@ final class ScriptedServers implements Connector {
 	private volatile Consumer<Command> listener = (command) -> {
 	};
 
-	/** Brings answers that are held to the client. */
+	/** Each task delivers one held-back response to the client. */
 	final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
-	/** Calls made on connections, whether or not there was a server. */
+	/** Counts the calls on all connections, including calls that reached no server. */
 	final AtomicInteger attempts = new AtomicInteger();
 
 	/**
-	 * Whether servers answer on the caller's thread, so that no time limit ends between a
-	 * request and its answer.
+	 * Whether servers respond on the caller's thread, so that no timeout can expire
+	 * between a request and its response.
 	 */
 	volatile boolean inline;
 
@@ -82,7 +83,9 @@ final class ScriptedServers implements Connector {
 		return this.servers.stream().map(ScriptedServer::address).toList();
 	}
 
-	/** How many messages of keep-alives came, wherever they came. */
+	/**
+	 * Returns the total number of keep-alive messages that the servers have received.
+	 */
 	int keepAlives() {
 		return this.servers.stream().mapToInt((server) -> server.keepAlives.get()).sum();
 	}
@@ -113,19 +116,22 @@ final class ScriptedServers implements Connector {
 		return this.script.apply(server, request);
 	}
 
-	/** Carries out what the network held up. */
+	/** Runs the task after a simulated network delay. */
 	@SuppressWarnings("FutureReturnValueIgnored")
 	void later(Runnable task) {
 		this.late.schedule(task, 5, TimeUnit.MILLISECONDS);
 	}
 
-	/** Waits for all that the network held up. */
+	/** Waits until all delayed requests have been executed. */
 	void settle() {
 		this.late.shutdown();
 		Awaitility.await().until(this.late::isTerminated);
 	}
 
-	/** Makes a server the leader of the next term; -1 for none. */
+	/**
+	 * Starts a new term with the given server as its leader, or without a leader if the
+	 * index is -1.
+	 */
 	synchronized void elect(int index) {
 		this.term++;
 		this.leader = index;
@@ -145,7 +151,7 @@ final class ScriptedServers implements Connector {
 		return this.state;
 	}
 
-	/** What reached the state machine, repetitions included. */
+	/** Returns the commands that reached the state machine, including retries. */
 	synchronized List<Command> applied() {
 		return List.copyOf(this.applied);
 	}
@@ -164,7 +170,7 @@ final class ScriptedServers implements Connector {
 		return reply;
 	}
 
-	/** Ends all leases, and so all sessions. */
+	/** Expires all leases, and therefore all sessions. */
 	void expireLeases() {
 		LeaseExpire.Builder expire = LeaseExpire.newBuilder();
 		this.state.leaseIds().forEach(expire::addLeaseIds);

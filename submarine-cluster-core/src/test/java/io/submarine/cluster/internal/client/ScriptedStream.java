@@ -10,7 +10,9 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** A server's side of a stream: brings what was asked for, on the server's thread. */
+/**
+ * The server side of a stream, which delivers the requested parts on the server's thread.
+ */
 abstract class ScriptedStream<T> implements StreamCall {
 
 	private final @Nullable ScriptedServer server;
@@ -26,7 +28,7 @@ abstract class ScriptedStream<T> implements StreamCall {
 		this.receiver = receiver;
 	}
 
-	/** The next part; {@code null} if there is nothing yet. */
+	/** Returns the next part, or {@code null} if none is available yet. */
 	abstract @Nullable T next(ClusterState state);
 
 	/** Whether the part just delivered was the last. */
@@ -35,7 +37,7 @@ abstract class ScriptedStream<T> implements StreamCall {
 	@Override
 	public synchronized void request(int parts) {
 		this.demand += parts;
-		// A request may cross a cancellation, and must not undo it.
+		// A request can race with a cancellation, and must not reopen the stream.
 		if (this.server != null && !this.over) {
 			this.server.follow(this);
 		}
@@ -71,7 +73,10 @@ abstract class ScriptedStream<T> implements StreamCall {
 		}
 	}
 
-	/** Breaks the stream, in turn with what it delivers. */
+	/**
+	 * Fails the stream. If the stream has reached a server, the failure is delivered in
+	 * order with the parts.
+	 */
 	void lose(boolean sent) {
 		Runnable tell = () -> {
 			synchronized (this) {

@@ -25,7 +25,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void firstChoiceIsThatOfMostServers() {
+	void clientInitiallySelectsTheDataSetThatAMajorityOfServersReports() {
 		assertThat(answer("a", 7)).isZero();
 		assertThat(answer("a", 7)).isZero();
 		assertThat(answer("b", 8)).isZero();
@@ -34,7 +34,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void replacedDataIsNotChosenHoweverManyServersHaveIt() {
+	void supersededDataSetIsNotSelectedEvenIfAMajorityReportsIt() {
 		answer("a", 8, 7L);
 		answer("b", 7);
 		assertThat(answer("c", 7)).isZero();
@@ -43,7 +43,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void choiceStandsWhileOneOfItsServersAnswers() {
+	void selectedDataSetIsKeptWhileAServerThatStoresItResponds() {
 		this.allAsked = true;
 		answer("a", 7);
 		answer("b", 8);
@@ -57,7 +57,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void pausedProcessAsksAllServersBeforeItChanges() {
+	void clientKeepsItsDataSetAfterALongPauseUntilAllServersWereQueried() {
 		answer("local", 7);
 		answer("b", 8);
 		this.now += 10 * DataSetChoice.WAIT_NANOS;
@@ -65,7 +65,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void recoveredDataIsTakenAsSoonAsItIsServedAndForGood() {
+	void clientSwitchesPermanentlyToARecoveredDataSetAsSoonAsItIsServed() {
 		answer("local", 7);
 		this.serves = false;
 		assertThat(answer("a", 8, 7L)).isEqualTo(7);
@@ -79,7 +79,7 @@ class ServerListDataSetChoiceTests {
 	}
 
 	@Test
-	void serverThatNeverStartsDoesNotKeepAClientFromTheDataOfMostServers() {
+	void serverStuckInStartupDoesNotPreventSwitchingToTheDataSetOfTheMajority() {
 		this.allAsked = true;
 		answer("c", 7);
 		answer("a", 8);

@@ -19,7 +19,7 @@ class ServerWithoutVoteTests {
 
 	private final ScriptedServers servers = new ScriptedServers(3);
 
-	/** The only server that the client lists. */
+	/** The only server in the client's server list. */
 	private final ScriptedServer listed = this.servers.server(1);
 
 	private RoutedClusterClient client;
@@ -53,7 +53,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void processIsAClientUntilItsServerVotesAgain() {
+	void instanceActsAsAClientUntilItsLocalServerIsAVoterAgain() {
 		start(this.servers.local(1));
 		this.listed.removed = true;
 		assertOthersServe();
@@ -67,7 +67,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void processThatIsNotAvailableSaysWhyItsServerHasNoVote() {
+	void unavailableInstanceReportsWhyItsLocalServerIsNotAVoter() {
 		this.listed.removed = true;
 		start(this.servers.local(1));
 		this.servers.server(0).kill();
@@ -77,7 +77,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void processWhoseServerIsStartingWorksButIsNotReady() {
+	void instanceUsesRemoteServersAndReportsStartingWhileItsLocalServerStarts() {
 		this.listed.starting = true;
 		start(this.servers.local(1));
 		assertOthersServe();
@@ -87,7 +87,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void clientLeavesAStartingServerForTheLeaderThatItNames() {
+	void clientFollowsTheLeaderHintOfAServerThatIsStillStarting() {
 		this.listed.starting = true;
 		this.listed.peers = List.of();
 		start(null);
@@ -95,7 +95,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void clientFindsThePeersThatARemovedServerNames() {
+	void clientDiscoversTheClusterThroughThePeerListOfARemovedServer() {
 		this.listed.removed = true;
 		this.listed.hints = false;
 		start(null);
@@ -103,7 +103,7 @@ class ServerWithoutVoteTests {
 	}
 
 	@Test
-	void clientFollowsAMoveThatItsListedServerKnowsNothingOf() {
+	void clientFindsTheNewLeaderWhenItsOnlyConfiguredServerIsRemovedAndKnowsNoPeers() {
 		this.servers.elect(1);
 		start(null);
 		this.listed.removed = true;

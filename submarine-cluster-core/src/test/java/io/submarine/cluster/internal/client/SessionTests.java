@@ -37,7 +37,7 @@ class SessionTests {
 	}
 
 	@Test
-	void sessionIsOpenedByTheFirstChangeAndNoOther() {
+	void onlyTheFirstWriteOpensASession() {
 		this.client.start();
 		Calls.get(this.client, "a");
 		assertThat(this.servers.applied()).isEmpty();
@@ -52,7 +52,7 @@ class SessionTests {
 	}
 
 	@Test
-	void answeredNumbersAreAcknowledgedWithTheNextChange() {
+	void nextWriteAcknowledgesTheSequenceNumbersOfCompletedWrites() {
 		this.client.start();
 		for (int i = 1; i <= 20; i++) {
 			Calls.put(this.client, "a");
@@ -63,7 +63,7 @@ class SessionTests {
 	}
 
 	@Test
-	void sessionIsKeptAliveOverLeaderChanges() {
+	void sessionKeepAlivesContinueAfterALeaderChange() {
 		RoutedClusterClient brief = new RoutedClusterClient(
 				TestSettings.of("flock", "m", this.servers.addresses()).sessionTtl(Duration.ofMillis(150)).build(),
 				this.servers, null);
@@ -78,7 +78,7 @@ class SessionTests {
 	}
 
 	@Test
-	void sessionThatEndedWhileIdleIsNoticedAndReplacedByTheNextChange() {
+	void nextWriteOpensANewSessionAfterAnIdleSessionExpires() {
 		RoutedClusterClient brief = new RoutedClusterClient(
 				TestSettings.of("flock", "m", this.servers.addresses()).sessionTtl(Duration.ofMillis(150)).build(),
 				this.servers, null);
@@ -94,7 +94,7 @@ class SessionTests {
 	}
 
 	@Test
-	void changeThatMeetsALostSessionIsSubmittedUnderANewOne() {
+	void writeInAnExpiredSessionIsRetriedInANewSession() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.expireLeases();
@@ -104,7 +104,7 @@ class SessionTests {
 	}
 
 	@Test
-	void changesThatMeetALostSessionKeepTheirOrder() {
+	void writesRetriedAfterSessionExpiryKeepTheirOrder() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.expireLeases();
@@ -120,7 +120,7 @@ class SessionTests {
 	}
 
 	@Test
-	void changeThatMayHaveBeenAppliedInALostSessionIsUnknown() {
+	void writeOutcomeIsUnknownWhenTheResponseIsLostAndTheSessionExpires() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.script((server, request) -> {
@@ -148,7 +148,7 @@ class SessionTests {
 	}
 
 	@Test
-	void unknownOutcomeCanBeAskedForAgainUnderItsRequestId() {
+	void resubmittingAnAppliedWriteReturnsItsOriginalResultWithoutReapplyingIt() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		failNextCommand(Fault.SILENT_DONE);
@@ -163,7 +163,7 @@ class SessionTests {
 	}
 
 	@Test
-	void unknownOutcomeThatWasNeverAppliedIsAppliedWhenAskedForAgain() {
+	void resubmittingAWriteThatWasNeverAppliedAppliesItExactlyOnce() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		failNextCommand(Fault.SILENT);
@@ -176,7 +176,7 @@ class SessionTests {
 	}
 
 	@Test
-	void requestThatIsNotKnownAnyMoreStaysUnknown() {
+	void resubmittingAForgottenRequestIdFailsWithOutcomeUnknown() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		assertThat(Calls.failure(this.client.resubmit(new RequestId(99, 1), Calls.LIMIT)))
@@ -185,7 +185,7 @@ class SessionTests {
 	}
 
 	@Test
-	void sessionThatTheClusterHasNoRoomForFailsItsChanges() {
+	void writeFailsWithStoreFullWhenTheLeaseLimitPreventsOpeningASession() {
 		try (ScriptedServers full = new ScriptedServers(1,
 				DefaultLimits.limits().toBuilder().setMaxLeases(1).setReserveLeases(0).build());
 				RoutedClusterClient first = new RoutedClusterClient(ClientSettings.of("flock", "m", full.addresses()),
@@ -201,7 +201,7 @@ class SessionTests {
 	}
 
 	@Test
-	void sessionIsOpenedAlthoughTheFirstAnswersAreLost() {
+	void openingASessionIsRetriedWhenResponsesAreLost() {
 		this.servers.script((server, request) -> {
 			if (request.hasCommand() && request.getCommand().hasSessionOpen()) {
 				return switch (opened().size()) {

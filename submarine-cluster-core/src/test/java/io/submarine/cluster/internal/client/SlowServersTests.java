@@ -51,7 +51,7 @@ class SlowServersTests {
 	}
 
 	@Test
-	void responseThatArrivesAfterTheRetryConfirmsARenewal() {
+	void lateResponseConfirmsALeaseRenewalThatWasAlreadyRetried() {
 		hold(CallRequest::hasKeepAlive);
 		CompletableFuture<List<Long>> renewal = this.client.keepAlive(this.lease, LIMIT);
 		this.time.advance(Duration.ofSeconds(3));
@@ -81,7 +81,7 @@ class SlowServersTests {
 	}
 
 	@Test
-	void pauseOfTheClientDoesNotCountAgainstTheServer() {
+	void clientDoesNotMistakeItsOwnProcessPauseForAServerTimeout() {
 		hold(CallRequest::hasStatus);
 		this.time.advance(LIMIT, () -> !this.servers.held.isEmpty());
 		this.process.pause(Duration.ofSeconds(2));

@@ -11,7 +11,7 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 
-/** Reads the feed of a state that changes, in small chunks, as they are asked for. */
+/** Delivers the change feed of the current state in small chunks, on demand. */
 final class StateFeed implements StreamCall {
 
 	private static final int ITEMS = 4;
@@ -63,7 +63,7 @@ final class StateFeed implements StreamCall {
 		this.over = true;
 	}
 
-	/** On the engine's thread. */
+	/** Must be called on the engine thread. */
 	void advance() {
 		ClusterState present = this.state.get();
 		while (!this.over && this.demand > 0 && (!this.begun || this.next <= present.revision())) {
@@ -78,7 +78,7 @@ final class StateFeed implements StreamCall {
 		}
 	}
 
-	/** On the engine's thread. */
+	/** Must be called on the engine thread. */
 	void fail(LinkException failure) {
 		if (!this.over) {
 			this.over = true;

@@ -53,16 +53,16 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a cluster that consists of the state machine alone. Futures complete and
- * receivers are called on its one engine thread, so that a test sees user code that
- * strays there; requests can be made to fail.
+ * A fake client that calls the state machine directly and lets a test inject failures. It
+ * completes futures and calls receivers on a single engine thread, so that a test can
+ * detect user code that runs on that thread by mistake.
  */
 public final class StateMachineClient implements ClusterClient {
 
 	/** The name of the thread no user code may run on. */
 	public static final String ENGINE = "engine";
 
-	/** What the names of the threads for user code begin with. */
+	/** The name prefix of the threads that run user code. */
 	public static final String CALLBACK = "callback-";
 
 	private final ExecutorService engine = Executors.newSingleThreadExecutor((task) -> new Thread(task, ENGINE));
@@ -112,7 +112,7 @@ public final class StateMachineClient implements ClusterClient {
 
 	private volatile @Nullable Consumer<Command> beforeApply;
 
-	/** Begins empty, with the default limits. */
+	/** Creates a client with an empty store and the default limits. */
 	public StateMachineClient() {
 		this(DefaultLimits.limits());
 	}
@@ -125,42 +125,50 @@ public final class StateMachineClient implements ClusterClient {
 		this.state = ClusterState.empty("submarine-server", limits);
 	}
 
-	/** What the cluster has now. */
+	/** Returns the current state of the cluster. */
 	public ClusterState state() {
 		return this.state;
 	}
 
-	/** Lets the next request fail, after those that are to fail before. */
+	/**
+	 * Queues a failure. Each following request consumes one queued failure, in order.
+	 */
 	public void failNext(Supplier<ClusterException> failure) {
 		this.failures.add(failure);
 	}
 
-	/** Lets the next scan fail after its first page. */
+	/** Causes the next scan to fail after its first page. */
 	public void failNextScan(Supplier<ClusterException> failure) {
 		this.scanFailures.add(failure);
 	}
 
-	/** Lets scans go unanswered. */
+	/** Stops responding to scans. */
 	public void silenceScans() {
 		this.scansSilent = true;
 	}
 
-	/** Lets requests go unanswered. */
+	/** Stops or resumes responding to requests. */
 	public void fallSilent(boolean newSilent) {
 		this.silent = newSilent;
 	}
 
-	/** Runs before each command, on the engine's thread, as if another was first. */
+	/**
+	 * Sets an action that runs on the engine thread before each command, to simulate
+	 * another client that writes first.
+	 */
 	public void beforeApply(@Nullable Consumer<Command> action) {
 		this.beforeApply = action;
 	}
 
-	/** Runs on the engine's thread before each answer to a renewal of leases. */
+	/**
+	 * Sets an action that runs on the engine thread before each response to a lease
+	 * renewal.
+	 */
 	public void beforeKeepAlive(Runnable action) {
 		this.beforeKeepAlive = action;
 	}
 
-	/** How many renewals were asked for. */
+	/** Returns the number of lease renewal requests. */
 	public int keepAlives() {
 		return this.keepAlives.get();
 	}
@@ -170,12 +178,12 @@ public final class StateMachineClient implements ClusterClient {
 		return List.copyOf(this.beats);
 	}
 
-	/** Puts a server into this process, or takes it out. */
+	/** Sets or removes the server that runs in this process. */
 	public void serveLocally(@Nullable LocalServer server) {
 		this.localServer = server;
 	}
 
-	/** The time limits of the requests made, in order. */
+	/** Returns the timeouts of all requests, in order. */
 	public List<Duration> timeouts() {
 		return List.copyOf(this.timeouts);
 	}
@@ -185,12 +193,12 @@ public final class StateMachineClient implements ClusterClient {
 		return List.copyOf(this.queries);
 	}
 
-	/** How many chunks went out to readers of the feed. */
+	/** Returns the number of chunks sent to readers of the change feed. */
 	public int chunksSent() {
 		return this.feeds.stream().mapToInt(StateFeed::chunks).sum();
 	}
 
-	/** How many readers of the feed there are. */
+	/** Returns the number of open change feeds. */
 	public long openFeeds() {
 		return this.feeds.stream().filter(StateFeed::isOpen).count();
 	}
@@ -200,7 +208,7 @@ public final class StateMachineClient implements ClusterClient {
 		return (int) this.scans.stream().filter(StateScan::isCancelled).count();
 	}
 
-	/** Applies a command at once, as another client's. */
+	/** Applies a command immediately, as if another client had sent it. */
 	public Reply apply(Command command) {
 		CommandBatch batch = CommandBatch.newBuilder()
 			.setTimeMillis(this.timeMillis)
@@ -223,7 +231,7 @@ public final class StateMachineClient implements ClusterClient {
 		this.wallOffsetMillis = wallMillis - logMillis;
 	}
 
-	/** Ends a lease as the leader does. */
+	/** Expires a lease, as the leader would. */
 	public void expire(long leaseId) {
 		apply(Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().addLeaseIds(leaseId)).build());
 	}
@@ -367,7 +375,10 @@ public final class StateMachineClient implements ClusterClient {
 		this.startTasks = new ArrayList<>();
 	}
 
-	/** Starts, and gives what the application's start waits for. */
+	/**
+	 * Runs the startup tasks, and returns the future that the application would wait for
+	 * at startup.
+	 */
 	public CompletableFuture<?> runStartTasks() {
 		List<Supplier<CompletableFuture<?>>> tasks = Objects.requireNonNull(this.startTasks);
 		this.startTasks = null;

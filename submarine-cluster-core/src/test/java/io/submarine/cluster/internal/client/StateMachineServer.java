@@ -15,7 +15,10 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** The server in the process of a {@link StateMachineClient}: local reads only. */
+/**
+ * A fake in-process server for a {@link StateMachineClient}. It supports only local
+ * reads.
+ */
 public final class StateMachineServer implements LocalServer {
 
 	private final StateMachineClient client;
@@ -28,19 +31,22 @@ public final class StateMachineServer implements LocalServer {
 		this.client = client;
 	}
 
-	/** Refuses local reads, or answers them again. */
+	/**
+	 * Rejects local reads with the given reason, or accepts them again if the reason is
+	 * {@code null}.
+	 */
 	public void refuse(@Nullable Refusal newRefusal) {
 		this.refusal = newRefusal;
 	}
 
-	/** Reports that its last message from a leader is some time old. */
+	/** Sets the reported time since the last message from a leader. */
 	public void lag(long newStalenessMillis) {
 		this.stalenessMillis = newStalenessMillis;
 	}
 
 	@Override
 	public void start() {
-		// It always runs.
+		// This fake server is always running.
 	}
 
 	@Override

@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the pages of one state, as they are asked for. */
+/** Delivers the pages of a scan over one immutable state, on demand. */
 final class StateScan implements StreamCall {
 
 	private final ClusterState state;

@@ -66,7 +66,7 @@ class StopTests {
 	}
 
 	@Test
-	void sessionIsClosedAndNoThreadOrConnectionIsLeft() {
+	void stoppingTheClientClosesItsSessionThreadsAndConnections() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.client.callbacks().execute(() -> {
@@ -83,7 +83,7 @@ class StopTests {
 	}
 
 	@Test
-	void watchesMayAskForTheNextStartWhileTheClientStops() {
+	void watchCanRegisterForTheNextStartupWithoutBlockingDuringShutdown() {
 		this.client.start();
 		AtomicBoolean waits = new AtomicBoolean();
 		StreamCall feed = this.client.feed(FeedRequest.newBuilder().setFromRevision(1).build(), new StreamReceiver<>() {
@@ -106,7 +106,8 @@ class StopTests {
 		});
 		feed.request(1);
 		this.client.stop();
-		// At once: a call that had to wait for the end of the stop would return now.
+		// Read the flag immediately, because a call that was blocked until the end of the
+		// shutdown would set it a moment later.
 		boolean answered = waits.get();
 		assertThat(answered).isTrue();
 	}
@@ -146,7 +147,7 @@ class StopTests {
 	}
 
 	@Test
-	void stoppedClientStartsAgainWithANewSession() {
+	void restartedClientOpensANewSession() {
 		for (int i = 1; i <= 3; i++) {
 			this.client.start();
 			this.client.start();
@@ -158,7 +159,7 @@ class StopTests {
 	}
 
 	@Test
-	void pendingCallsEndHonestlyAndSoon() {
+	void shutdownFailsPendingCallsPromptlyAndReportsSentWritesAsOutcomeUnknown() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.script((server, request) -> request.hasStatus() ? Fault.NONE : Fault.SILENT);
@@ -177,7 +178,7 @@ class StopTests {
 	}
 
 	@Test
-	void changesThatWereNeverSentAreNotApplied() {
+	void unsentWritesFailAsNotAppliedAtShutdown() {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		this.client.start();
 		CompletableFuture<Reply> put = Calls.put(this.client, "a", Duration.ofMinutes(5));
@@ -190,7 +191,7 @@ class StopTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void submissionsThatAreDroppedAreWarnedOf(CapturedOutput output) {
+	void clientWarnsWhenItDropsQueuedWritesAtShutdown(CapturedOutput output) {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		this.client.start();
 		CompletableFuture<Long> submitted = this.client.enqueue("put 'a'",
@@ -207,7 +208,7 @@ class StopTests {
 	}
 
 	@Test
-	void everyCallOnAStoppedClientFailsAtOnce() {
+	void everyCallOnAStoppedClientFailsImmediately() {
 		this.client.stop();
 		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT)))
 			.satisfies(notApplied(Reason.SERVER_UNAVAILABLE))
@@ -221,7 +222,7 @@ class StopTests {
 	}
 
 	@Test
-	void stopTakesLimitedTimeWhenTheLeaderIsSilent() {
+	void shutdownDoesNotHangWhenTheLeaderIsUnresponsive() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.servers.script((server, request) -> Fault.SILENT);
@@ -231,7 +232,7 @@ class StopTests {
 	}
 
 	@Test
-	void userCodeMayStopTheClient() {
+	void clientCanBeStoppedFromItsOwnCallbackThread() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		this.client.callbacks().execute(this.client::stop);
@@ -239,7 +240,7 @@ class StopTests {
 	}
 
 	@Test
-	void whatIsHandedToCallbacksAfterTheStopStillRuns() throws InterruptedException {
+	void callbackSubmittedAfterShutdownStillRuns() throws InterruptedException {
 		this.client.start();
 		this.client.stop();
 		CountDownLatch ran = new CountDownLatch(1);
@@ -248,7 +249,7 @@ class StopTests {
 	}
 
 	@Test
-	void callsThatRaceWithTheStopAllComplete() {
+	void allCallsThatRaceWithShutdownComplete() {
 		this.client.start();
 		Calls.put(this.client, "a");
 		List<CompletableFuture<?>> calls = new CopyOnWriteArrayList<>();
@@ -265,9 +266,12 @@ class StopTests {
 		assertThat(calls).allMatch(CompletableFuture::isDone);
 	}
 
-	/** The first steps of the stop are done, and the client's thread has ended. */
+	/**
+	 * Simulates the point during shutdown at which the client's thread has already
+	 * exited.
+	 */
 	@Test
-	void changeThatIsSubmittedDuringTheStopHasAnOutcome() {
+	void writeSubmittedDuringShutdownFailsAsNotApplied() {
 		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock-of-stops"));
 		thread.stopCalls();
 		thread.close(Duration.ofSeconds(1));

@@ -5,7 +5,10 @@ import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
 
-/** Settings of clients under test: the defaults, but for what a test sets. */
+/**
+ * Builds client settings for tests. Each setting keeps its default unless the test
+ * overrides it.
+ */
 public final class TestSettings {
 
 	private final ClientSettings defaults;

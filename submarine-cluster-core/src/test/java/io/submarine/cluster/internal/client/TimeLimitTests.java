@@ -53,21 +53,22 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void changeIsNotAppliedWhenThereIsNoLeader() {
+	void writeTimesOutAsNotAppliedWhenThereIsNoLeader() {
 		this.servers.elect(-1);
 		assertThat(failureInTime(Calls.put(this.client, "a", LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessage("put 'a' timed out after 300 ms and was not applied: no Raft leader was found");
 	}
 
 	@Test
-	void changeIsNotAppliedWhenNoServerCanBeReached() {
+	void writeTimesOutAsNotAppliedWhenNoServerIsReachable() {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(Calls.put(this.client, "a", LIMIT))).satisfies(notApplied(Reason.NO_QUORUM));
 		assertThat(this.servers.applied()).isEmpty();
 	}
 
 	/**
-	 * After that there is no leader, so that nothing is in flight when the time is up.
+	 * Rejects the next write and then removes the leader, so that no attempt is in flight
+	 * when the timeout expires.
 	 */
 	private void rejectOnceWith(Fault fault) {
 		this.servers.script((server, request) -> {
@@ -80,7 +81,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void changeIsNotAppliedWhenTheLeaderHasNoQuorum() {
+	void writeTimesOutAsNotAppliedWhenTheLeaderHasNoQuorum() {
 		Calls.put(this.client, "a");
 		this.begun = System.nanoTime();
 		rejectOnceWith(Fault.NO_QUORUM);
@@ -89,7 +90,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void changeIsNotAppliedWhenTheLeaderIsStopping() {
+	void writeTimesOutAsNotAppliedWhenTheLeaderIsShuttingDown() {
 		Calls.put(this.client, "a");
 		this.begun = System.nanoTime();
 		rejectOnceWith(Fault.UNAVAILABLE);
@@ -98,7 +99,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void changeThatWasSentAndNotAnsweredIsUnknownWithItsRequestId() {
+	void writeWithoutAResponseTimesOutAsOutcomeUnknownWithItsRequestId() {
 		Calls.put(this.client, "a");
 		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> request.hasCommand() ? Fault.SILENT : Fault.NONE);
@@ -112,7 +113,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void changeThatOnceMayHaveBeenAppliedStaysUnknownWhateverComesAfter() {
+	void writeOutcomeStaysUnknownWhenALaterRetryIsRejected() {
 		Calls.put(this.client, "a");
 		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> {
@@ -135,7 +136,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void readFailsWithTheLastRejectionWhenNoServerAnswersIt() {
+	void readRejectedByEveryServerTimesOutWithTheLastRejectionMessage() {
 		Calls.get(this.client, "a");
 		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> request.hasQuery() ? Fault.NO_QUORUM : Fault.NONE);
@@ -145,32 +146,34 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void readFailsWhenEveryServerIsSilent() {
+	void readTimesOutWhenEveryServerIsUnresponsive() {
 		this.servers.script((server, request) -> request.hasQuery() ? Fault.SILENT : Fault.NONE);
 		assertThat(failureInTime(Calls.get(this.client, "a", Consistency.LINEARIZABLE, LIMIT)))
 			.isInstanceOf(ReadFailedException.class);
 	}
 
 	@Test
-	void renewalThatWasNotSentIsNotApplied() {
-		// A server without a leader would be asked again and again, perhaps just when the
-		// time is up.
+	void unsentLeaseRenewalTimesOutAsNotApplied() {
+		// Stop all servers. The client would keep retrying on a server without a leader,
+		// so an attempt could be in flight when the timeout expires.
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessage("Leases [5] were not renewed: no Raft leader responded within 300 ms");
 	}
 
 	@Test
-	void renewalThatWasRefusedIsNotApplied() {
+	void rejectedLeaseRenewalTimesOutAsNotApplied() {
 		this.servers.elect(-1);
-		// The server is lost after its refusal, so that no further attempt is in flight.
+		// The server becomes unreachable after it rejects the renewal, so that no further
+		// attempt is in flight.
 		Router router = mock(Router.class);
 		given(router.readServer()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
 			.willReturn(null);
 		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock"));
 		try {
 			KeepAlives renewals = new KeepAlives(thread, router, new BackOff(LIMIT, new Random(1)));
-			// It is sent at once, and its time limit is watched only after the refusal.
+			// The renewal is sent immediately, and its timeout is checked only after the
+			// rejection.
 			CompletableFuture<Long> renewal = renewals.renewWithOthers(5, LIMIT, LIMIT);
 			thread.execute(renewals::send);
 			assertThat(failureInTime(renewal)).satisfies(notApplied(Reason.NO_QUORUM))
@@ -183,7 +186,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void renewalThatWasSentIsUnknown() {
+	void leaseRenewalWithoutAResponseTimesOutAsOutcomeUnknown() {
 		this.client.keepAlive(List.of(5L), Calls.LIMIT).join();
 		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> request.hasKeepAlive() ? Fault.SILENT : Fault.NONE);
@@ -192,7 +195,7 @@ class TimeLimitTests {
 	}
 
 	@Test
-	void aLimitOfNothingFailsSoonAndDoesNotHang() {
+	void callWithAZeroOrNegativeTimeoutFailsInsteadOfHanging() {
 		this.servers
 			.script((server, request) -> (request.hasQuery() || request.hasCommand()) ? Fault.SILENT : Fault.NONE);
 		assertThat(Calls.failure(Calls.get(this.client, "a", Consistency.LOCAL, Duration.ZERO)))

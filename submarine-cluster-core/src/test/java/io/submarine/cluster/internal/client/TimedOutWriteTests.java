@@ -42,7 +42,7 @@ class TimedOutWriteTests {
 	}
 
 	@Test
-	void retryReturnsALateResponseEvenAfterTheSessionHasEnded() {
+	void retryReturnsALateResponseEvenAfterTheSessionHasExpired() {
 		RequestId request = timeOut(Fault.ANSWER_HELD);
 		this.servers.held.remove().run();
 		assertThat(retry(request).join().getPut().getVersion()).isOne();
@@ -52,7 +52,7 @@ class TimedOutWriteTests {
 	}
 
 	@Test
-	void retryReportsTheOutcomeAfterMoreWritesThanTheWindowHolds() {
+	void retryReturnsTheOriginalResultEvenAfterMoreThanMaxPendingLaterWrites() {
 		RequestId request = timeOut(Fault.SILENT_DONE);
 		for (int i = 0; i <= this.settings.maxPending(); i++) {
 			put("key", Fault.NONE).join();
@@ -72,7 +72,7 @@ class TimedOutWriteTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "NONE", "QUEUE_FULL", "REQUEST_LOST" })
-	void writeWithoutAResponseDoesNotForceTheSessionToKeepLaterResults(Fault ofCancellation) {
+	void writeWithoutAResponseDoesNotBlockAcknowledgingTheResultsOfLaterWrites(Fault ofCancellation) {
 		RequestId request = timeOut(Fault.SILENT);
 		this.servers.script(
 				(server, call) -> (call.getCommand().getNumber() == request.number()) ? ofCancellation : Fault.NONE);

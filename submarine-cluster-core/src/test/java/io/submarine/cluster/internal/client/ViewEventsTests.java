@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Listeners of a client's view. */
+/** Tests the listeners that are notified when a client's view of the cluster changes. */
 class ViewEventsTests {
 
 	private final ScriptedServers servers = new ScriptedServers(3);
@@ -52,7 +52,7 @@ class ViewEventsTests {
 	}
 
 	@Test
-	void listenersGetEachStatusInOrderOnThreadsForUserCode() {
+	void listenersReceiveStatusChangesInOrderOnCallbackThreads() {
 		listen();
 		this.client.start();
 		awaitStatus(ClusterStatus.AVAILABLE);
@@ -70,7 +70,7 @@ class ViewEventsTests {
 	}
 
 	@Test
-	void listenersGetEachLeader() {
+	void listenersAreNotifiedOfANewLeaderAndTerm() {
 		listen();
 		this.client.start();
 		awaitStatus(ClusterStatus.AVAILABLE);
@@ -100,7 +100,7 @@ class ViewEventsTests {
 	}
 
 	@Test
-	void serversThatDoNotAnswerAreNamed() {
+	void clientListsTheServersThatItHasNotReached() {
 		assertThat(this.client.unreached()).isEqualTo(this.servers.addresses());
 		this.servers.server(1).kill();
 		this.servers.elect(-1);

@@ -29,7 +29,7 @@ class ViewTests {
 	}
 
 	@Test
-	void statusFollowsTheClientsLife() {
+	void clientStatusReflectsStartupQuorumLossAndUnreachableServers() {
 		assertThat(status()).isEqualTo(ClusterStatus.STOPPED);
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		this.client.start();
@@ -45,7 +45,7 @@ class ViewTests {
 	}
 
 	@Test
-	void clientThatReachesOnlyFollowersSaysSo() {
+	void clientReportsReadOnlyWhileItCanReachOnlyFollowers() {
 		this.servers.elect(2);
 		this.client.start();
 		Calls.put(this.client, "a");
@@ -58,7 +58,7 @@ class ViewTests {
 	}
 
 	@Test
-	void viewNamesLeaderTermRevisionAndPeers() {
+	void clusterViewContainsLeaderTermRevisionAndPeers() {
 		this.servers.elect(2);
 		this.client.start();
 		Calls.put(this.client, "a");

@@ -46,7 +46,7 @@ class WindowTests {
 	}
 
 	@Test
-	void changesAboveTheLimitAreRejectedWithTheProperty() {
+	void writeBeyondMaxPendingIsRejectedWithThePropertyNameInTheMessage() {
 		this.silent.set(true);
 		List<CompletableFuture<Reply>> pending = new ArrayList<>();
 		for (int i = 0; i < SIZE; i++) {
@@ -60,7 +60,7 @@ class WindowTests {
 	}
 
 	@Test
-	void unknownOutcomesDoNotStopTheWindowFromMoving() {
+	void timedOutWriteDoesNotStallTheSlidingWindowOfPendingWrites() {
 		this.silent.set(true);
 		assertThat(Calls.failure(Calls.put(this.client, "lost", Duration.ofMillis(50))))
 			.isInstanceOf(OutcomeUnknownException.class);
@@ -73,7 +73,7 @@ class WindowTests {
 	}
 
 	@Test
-	void changesBehindOneThatIsNotAnsweredWaitForRoomAndGoOn() {
+	void writesBeyondTheSlidingWindowWaitUntilTheOldestPendingWriteCompletes() {
 		CompletableFuture<Reply> held = hold();
 		for (int i = 0; i < SIZE - 1; i++) {
 			Calls.put(this.client, "k" + i);
@@ -91,7 +91,7 @@ class WindowTests {
 		assertThat(this.servers.state().get("held").getVersion()).isEqualTo(1);
 	}
 
-	/** A change that stays unanswered while others are answered. */
+	/** Sends a write that receives no response, while other writes complete normally. */
 	private CompletableFuture<Reply> hold() {
 		this.servers.script((server, request) -> request.getCommand().getPut().getKey().equals("held")
 				? Fault.SILENT_DONE : Fault.NONE);
@@ -101,14 +101,14 @@ class WindowTests {
 	}
 
 	@Test
-	void fullQueueAtTheLeaderFailsTheChangeAtOnce() {
+	void writeFailsImmediatelyWhenTheLeadersQueueIsFull() {
 		this.servers.script((server, request) -> request.hasCommand() ? Fault.QUEUE_FULL : Fault.NONE);
 		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
 			.hasMessage("put 'a' was not applied: QUEUE_FULL: as the script says");
 	}
 
 	@Test
-	void changeAfterAFullQueueAtTheLeaderIsSentInANewFlow() {
+	void writeAfterAQueueFullRejectionUsesANewFlowIdSoTheLeaderAcceptsIt() {
 		this.servers.script((server, request) -> request.hasCommand() ? Fault.QUEUE_FULL : Fault.NONE);
 		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL));
 		this.servers.script((server, request) -> Fault.NONE);
@@ -117,7 +117,7 @@ class WindowTests {
 	}
 
 	@Test
-	void windowSmallerAtTheClusterThanHereIsReportedAsFull() {
+	void writeFailsWithQueueFullWhenTheServerAllowsFewerPendingWritesThanTheClient() {
 		try (RoutedClusterClient greedy = new RoutedClusterClient(
 				ClientSettings.of("flock", "n", this.servers.addresses()), this.servers, null)) {
 			greedy.start();

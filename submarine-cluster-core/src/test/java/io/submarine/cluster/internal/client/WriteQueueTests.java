@@ -47,9 +47,12 @@ class WriteQueueTests {
 		return this.queue.next(this.leader, term, this.lost);
 	}
 
-	/** Its rejection has not arrived when another server names the new term. */
+	/**
+	 * The rejection of the first write has not arrived yet when another server reports
+	 * the new term.
+	 */
 	@Test
-	void unansweredChangeIsSentAgainBeforeANewOneWhenItsLeaderLeadsInAnotherTerm() {
+	void inFlightWriteIsResentBeforeNewWritesWhenTheSameLeaderIsReelected() {
 		PendingWrite first = write("a");
 		Attempt sent = this.queue.admit(first);
 		this.queue.leaderFound(this.leader, 2);
@@ -61,7 +64,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void changeRejectedAfterItsSessionIsNotAppliedAfterThoseOfTheNext() {
+	void rejectedWriteOfAnExpiredSessionIsNotResentAfterWritesOfTheNextSession() {
 		PendingWrite first = write("a");
 		Attempt sent = this.queue.admit(first);
 		this.queue.endSession(SESSION);
@@ -78,7 +81,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void nextFlowDoesNotOvertakeAWriteThatIsRejectedLate() {
+	void writesAreResentInOrderWhenTheirRejectionsArriveOutOfOrder() {
 		Attempt first = this.queue.admit(write("a"));
 		Attempt second = this.queue.admit(write("b"));
 		this.queue.retry(second, false, NOT_LEADER, null);
@@ -89,7 +92,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void linkFailureEndsTheFlowOfAnAbandonedWrite() {
+	void connectionFailureOfATimedOutWriteHoldsBackNewWritesUntilInFlightWritesFinish() {
 		Attempt first = this.queue.admit(write("a"));
 		Attempt second = this.queue.admit(write("b"));
 		this.queue.abandon(first.write);
@@ -101,7 +104,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void newRouteToTheSameLeaderStartsANewFlow() {
+	void writesUseANewFlowIdAfterReconnectingToTheSameLeader() {
 		Attempt first = this.queue.admit(write("a"));
 		this.queue.abandon(first.write);
 		ServerRoute reconnected = ServerRoute.over(mock(Connector.class), this.leader.identity(), () -> 0);
@@ -120,7 +123,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void onlyTheNewestLateResultsAreKept() {
+	void onlyTheNewestResultsOfTimedOutWritesAreRetained() {
 		for (int i = 0; i < 11; i++) {
 			Attempt sent = this.queue.admit(write("a"));
 			this.queue.abandon(sent.write);
@@ -147,7 +150,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void lateAnswerEndsTheChangeThatWasResubmittedUnderItsNumber() {
+	void lateResponseCompletesAResubmittedWriteWithoutResendingIt() {
 		PendingWrite write = write("a");
 		Attempt sent = this.queue.admit(write);
 		assertThat(this.queue.abandon(write)).isTrue();
@@ -168,7 +171,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void onlyItsOwnRejectionProvesThatAChangeWasNotApplied() {
+	void rejectionOfOneWriteDoesNotMarkOtherInFlightWritesAsNotApplied() {
 		PendingWrite first = write("a");
 		PendingWrite second = write("b");
 		Attempt sentFirst = this.queue.admit(first);
@@ -180,7 +183,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void changeWhoseAnswerWasLostStaysInDoubtWhenItIsRejectedLater() {
+	void writeWithALostResponseIsNotMarkedAsNotAppliedWhenItsRetryIsRejected() {
 		PendingWrite write = write("a");
 		Attempt unanswered = this.queue.admit(write);
 		this.queue.retry(unanswered, true, null, null);

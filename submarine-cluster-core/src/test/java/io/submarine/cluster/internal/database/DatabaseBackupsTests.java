@@ -63,7 +63,7 @@ class DatabaseBackupsTests {
 	}
 
 	@Test
-	void leaderThatIsShuttingDownDoesNotWait() {
+	void leaderStoresABackupImmediatelyAtShutdown() {
 		assertThat(isStoredAfter(0)).isTrue();
 		put("last", 0);
 		this.backups.storeIfDue(snapshot(), true, () -> false);

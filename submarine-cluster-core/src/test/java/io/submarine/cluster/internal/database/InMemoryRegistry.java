@@ -10,7 +10,9 @@ import org.pcollections.TreePMap;
 
 import org.springframework.util.ReflectionUtils;
 
-/** The tables of one cluster, for tests of the rules that do not need SQL. */
+/**
+ * Keeps the database tables of one cluster in memory, for tests that do not need SQL.
+ */
 public final class InMemoryRegistry implements Registry {
 
 	private @Nullable ClusterRow cluster;

@@ -34,8 +34,8 @@ import org.springframework.javapoet.ClassName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An application that was processed ahead of time: its beans come from code that Spring
- * generated, which is compiled here as the build of an application does.
+ * Tests listeners with Spring AOT. The test generates and compiles the bean definitions,
+ * as the build of an application would.
  */
 class AheadOfTimeTests {
 
@@ -57,7 +57,7 @@ class AheadOfTimeTests {
 	}
 
 	@Test
-	void listenerMethodsAreCalled() throws Exception {
+	void listenerMethodsReceiveEventsInAnAotProcessedContext() throws Exception {
 		InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
 		DefaultGenerationContext generation = new DefaultGenerationContext(
 				new ClassNameGenerator(ClassName.get(AheadOfTimeTests.class)), files);

@@ -65,7 +65,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void parametersSayWhatAMethodIsFor() {
+	void parameterTypesOrAnnotationValueDetermineWhichEventsAMethodReceives() {
 		start(Parameters.class);
 		Parameters bean = this.context.getBean(Parameters.class);
 		this.listeners.own.publish(new Ping(1));
@@ -117,7 +117,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void composedAnnotationsAndConditionsSelect() {
+	void composedAnnotationsAndSpelConditionsFilterEvents() {
 		start(Expressions.class);
 		Expressions bean = this.context.getBean(Expressions.class);
 		this.listeners.own.publish(new Note("mine", Note.Type.NEW_NOTE));
@@ -148,7 +148,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void returnValueIsAnApplicationEventAndTheEndOfAnAsynchronousCallIsWaitedFor() {
+	void returnValueIsPublishedAsALocalEventAndAReturnedFutureIsAwaited() {
 		new Registrations(this.listeners.client).joinServer("other");
 		long before = this.listeners.client.view().revision();
 		start(Returning.class);
@@ -201,7 +201,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void monoIsSubscribedToAwaitedAndRepeatedAfterAnError() {
+	void returnedMonoIsAwaitedAndRetriedAfterAnError() {
 		start(Reactive.class);
 		this.listeners.other.publishAsync(new Ping(1))
 			.thenCompose((first) -> this.listeners.other.publishAsync(new Ping(2)))
@@ -223,7 +223,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void conditionOfSpringsOwnListenersWorks() {
+	void conditionSupportsTheSameSpelVariablesAsSpringsEventListener() {
 		start(SpringsCondition.class);
 		this.listeners.other.publish(new Ping(1));
 		this.listeners.other.publish(new Ping(2));
@@ -243,13 +243,13 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void listenerInAPackageOfSpringIsFound() {
+	void listenerInAnOrgSpringframeworkPackageIsDetected() {
 		assertThat(start(SampleListener.class).ids()).containsExactly("sample");
 	}
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void asynchronousMethodWithoutAResultIsWarnedOf(CapturedOutput output) {
+	void asyncListenerThatReturnsVoidCausesAWarning(CapturedOutput output) {
 		start(Detached.class);
 		assertThat(output).contains("Detached.on(", "is @Async and returns void");
 	}
@@ -265,7 +265,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void eventThatIsSentWithoutBlockingNeedsItsMember() {
+	void sendAsyncFailsForAnUnknownMemberAndDeliversToAKnownMember() {
 		new Registrations(this.listeners.client).joinServer("me");
 		start(SpringsCondition.class);
 		assertThat(this.listeners.other.sendAsync("nobody", new Ping(2))).failsWithin(Duration.ofSeconds(30))
@@ -278,7 +278,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void eventThatWouldLoseAFieldFailsItsFuture() {
+	void publishAsyncFailsWhenSerializationWouldLoseAField() {
 		assertThat(this.listeners.own.publishAsync(new Lossy(7))).failsWithin(Duration.ofSeconds(30))
 			.withThrowableThat()
 			.havingCause()
@@ -302,7 +302,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void methodForGapsIsCalledForAllListenersOfItsBean() {
+	void feedGapMethodIsCalledForEachListenerOfItsBeanThatMissedEvents() {
 		this.listeners.publish(5);
 		this.listeners.save("first", 1_001);
 		this.listeners.save("second", 1_001);
@@ -331,7 +331,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void registryStopsAndStartsById() {
+	void listenersCanBeStartedAndStoppedByIdAndHonorAutoStartup() {
 		ClusterEventListeners registry = start(Startable.class);
 		Startable bean = this.context.getBean(Startable.class);
 		assertThat(registry.ids()).containsExactly("by-hand", "startable.auto");
@@ -374,7 +374,7 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	void beanThatIsNeverMadeMayNameAnAbsentClass() throws Exception {
+	void lazyBeanThatReferencesAMissingClassDoesNotFailListenerDetection() throws Exception {
 		ClassLoader incomplete = new OverridingClassLoader(new FilteredClassLoader(Absent.class)) {
 
 			@Override

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A server that receives an event also has the change that the event reports. Otherwise
- * it would show and save an old note.
+ * Verifies that a server that receives an event can also read the write that the event
+ * announces. Otherwise, the server would display and save stale data.
  */
 class ChangesTravelWithTheirEventsTests {
 
@@ -54,7 +54,7 @@ class ChangesTravelWithTheirEventsTests {
 	}
 
 	@Test
-	void whoReadsTheEventFindsTheChangeAndGetsBothInOneBatch() {
+	void writeAndEventOfOneTransactionArriveInOneBatchAndTheWriteIsReadable() {
 		Batches batches = new Batches();
 		FeedFilter both = FeedFilter.nothing().withEntries("").withEvents();
 		try (FeedSubscription reading = new Subscriptions(this.client).subscribe(both, FeedCursor.from(1), batches)) {
@@ -78,7 +78,7 @@ class ChangesTravelWithTheirEventsTests {
 	}
 
 	@Test
-	void eventThatCannotBeReadCostsAWatchNoOtherOfItsTransaction() {
+	void malformedEventDoesNotPreventDeliveryOfOtherEventsInItsTransaction() {
 		List<String> names = new CopyOnWriteArrayList<>();
 		try (Watch watch = TestListeners.publisher(this.client, ClusterEventPublisherContract.CODEC, "me")
 			.subscribe(NoteRenamed.class, (event) -> names.add(event.payload().name()))) {
@@ -103,7 +103,7 @@ class ChangesTravelWithTheirEventsTests {
 					.setPayload(ByteString.copyFromUtf8(json))));
 	}
 
-	/** Looks, on each event, whether the change is there. */
+	/** Checks for each event whether the corresponding write is already visible. */
 	private final class Batches implements FeedListener {
 
 		private final List<List<FeedItem>> read = new CopyOnWriteArrayList<>();

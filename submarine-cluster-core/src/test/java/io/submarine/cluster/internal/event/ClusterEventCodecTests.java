@@ -54,7 +54,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void eventIsReadAsItWasWritten() {
+	void eventSurvivesAJsonRoundTrip() {
 		NoteRenamed payload = new NoteRenamed("7", "Shopping");
 		EventMessage message = this.codec.write("id", "me", payload);
 		assertThat(message.payload()).asString(StandardCharsets.UTF_8)
@@ -75,7 +75,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void givenMapperCountsAndStaysAsItWas() {
+	void customJsonMapperIsUsedWithoutBeingModified() {
 		JsonMapper own = JsonMapper.builder()
 			.propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
 			.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -87,14 +87,14 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void classIsAnEventIfItsInterfaceIs() {
+	void classInheritsTheEventTypeOfItsAnnotatedInterface() {
 		EventMessage message = this.codec.write("id", "me", new Circle(2));
 		assertThat(message.type()).isEqualTo("shape");
 		assertThat(this.codec.read(published(message)).payload()).isEqualTo(new Circle(2));
 	}
 
 	@Test
-	void annotatedClassIsRegisteredWhenItIsNamed() {
+	void registerAddsAnnotatedClassesAndIgnoresOtherClasses() {
 		assertThat(this.codec.types()).containsExactly("note.renamed", "polymorphic");
 		assertThat(this.codec.register(Shape.class)).isEqualTo("shape");
 		assertThat(this.codec.register(String.class)).isNull();
@@ -104,7 +104,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void nameOfTwoClassesIsAConflictThatNamesBoth() {
+	void duplicateEventTypeNameIsRejectedWithBothClassesInTheMessage() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.register(AlsoRenamed.class))
 			.withMessage(
 					"The event type name 'note.renamed' is used by both %s and %s. Change the name in one of the @ClusterEventType annotations."
@@ -112,7 +112,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void malformedNameIsRefused() {
+	void malformedEventTypeNameIsRejected() {
 		for (Class<?> malformed : List.of(UpperCase.class, Blank.class, TwoPoints.class, TooLong.class)) {
 			assertThatIllegalArgumentException().isThrownBy(() -> TestListeners.codec(malformed))
 				.withMessageContaining(
@@ -123,7 +123,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void payloadThatCannotBeWrittenIsNotPublished() {
+	void unserializableOrUnannotatedPayloadIsRejected() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.codec.write("id", "me", new Cyclic()))
 			.withMessageStartingWith("The event was not published. Cause: ");
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.codec.write("id", "me", "text"))
@@ -132,7 +132,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void whatCannotBeReadIsNamed() {
+	void deserializationErrorIncludesTheEventIdTypeAndOrigin() {
 		EventPublished text = published("note.renamed", "no json");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(text))
 			.withMessageStartingWith("Cannot read the payload of event id of type 'note.renamed' from 'other': "
@@ -140,14 +140,14 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void nullIsNoPayload() {
+	void jsonNullPayloadIsRejectedAsUnreadable() {
 		EventPublished nothing = published("note.renamed", "null");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(nothing))
 			.withMessageEndingWith("the payload is null");
 	}
 
 	@Test
-	void unregisteredTypeIsReportedAndNothingIsMadeOfIt() {
+	void unregisteredEventTypeIsRejectedWithoutInstantiatingAClass() {
 		EventPublished foreign = published(Counted.class.getName(), "{}");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(foreign))
 			.withMessageContaining(Counted.class.getName())
@@ -156,7 +156,7 @@ class ClusterEventCodecTests {
 	}
 
 	@Test
-	void classNamesInTheJsonMakeNothingEvenWhereTheApplicationAllowsThem() {
+	void classNamesInJsonAreNotInstantiatedEvenIfTheMapperEnablesDefaultTyping() {
 		JsonMapper trusting = JsonMapper.builder()
 			.activateDefaultTyping(BasicPolymorphicTypeValidator.builder().allowIfBaseType(Object.class).build(),
 					DefaultTyping.NON_FINAL)

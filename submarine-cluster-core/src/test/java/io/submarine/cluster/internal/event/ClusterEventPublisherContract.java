@@ -24,7 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** What every publisher promises, whatever cluster is behind it. */
+/**
+ * Tests the guarantees of the event publisher. Each subclass supplies a different kind of
+ * cluster.
+ */
 abstract class ClusterEventPublisherContract {
 
 	static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,7 +40,10 @@ abstract class ClusterEventPublisherContract {
 
 	private FeedCursor begin;
 
-	/** A client of a cluster, which may have events of other tests. */
+	/**
+	 * Returns a client of the cluster under test, which may contain events from other
+	 * tests.
+	 */
 	abstract ClusterClient client();
 
 	@BeforeEach
@@ -65,7 +71,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void eventsOfOneThreadHaveItsOrderAndIdsOfTheirOwn() {
+	void eventsPublishedByOneThreadKeepTheirOrderAndHaveUniqueIds() {
 		List<PublishedEvent> published = IntStream.range(0, 50)
 			.mapToObj((number) -> this.events.publish(new Text("text " + number)))
 			.toList();
@@ -78,7 +84,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void subscriberReceivesWhatIsAddressedToItAndToAll() {
+	void subscriberReceivesOnlyBroadcastsAndEventsAddressedToIt() {
 		new Registrations(client()).joinInterpreter("subscriber");
 		new Registrations(client()).joinInterpreter("somebody");
 		ClusterEventPublisher subscriber = TestListeners.publisher(client(), CODEC, "subscriber");
@@ -94,7 +100,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void eventForOneMemberIsReadByThatAlone() {
+	void eventSentToOneMemberIsDeliveredOnlyToThatMember() {
 		Registrations members = new Registrations(client());
 		members.joinInterpreter("python-1");
 		members.joinServer("10.0.0.1:6060");
@@ -113,7 +119,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void eventForAMemberThatThereIsNotIsNotPublished() {
+	void eventSentToAnUnknownMemberIsRejected() {
 		assertThatNotApplied(Reason.MEMBER_NOT_FOUND).isThrownBy(() -> this.events.send("nobody", new Text("x")))
 			.withMessageMatching(
 					"publish 'text' [0-9a-f-]{36} was not applied: the target 'nobody' is not a member of the cluster[.]");
@@ -124,7 +130,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void preparedEventIsPublishedUnderItsId() {
+	void preEncodedEventKeepsItsIdAndHeaders() {
 		EventMessage message = ((EventMessage) client().eventEncoder().encode(new Text("x"), ""))
 			.withHeaders(Map.of("a", "b"));
 		assertThat(this.events.publish(message).id()).isEqualTo(message.id());
@@ -134,14 +140,14 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void unregisteredPayloadIsRefusedHereAndNothingIsSent() {
+	void payloadWithoutClusterEventTypeIsRejectedAndNotPublished() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.events.publish(new Object()))
 			.withMessageContainingAll("java.lang.Object", "@ClusterEventType");
 		assertOnlyEventIs(this.events.publish(new Text("after")));
 	}
 
 	@Test
-	void largePayloadIsRefusedWithItsBound() {
+	void oversizedPayloadOrHeadersAreRejectedWithTheLimitInTheMessage() {
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.publish(new Text("x".repeat(70_000))))
 			.withMessageContainingAll("payload", "70011", "65536", "submarine.cluster.metadata.max-value-size");
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
@@ -153,7 +159,7 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
-	void targetMustHaveAName() {
+	void sendRejectsAnEmptyMemberId() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.events.send("", new Text("x")));
 	}
 

@@ -68,7 +68,7 @@ class DeferredEventsTests {
 	}
 
 	@Test
-	void unknownOutcomeDiscardsEventsWithAnError(CapturedOutput output) {
+	void eventsAreDiscardedAndAnErrorIsLoggedWhenTheCommitOutcomeIsUnknown(CapturedOutput output) {
 		this.manager.commitFails = true;
 		assertThatExceptionOfType(TransactionSystemException.class)
 			.isThrownBy(() -> this.transactions.executeWithoutResult((status) -> publish("discarded")));

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An event says what happened, and comes with the content or not at all. Otherwise
- * another server would show old content, and write it over the new.
+ * Verifies that an event is committed atomically with the write that it announces.
+ * Otherwise, another server could read stale content and overwrite the new content with
+ * it.
  */
 class EventAndContentComeTogetherTests {
 
@@ -32,7 +33,7 @@ class EventAndContentComeTogetherTests {
 	}
 
 	@Test
-	void listenerFindsTheContentThatItsEventTellsOf() {
+	void listenerSeesTheWriteThatWasCommittedWithItsEvent() {
 		List<String> seen = new CopyOnWriteArrayList<>();
 		this.listeners.start("a", (event) -> {
 			seen.add(((Note) event.payload()).id() + "=" + content(event));
@@ -54,7 +55,7 @@ class EventAndContentComeTogetherTests {
 	}
 
 	@Test
-	void eventOfAChangeThatWasRefusedComesToNobody() {
+	void eventIsNotPublishedWhenItsTransactionConditionFails() {
 		RecordingHandler handler = new RecordingHandler();
 		this.listeners.start("a", handler);
 		this.metadata.put("notes/7", "newer");

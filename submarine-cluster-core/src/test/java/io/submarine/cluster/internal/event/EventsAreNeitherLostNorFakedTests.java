@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Events have an order, a failure to publish is not reported as success, a member that
- * was away catches up, and interpreters receive events, too.
+ * Verifies that a failure to publish is not reported as success, and that a client that
+ * was offline receives the missed events in order.
  */
 class EventsAreNeitherLostNorFakedTests {
 
@@ -35,7 +35,7 @@ class EventsAreNeitherLostNorFakedTests {
 	}
 
 	@Test
-	void failureIsTheCallersAndSaysWhetherTheEventMayBePublished() {
+	void failedPublishThrowsNotAppliedOrOutcomeUnknownToTheCaller() {
 		RequestId request = new RequestId(3, 7);
 		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "no leader", null));
 		this.client.failNext(() -> new OutcomeUnknownException("perhaps", request, null));
@@ -49,7 +49,7 @@ class EventsAreNeitherLostNorFakedTests {
 	}
 
 	@Test
-	void whoWasAwayCatchesUpInOrderFromItsCursor() {
+	void subscriberResumingFromACursorReceivesMissedEventsInOrder() {
 		for (int i = 0; i < 10; i++) {
 			this.events.publish(new Text("seen " + i));
 		}

@@ -14,7 +14,7 @@ final class Gate {
 		this.open.await();
 	}
 
-	/** Waits until somebody is held. */
+	/** Waits until a thread has reached the gate. */
 	void awaitReached() {
 		TestListeners.await().until(() -> this.reached.getCount() == 0);
 	}

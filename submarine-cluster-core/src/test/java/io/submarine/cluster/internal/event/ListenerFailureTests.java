@@ -43,7 +43,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void listenerThatThrowsIsCalledAgainAndThenGetsWhatFollows() {
+	void failedEventIsRetriedBeforeLaterEventsAreDelivered() {
 		RecordingHandler handler = new RecordingHandler() {
 
 			@Override
@@ -92,7 +92,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void payloadThatCannotBeReadIsADeadLetterAtOnceAndTheListenerIsNotCalled() {
+	void malformedPayloadIsDeadLetteredImmediatelyWithoutCallingTheListener() {
 		RecordingHandler handler = new RecordingHandler();
 		this.listeners.start("reading", handler);
 		startDeadLetters();
@@ -109,7 +109,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void deadLetterWaitsForAQuorum() {
+	void publishingADeadLetterIsRetriedWhenThereIsNoQuorum() {
 		this.listeners.retries = new FixedBackOff(0, 0);
 		AtomicInteger refused = new AtomicInteger();
 		this.listeners.start("failing", (event) -> {
@@ -126,7 +126,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void deadLetterThatWouldBeTooLargeGoesWithoutThePayload() {
+	void oversizedDeadLetterIsPublishedWithoutThePayload() {
 		this.listeners.start("failing", (event) -> {
 			throw new IllegalStateException("always");
 		});
@@ -138,7 +138,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void deadLetterOfADeadLetterIsNotPublished() {
+	void failingDeadLetterListenerDoesNotCauseAnotherDeadLetter() {
 		AtomicInteger skipped = new AtomicInteger();
 		ListenerContainer failing = this.listeners.create("failing", DeadLetter.class, (event) -> {
 			throw new IllegalStateException("always");
@@ -164,7 +164,7 @@ class ListenerFailureTests {
 	}
 
 	@Test
-	void failingListenerHoldsUpNoOther() {
+	void failingListenerDoesNotBlockOtherListeners() {
 		this.listeners.retries = new FixedBackOff(Duration.ofHours(1).toMillis(), 2);
 		this.listeners.start("failing", (event) -> {
 			throw new IllegalStateException("always");

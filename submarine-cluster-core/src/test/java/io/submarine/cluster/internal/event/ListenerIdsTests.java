@@ -13,7 +13,10 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Listeners whose methods give no id have one that is their own, and the same always. */
+/**
+ * Verifies that a listener without an explicit ID gets a generated ID that is unique and
+ * stable across restarts.
+ */
 class ListenerIdsTests {
 
 	private static final List<String> seen = new CopyOnWriteArrayList<>();
@@ -42,7 +45,7 @@ class ListenerIdsTests {
 	}
 
 	@Test
-	void overloadsAreListenersOfTheirOwn() {
+	void overloadedMethodsGetDistinctIdsThatAreStableAcrossRestarts() {
 		Set<String> ids = ids(() -> {
 			this.listeners.other.publish(new Note("a"));
 			this.listeners.other.publish(new Ping(1));
@@ -58,7 +61,7 @@ class ListenerIdsTests {
 	}
 
 	@Test
-	void namesOfBeansMayBeAnything() {
+	void generatedIdsStayUniqueForLongBeanNamesAndSpecialCharacters() {
 		String[] names = { "a_b", "a$b", "A_b", "_", "\u8ba2\u5355", "\u652f\u4ed8", "x".repeat(200) };
 		assertThat(ids(() -> {
 		}, names)).hasSize(3 * names.length);

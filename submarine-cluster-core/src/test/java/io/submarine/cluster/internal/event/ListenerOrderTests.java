@@ -29,7 +29,7 @@ class ListenerOrderTests {
 	}
 
 	@Test
-	void oneAtATimeInTheOrderOfRevisions() {
+	void eventsAreDeliveredOneAtATimeInRevisionOrder() {
 		AtomicInteger atWork = new AtomicInteger();
 		AtomicInteger most = new AtomicInteger();
 		RecordingHandler handler = new RecordingHandler() {
@@ -51,7 +51,7 @@ class ListenerOrderTests {
 	}
 
 	@Test
-	void transactionIsNotRepeatedFromItsBeginningAfterAStop() {
+	void listenerStoppedMidTransactionResumesAtTheFirstUnprocessedEvent() {
 		this.listeners.shutdownLimit = Duration.ofMillis(50);
 		RecordingHandler first = new RecordingHandler();
 		ListenerContainer container = this.listeners.start("plain", (event) -> {

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Where a listener begins, and continues after a restart. */
+/**
+ * Tests where in the change feed a listener starts, and where it resumes after a restart.
+ */
 class ListenerPositionTests {
 
 	private final TestListeners listeners = new TestListeners();
@@ -39,7 +41,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void damagedFileIsNeverReadAsAnotherPosition() throws IOException {
+	void corruptCursorFileIsNeverReadAsADifferentPosition() throws IOException {
 		this.listeners.save("a", 7);
 		Path file = this.listeners.directory.resolve("a.cursor");
 		assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
@@ -49,13 +51,13 @@ class ListenerPositionTests {
 				assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
 			}
 			catch (IOException ex) {
-				// The damage was detected.
+				// The corruption was detected.
 			}
 		});
 	}
 
 	@Test
-	void firstOfAllItBeginsAtTheEnd() {
+	void listenerWithoutASavedPositionReceivesOnlyNewEvents() {
 		this.listeners.publish(5);
 		restart();
 		this.listeners.other.publish(new Note("new"));
@@ -64,11 +66,12 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void firstPositionIsSavedBeforeAnythingComes() throws IOException {
+	void initialPositionIsSavedBeforeTheFirstEventArrives() throws IOException {
 		this.listeners.publish(5);
 		ListenerContainer container = restart();
 		assertThat(this.listeners.saved("a")).isEqualTo(6);
-		// As if it was killed now, and away while something happens.
+		// Simulate a crash at this point by restoring the current file after more events
+		// have been published.
 		Path file = this.listeners.directory.resolve("a.cursor");
 		byte[] killed = Files.readAllBytes(file);
 		this.listeners.publish(3);
@@ -82,7 +85,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void continuesAfterARestartAndRepeatsNothing() {
+	void restartedListenerResumesWithoutMissingOrDuplicatingEvents() {
 		ListenerContainer first = restart();
 		this.listeners.publish(10);
 		this.handler.awaitEvents(10);
@@ -97,7 +100,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void continuesFromAKnownPositionWithoutAQuorum() {
+	void listenerResumesFromItsSavedPositionWithoutAQuorum() {
 		this.listeners.publish(5);
 		this.listeners.save("a", 3);
 		this.listeners.client.fallSilent(true);
@@ -109,7 +112,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void listenerThatMissedChangesReceivesAGapWhichIsCountedAndContinues() {
+	void listenerBehindTheRetainedHistoryIsNotifiedOfTheGapAndContinues() {
 		List<Long> counted = new CopyOnWriteArrayList<>();
 		ListenerContainer container = restart();
 		container.stop();
@@ -130,7 +133,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void failedGapIsReportedAgainAndThenAbandoned() {
+	void failingGapHandlerIsRetriedAndThenSkipped() {
 		List<FeedGap> reported = new CopyOnWriteArrayList<>();
 		restart().stop();
 		this.listeners.publish(TestListeners.RETAINED + 100);
@@ -150,7 +153,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void damagedFileIsAGap() throws IOException {
+	void corruptCursorFileIsReportedAsAFeedGap() throws IOException {
 		this.listeners.publish(5);
 		this.listeners.save("a", 3);
 		Path file = this.listeners.directory.resolve("a.cursor");
@@ -164,7 +167,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void positionAheadOfAClusterWhoseDataWasReplacedIsAGap() {
+	void savedPositionAheadOfTheClusterRevisionIsReportedAsAFeedGap() {
 		this.listeners.save("a", 1_000);
 		this.listeners.publish(5);
 		restart();
@@ -176,7 +179,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void positionThatCannotBeSavedEndsNothing() throws IOException {
+	void deliveryContinuesWhenThePositionCannotBeSaved() throws IOException {
 		Files.createDirectory(this.listeners.directory.resolve("a.cursor.tmp"));
 		ListenerContainer container = restart();
 		this.listeners.publish(300);
@@ -187,7 +190,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void interruptedThreadSavesToo() {
+	void positionIsSavedEvenOnAnInterruptedThread() {
 		Thread.currentThread().interrupt();
 		try {
 			this.listeners.save("a", 7);
@@ -199,7 +202,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void positionMovesOnOverWhatIsNotForTheListener() {
+	void savedPositionAdvancesPastChangesThatTheListenerDoesNotReceive() {
 		restart();
 		for (int i = 0; i < 1_500; i++) {
 			this.listeners.client.apply(Command.newBuilder()
@@ -211,7 +214,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void positionIsSavedASecondLaterAtMost() {
+	void positionIsSavedWhileTheListenerIsStillRunning() {
 		ListenerContainer container = restart();
 		this.listeners.publish(3);
 		TestListeners.await().until(() -> this.listeners.saved("a") == 4);
@@ -219,7 +222,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void positionIsSavedWhileAnEventTakesLong() {
+	void positionIsSavedWhileTheListenerIsBlockedOnTheNextEvent() {
 		Gate gate = new Gate();
 		this.listeners.start("slow", (event) -> {
 			if (event.revision() == 2) {
@@ -237,7 +240,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void clientThatIsNotThereYetIsWaitedFor() {
+	void listenerRetriesFindingItsInitialPositionUntilAServerResponds() {
 		this.listeners.client.failNext(() -> new ReadFailedException("find the end failed: no server", null));
 		this.listeners.client.failNext(() -> new ReadFailedException("find the end failed: no server", null));
 		restart();
@@ -247,7 +250,7 @@ class ListenerPositionTests {
 	}
 
 	@Test
-	void functionBeginsAtTheEndInEachProcess() {
+	void programmaticListenerSavesNoPositionAndReceivesOnlyNewEventsAfterARestart() {
 		for (int i = 0; i < 2; i++) {
 			ClusterEventListeners processes = new ClusterEventListeners(0);
 			List<String> seen = new CopyOnWriteArrayList<>();

@@ -39,7 +39,7 @@ class ListenerStopTests {
 	}
 
 	@Test
-	void waitsForTheCallUnderWayAndLeavesNoThread() {
+	void stopWaitsForTheRunningInvocationAndLeaksNoThread() {
 		AtomicBoolean returned = new AtomicBoolean();
 		ListenerContainer container = this.listeners.start("stop.waits", (event) -> {
 			this.gate.pass();
@@ -59,7 +59,7 @@ class ListenerStopTests {
 	}
 
 	@Test
-	void interruptsWhatDoesNotReturnInTimeWhichThenComesAgain() {
+	void stopInterruptsASlowListenerAndTheEventIsRedeliveredAfterARestart() {
 		this.listeners.shutdownLimit = Duration.ofMillis(50);
 		List<Throwable> thrown = new CopyOnWriteArrayList<>();
 		ListenerContainer container = this.listeners.start("stop.interrupts", (event) -> {
@@ -82,7 +82,7 @@ class ListenerStopTests {
 	}
 
 	@Test
-	void doesNotWaitForALongPauseBetweenAttempts() {
+	void stopDoesNotWaitForTheRetryBackOff() {
 		this.listeners.retries = new FixedBackOff(Duration.ofHours(1).toMillis(), 2);
 		AtomicBoolean failed = new AtomicBoolean();
 		ListenerContainer container = this.listeners.start("stop.pause", (event) -> {
@@ -98,7 +98,7 @@ class ListenerStopTests {
 	}
 
 	@Test
-	void doesNotWaitForAClusterThatDoesNotAnswer() {
+	void stopDoesNotWaitForAnUnresponsiveCluster() {
 		this.listeners.client.fallSilent(true);
 		ListenerContainer container = this.listeners.create("stop.silent", Note.class, this.handler);
 		container.start();
@@ -109,7 +109,7 @@ class ListenerStopTests {
 	}
 
 	@Test
-	void whatIsPublishedMeanwhileComesAfterTheNextStartOnce() {
+	void eventsPublishedWhileStoppedAreDeliveredOnceAfterARestart() {
 		ListenerContainer container = this.listeners.start("stop.starts", this.handler);
 		for (int i = 1; i <= 3; i++) {
 			this.listeners.publish(2);

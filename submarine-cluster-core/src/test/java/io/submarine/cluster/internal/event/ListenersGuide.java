@@ -95,7 +95,7 @@ class ListenersGuide {
 
 	}
 
-	/** Another. */
+	/** An event that reports that a note was printed. */
 	@ClusterEventType("guide.printed")
 	record NotePrinted(String noteId, int pages) {
 

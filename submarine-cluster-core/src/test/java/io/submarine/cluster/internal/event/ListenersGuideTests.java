@@ -28,7 +28,7 @@ class ListenersGuideTests {
 	private static final Path EXAMPLE = Path.of("../src/test-docs/src/test/java/io/submarine/docs/events/PriceCache.java");
 
 	@Test
-	void codeOfThePageIsThatOfTheTests() throws IOException {
+	void documentationSnippetsMatchTheTestedSourceCode() throws IOException {
 		String sources = squeeze(Files.readString(SOURCES.resolve("ListenersGuide.java")) + Files.readString(EXAMPLE));
 		List<String> snippets = SNIPPET.matcher(Files.readString(Path.of("../docs/events.md")))
 			.results()
@@ -42,7 +42,7 @@ class ListenersGuideTests {
 	}
 
 	@Test
-	void codeOfThePageRuns() {
+	void documentedListenerExamplesBehaveAsDescribed() {
 		try (TestListeners listeners = new TestListeners();
 				AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
 			context.registerBean(Cluster.class, listeners::cluster);

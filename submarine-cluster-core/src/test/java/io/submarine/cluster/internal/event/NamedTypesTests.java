@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Annotated classes of a module that no one has looked through are known where code names
- * them.
+ * Verifies that an event class outside the scanned packages is registered when a listener
+ * or publisher uses it.
  */
 class NamedTypesTests {
 
@@ -22,7 +22,7 @@ class NamedTypesTests {
 	}
 
 	@Test
-	void listenersAndPublishersNameThem() {
+	void unscannedEventTypeIsRegisteredWhenAListenerOrPublisherUsesIt() {
 		TestListeners.start(this.listeners.create("all", Object.class, this.all));
 		RecordingHandler named = new RecordingHandler();
 		TestListeners.start(this.listeners.create("named", NamedByListener.class, named));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A receiver does not send on what it has received. */
+/** Verifies that a receiver does not republish the events that it receives. */
 class NoEchoTests {
 
 	private final StateMachineClient client = new StateMachineClient();
@@ -24,7 +24,7 @@ class NoEchoTests {
 	}
 
 	@Test
-	void readingPublishesNothingAndEveryoneKnowsItsOwn() {
+	void receivedEventsAreNotRepublishedAndIdentifyTheirPublisher() {
 		PublishedEvent published = publisher("server-1").publish(new Text("hello"));
 		try (ReadEvents first = new ReadEvents(this.client); ReadEvents second = new ReadEvents(this.client)) {
 			assertThat(first.awaitOne().id()).isEqualTo(published.id());

@@ -15,7 +15,7 @@ record Note(String id, Type type) {
 		this(id, Type.NEW_NOTE);
 	}
 
-	/** What happens to notes. */
+	/** The kinds of change to a note. */
 	enum Type {
 
 		NEW_NOTE, DEL_NOTE, RENAME_NOTE

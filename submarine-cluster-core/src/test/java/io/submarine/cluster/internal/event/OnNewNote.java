@@ -9,7 +9,10 @@ import io.submarine.cluster.event.ClusterEventListener;
 
 import org.springframework.core.annotation.AliasFor;
 
-/** A composed annotation, as an application may have it: for new notes. */
+/**
+ * A composed listener annotation that matches only new notes, such as an application
+ * might define.
+ */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ClusterEventListener(value = Note.class, condition = "#payload.type.name() == 'NEW_NOTE'")

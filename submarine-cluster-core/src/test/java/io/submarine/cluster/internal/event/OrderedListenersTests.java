@@ -15,7 +15,9 @@ import org.springframework.core.annotation.Order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Methods with one id and an order each are one listener. */
+/**
+ * Verifies that methods that share an ID and each declare an order act as one listener.
+ */
 class OrderedListenersTests {
 
 	private final TestListeners listeners = new TestListeners();
@@ -42,7 +44,7 @@ class OrderedListenersTests {
 	}
 
 	@Test
-	void eachEventIsGivenToOneAfterTheOtherAndAFailureRepeatsNoneBefore() {
+	void methodsSharingAnIdRunInOrderAndOnlyTheFailedMethodIsRetried() {
 		ClusterEventListeners registry = start(Last.class, FirstAndSecond.class);
 		assertThat(registry.ids()).containsExactly("shared");
 		this.listeners.publish(2);
@@ -53,7 +55,7 @@ class OrderedListenersTests {
 	}
 
 	@Test
-	void methodsThatDoNotAgreeAreRefused() {
+	void methodsSharingAnIdWithConflictingAttributesAreRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> start(FirstAndSecond.class, Disagreeing.class))
 			.withMessageStartingWith(
 					"The methods that share listener 'shared' must have the same 'cluster', 'ownEvents'");

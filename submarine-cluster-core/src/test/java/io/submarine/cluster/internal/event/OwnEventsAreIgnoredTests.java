@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A receiver can tell its own events, so that it does not broadcast again what it has
- * received.
+ * Verifies that a listener can recognize the events of its own instance, so that
+ * forwarding events does not cause an endless loop.
  */
 class OwnEventsAreIgnoredTests {
 
@@ -24,7 +24,7 @@ class OwnEventsAreIgnoredTests {
 	}
 
 	@Test
-	void ownEventsAreKnownByTheirOrigin() {
+	void originDistinguishesLocallyPublishedEventsFromRemoteEvents() {
 		this.listeners.start("a", this.handler);
 		this.listeners.own.publish(new Note("mine"));
 		this.listeners.other.publish(new Note("theirs"));
@@ -33,7 +33,7 @@ class OwnEventsAreIgnoredTests {
 	}
 
 	@Test
-	void ownEventsAreLeftOutWhereTheyAreNotWanted() {
+	void locallyPublishedEventsAreSkippedWhenOwnEventsIsFalse() {
 		TestListeners.start(this.listeners.create("a", this.handler.forPayloads(Note.class), false));
 		this.listeners.own.publish(new Note("mine"));
 		this.listeners.other.publish(new Note("theirs"));
@@ -42,7 +42,7 @@ class OwnEventsAreIgnoredTests {
 	}
 
 	@Test
-	void listenerThatPublishesWhatItReceivesAsItsOwnDoesNotHearItself() {
+	void republishingListenerDoesNotLoopWhenOwnEventsIsFalse() {
 		TestHandler forwarding = (event) -> this.listeners.own.publish(new Note("forwarded"));
 		TestListeners.start(this.listeners.create("forwarding", forwarding.forPayloads(Note.class), false));
 		this.listeners.start("all", this.handler);

@@ -14,7 +14,10 @@ import io.submarine.cluster.internal.client.feed.FeedSubscription;
 import io.submarine.cluster.internal.client.feed.Subscriptions;
 import org.awaitility.Awaitility;
 
-/** Reads events of a cluster, whomever they are for where nothing else is said. */
+/**
+ * Collects the events of a cluster. Unless a filter is given, it includes the events for
+ * every target.
+ */
 final class ReadEvents implements FeedListener, AutoCloseable {
 
 	private final List<EventPublished> events = new CopyOnWriteArrayList<>();
@@ -31,7 +34,10 @@ final class ReadEvents implements FeedListener, AutoCloseable {
 		this.subscription = new Subscriptions(client).subscribe(filter, from, this);
 	}
 
-	/** Waits until so many events were read, and gives all that were. */
+	/**
+	 * Waits for at least the given number of events, and returns all events received so
+	 * far.
+	 */
 	List<EventPublished> await(int count) {
 		Awaitility.await().until(() -> this.events.size() >= count || !this.errors.isEmpty());
 		if (!this.errors.isEmpty()) {

@@ -21,7 +21,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** Listener methods that could never be called fail the start, with the reason. */
+/**
+ * Verifies that startup fails with an explanation if a listener method could never be
+ * called.
+ */
 class RefusedListenerTests {
 
 	private final TestListeners listeners = new TestListeners();
@@ -48,7 +51,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void forATypeThatIsNotRegistered() {
+	void listenerForAnUnregisteredEventTypeFailsStartup() {
 		assertRefused(Unregistered.class, "Listener 'refusedListenerTests.Unregistered.on' would never be called");
 	}
 
@@ -61,7 +64,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void withAnotherParameter() {
+	void listenerWithTwoPayloadParametersFailsStartup() {
 		assertRefused(TwoPayloads.class, "must take a payload");
 	}
 
@@ -74,7 +77,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void withAMalformedExpression() {
+	void listenerWithAMalformedConditionFailsStartup() {
 		assertRefused(Malformed.class, "Expression [#payload.]");
 	}
 
@@ -87,7 +90,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void ofAnotherCluster() {
+	void listenerForAnUnknownClusterFailsStartup() {
 		assertRefused(OtherCluster.class,
 				"cluster 'workbench-server', but this instance does not belong to that cluster");
 	}
@@ -101,7 +104,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void withTheIdOfAnother() {
+	void duplicateListenerIdFailsStartup() {
 		assertRefused(SameIds.class, "Two listeners have the same ID 'a'");
 	}
 
@@ -118,7 +121,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void hiddenByAProxy() {
+	void listenerMethodHiddenByAJdkProxyFailsStartup() {
 		this.context.registerBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
 
 			@Override
@@ -144,7 +147,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void gapMethodWithAnotherParameter() {
+	void feedGapMethodWithAnExtraParameterFailsStartup() {
 		assertRefused(WrongGap.class,
 				"must take a payload, a ClusterEvent that wraps the payload, or both. Alternatively, it can take a FeedGap as its only parameter");
 	}
@@ -158,7 +161,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void gapMethodInABeanWithoutListeners() {
+	void feedGapMethodInABeanWithoutOtherListenersFailsStartup() {
 		assertRefused(OnlyGap.class, "of the same bean miss events, but this bean has no other listener methods");
 	}
 
@@ -171,7 +174,7 @@ class RefusedListenerTests {
 	}
 
 	@Test
-	void ofAScopeThatIsNotActiveWhereEventsArrive() {
+	void listenerInARequestScopedBeanFailsStartup() {
 		this.context.getBeanFactory().registerScope("request", new Requests());
 		assertThatIllegalStateException().isThrownBy(() -> start(OfARequest.class))
 			.withMessageContaining("its scope 'request' is not active on the threads that deliver cluster events");
@@ -186,7 +189,7 @@ class RefusedListenerTests {
 
 	}
 
-	/** As that of Spring's web module, on a thread without a request. */
+	/** Behaves like Spring's request scope on a thread that has no request. */
 	private static final class Requests extends SimpleThreadScope {
 
 		@Override

@@ -55,7 +55,10 @@ import org.springframework.util.backoff.FixedBackOff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Processes live on while their server starts again with an empty directory. */
+/**
+ * Tests instances that keep running while their server restarts with an empty data
+ * directory.
+ */
 @Tag("server")
 class ReplacedDataTests {
 
@@ -126,8 +129,8 @@ class ReplacedDataTests {
 
 	@ParameterizedTest
 	@CsvSource({ "200, 0", "0, 200" })
-	void processesContinueWithTheNewData(int oldRevisions, int newRevisions) throws IOException {
-		// The old data has the higher term.
+	void runningClientsResynchronizeAfterTheServerRestartsWithAnEmptyDataDirectory(int oldRevisions, int newRevisions) throws IOException {
+		// Restart the server, so that the old data has a higher term than the new data.
 		TestListeners.await().until(() -> this.server.view().status() == ClusterStatus.AVAILABLE);
 		this.server.stop();
 		this.server.start();
@@ -163,7 +166,7 @@ class ReplacedDataTests {
 	}
 
 	@Test
-	void lockOfNewDataWithTheSameTokenHasAnotherKey() throws IOException {
+	void lockAcquiredAfterADataWipeHasADifferentKeyEvenIfItsFencingTokenRepeats() throws IOException {
 		ClusterLock old;
 		try (RoutedClusterClient client = client("old", null)) {
 			old = lock(client, "x");
@@ -180,7 +183,7 @@ class ReplacedDataTests {
 	}
 
 	@Test
-	void watchAfterARevisionThatWasNeverReachedBeginsWithAGap() {
+	void watchFromARevisionAheadOfTheClusterReportsAGapAndContinues() {
 		ClusterMetadataTemplate metadata = metadata(client("new", null));
 		Copy copy = new Copy();
 		Watch watch = closing(metadata.watch("notes/", String.class, copy, WatchOptions.after(500)));
@@ -190,7 +193,10 @@ class ReplacedDataTests {
 		assertThat(copy.entries).containsOnlyKeys("notes/a");
 	}
 
-	/** A process that has one of everything. */
+	/**
+	 * An instance that uses watches, listeners, a lease, a lock, the member directory and
+	 * the retry queue.
+	 */
 	private final class Application {
 
 		private final String name;

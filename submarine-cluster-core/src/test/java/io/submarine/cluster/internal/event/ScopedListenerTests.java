@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The bean of a listener method is looked up for each event. */
 class ScopedListenerTests {
 
-	/** Which instance saw which note. */
+	/** Records which bean instance received each note. */
 	private static final List<String> seen = new CopyOnWriteArrayList<>();
 
 	private static final AtomicInteger instances = new AtomicInteger();
@@ -64,7 +64,7 @@ class ScopedListenerTests {
 	}
 
 	@Test
-	void lazyBeanIsMadeAtTheFirstEvent() {
+	void lazyBeanIsCreatedWhenTheFirstEventArrives() {
 		start(LazyBean.class);
 		assertThat(instances).hasValue(0);
 		publish("a");
@@ -73,7 +73,7 @@ class ScopedListenerTests {
 	}
 
 	@Test
-	void prototypeIsMadeForEachEvent() {
+	void prototypeBeanIsCreatedForEachEvent() {
 		start(Prototype.class);
 		publish("a");
 		publish("b");
@@ -81,13 +81,13 @@ class ScopedListenerTests {
 	}
 
 	@Test
-	void beanBehindAScopesProxyIsTheOneThatTheScopeHolds() {
+	void eventsReachTheCurrentInstanceOfAProxiedRefreshScopedBean() {
 		start(Proxied.class);
 		assertRefreshed();
 	}
 
 	@Test
-	void soIsOneWithoutAProxy() {
+	void eventsReachTheCurrentInstanceOfAnUnproxiedRefreshScopedBean() {
 		start(NotProxied.class);
 		assertRefreshed();
 	}
@@ -131,7 +131,10 @@ class ScopedListenerTests {
 
 	}
 
-	/** Holds one instance for all threads until it is cleared, as Spring Cloud's does. */
+	/**
+	 * Shares one bean instance between all threads until it is cleared, like Spring
+	 * Cloud's refresh scope.
+	 */
 	private static final class Refreshed extends SimpleThreadScope {
 
 		private final Map<String, Object> beans = new ConcurrentHashMap<>();

@@ -24,7 +24,7 @@ class SlowListenerTests {
 	}
 
 	@Test
-	void holdsUpNeitherAnotherListenerNorWhoPublishes() {
+	void blockedListenerDelaysNeitherOtherListenersNorPublishers() {
 		RecordingHandler quick = new RecordingHandler();
 		ListenerContainer slow = this.listeners.start("slow", (event) -> {
 			this.gate.pass();
@@ -39,7 +39,7 @@ class SlowListenerTests {
 	}
 
 	@Test
-	void isHeldBackByItsCursorAndNotInMemory() {
+	void eventsAreNotFetchedOrBufferedWhileTheListenerIsBlocked() {
 		this.listeners.start("slow", (event) -> {
 			this.gate.pass();
 		});
@@ -51,7 +51,7 @@ class SlowListenerTests {
 	}
 
 	@Test
-	void isCalledOnThreadsOfItsOwnAndNeverOnOneOfTheEngine() {
+	void listenerRunsOnDedicatedThreadsAndNeverOnAnInternalClientThread() {
 		RecordingHandler handler = new RecordingHandler();
 		this.listeners.start("own.threads", handler);
 		this.listeners.publish(50);
@@ -62,7 +62,7 @@ class SlowListenerTests {
 
 	@Test
 	@EnabledForJreRange(min = JRE.JAVA_21)
-	void isCalledOnVirtualThreadsIfSo() throws Exception {
+	void listenerRunsOnAVirtualThreadWhenVirtualThreadsAreEnabled() throws Exception {
 		this.listeners.virtualThreads = true;
 		RecordingHandler handler = new RecordingHandler() {
 

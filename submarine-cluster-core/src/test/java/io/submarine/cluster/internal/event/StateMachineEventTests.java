@@ -4,7 +4,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import org.junit.jupiter.api.AfterEach;
 
-/** The contract on the state machine alone. */
+/** Runs the contract tests directly against the state machine, without a server. */
 class StateMachineEventTests extends ClusterEventPublisherContract {
 
 	private final StateMachineClient client = new StateMachineClient();

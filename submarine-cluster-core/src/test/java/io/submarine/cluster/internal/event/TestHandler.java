@@ -5,7 +5,7 @@ import java.util.List;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 
-/** What a listener of a test does. */
+/** The callback with which a test defines the behavior of a listener. */
 @FunctionalInterface
 interface TestHandler {
 

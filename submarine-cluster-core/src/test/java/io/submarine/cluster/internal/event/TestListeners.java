@@ -29,31 +29,37 @@ import org.springframework.util.backoff.FixedBackOff;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** Listeners of a cluster that is a state machine alone, and what publishes there. */
+/**
+ * Creates listeners and publishers for a fake cluster that consists only of the state
+ * machine.
+ */
 final class TestListeners implements AutoCloseable {
 
 	static final int RETAINED = 2_000;
 
-	/** Of this process: its publisher and its listeners know the same. */
+	/**
+	 * The codec that the publishers and listeners share, so that they know the same event
+	 * types.
+	 */
 	final ClusterEventCodec codec = codec();
 
 	final StateMachineClient client = new StateMachineClient(
 			DefaultLimits.limits().toBuilder().setFeedMaxItems(RETAINED).build());
 
-	/** Publishes as this process. */
+	/** Publishes events as the local instance. */
 	final ClusterEventTemplate own = publisher("me");
 
-	/** Publishes as another one. */
+	/** Publishes events as a remote instance. */
 	final ClusterEventTemplate other = publisher("other");
 
-	/** Where positions are saved. */
+	/** The directory in which listeners save their positions. */
 	final Path directory;
 
 	Duration shutdownLimit = Duration.ofSeconds(20);
 
 	boolean virtualThreads;
 
-	/** Tries three times. */
+	/** The retry policy of the listeners, which allows three attempts by default. */
 	BackOff retries = new FixedBackOff(1, 2);
 
 	private final List<ListenerContainer> containers = new CopyOnWriteArrayList<>();
@@ -90,7 +96,7 @@ final class TestListeners implements AutoCloseable {
 		return Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(2));
 	}
 
-	/** The cluster that the listeners of an application find. */
+	/** Returns a mock of the cluster bean that annotated listeners subscribe to. */
 	Cluster cluster() {
 		EventSource cluster = mock(EventSource.class);
 		given(cluster.name()).willReturn(this.client.cluster());
@@ -98,7 +104,7 @@ final class TestListeners implements AutoCloseable {
 		return cluster;
 	}
 
-	/** The events as this process receives them. */
+	/** Creates the event template through which the local instance receives events. */
 	ClusterEventTemplate events() {
 		return new ClusterEventTemplate(this.client, this.codec, () -> "me", ClusterMember.Kind.SERVER, this.directory,
 				new ClusterEventTemplate.Settings(this.retries, this.shutdownLimit, this.virtualThreads,
@@ -127,7 +133,10 @@ final class TestListeners implements AutoCloseable {
 		return container;
 	}
 
-	/** The saved position of a listener: the first revision that it has not handled. */
+	/**
+	 * Returns the saved position of a listener, which is the first revision that the
+	 * listener has not handled.
+	 */
 	long saved(String id) {
 		ListenerPosition position = new ListenerPosition(id, this.directory,
 				new SimulatedScheduler().newLoop("unused"));

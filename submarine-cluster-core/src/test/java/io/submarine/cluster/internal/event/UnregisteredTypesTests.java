@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * An event of a type that is not registered is never made into an object, whatever its
- * name or text says.
+ * Verifies that an event of an unregistered type is never deserialized, even if its type
+ * or payload contains a class name.
  */
 class UnregisteredTypesTests {
 
@@ -46,7 +46,7 @@ class UnregisteredTypesTests {
 	}
 
 	@Test
-	void areCountedSaidOnceAndPassedOver() {
+	void unknownEventsAreSkippedCountedAndLoggedOncePerType() {
 		this.log.start();
 		this.logger.addAppender(this.log);
 		List<SkipReason> skipped = new CopyOnWriteArrayList<>();
@@ -74,7 +74,7 @@ class UnregisteredTypesTests {
 	}
 
 	@Test
-	void listenerForJsonReceivesThemAsTheyWerePublished() {
+	void byteArrayListenerReceivesTheRawJsonOfKnownAndUnknownEvents() {
 		TestListeners.start(this.listeners.create("json", byte[].class, this.handler));
 		send("unknown");
 		this.listeners.publish(1);
@@ -85,14 +85,14 @@ class UnregisteredTypesTests {
 	}
 
 	@Test
-	void listenerForAClassThatIsNoEventIsRefused() {
+	void listenerForAClassThatIsNotAnEventTypeIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.listeners.create("a", String.class, this.handler))
 			.withMessageContaining("Listener 'a' would never be called because it accepts java.lang.String")
 			.withMessageContaining("test.note");
 	}
 
 	@Test
-	void idIsCheckedBecauseItIsTheNameOfAFile() {
+	void listenerIdThatIsNotASafeFileNameIsRejected() {
 		for (String id : List.of("", "../a", "a/b", ".a", "a b", "x".repeat(101))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> this.listeners.create(id, Note.class, this.handler))
 				.withMessageContaining("listener ID '" + id + "'");

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class OwnNameCheckTests {
 
 	@Test
-	void checkContinuesAfterALookupHasThrown() {
+	void lookupOfTheInstancesOwnAddressIsRetriedAfterAnError() {
 		SimulatedScheduler time = new SimulatedScheduler();
 		ServerAddress own = new ServerAddress("a", 6060);
 		AtomicBoolean failed = new AtomicBoolean();

@@ -20,7 +20,7 @@ class ServerProcessViewsTests {
 	}
 
 	@Test
-	void changesAreThoseOfTheClientWhileTheServerHasNoVote() {
+	void listenersReceiveTheClientsStatusChangesWhileTheLocalServerIsNotAVoter() {
 		List<String> changes = new ArrayList<>();
 		ServerProcessViews views = new ServerProcessViews(() -> this.present,
 				(before, now) -> changes.add(before.status() + " > " + now.status()));

@@ -77,7 +77,7 @@ class StartupTimeoutTests {
 	}
 
 	@Test
-	void asynchronousCallGetsTheRemainingTimeUpToTheLongestValidTimeout() {
+	void asyncTimeoutIsExtendedByTheRemainingStartupTimeUpToTheMaximum() {
 		assertThat(this.timeout.extend(Duration.ofSeconds(5))).isEqualTo(Duration.ofSeconds(125));
 		this.time.advance(Duration.ofSeconds(100));
 		assertThat(this.timeout.extend(Duration.ofSeconds(5))).isEqualTo(Duration.ofSeconds(25));

@@ -89,7 +89,7 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void jobRunsAfterTheTaskSchedulerHasThrownAnErrorAndQueuedTheAttempt(CapturedOutput output) {
+	void jobStillRunsWhenTheTaskSchedulerQueuesItsTaskButThrowsAnError(CapturedOutput output) {
 		List<Runnable> queued = new CopyOnWriteArrayList<>();
 		Instance instance = new Instance("a");
 		instance.start(InstantSource.system(), (attempt) -> {
@@ -108,11 +108,11 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void jobRunsAfterAStepOfItsTimerHasThrown() {
+	void jobStillRunsAfterAnErrorWhileSchedulingIt() {
 		Instance instance = new Instance("a");
 		AtomicInteger readings = new AtomicInteger();
-		// The first reading is for the start of the leadership, which the second one
-		// retries. The third reading is for setting the timer.
+		// The clock is first read when this instance becomes the election leader, then
+		// when that step is retried, and a third time when the timer is set.
 		instance.start(() -> {
 			int reading = readings.incrementAndGet();
 			if (reading == 1 || reading == 3) {
@@ -165,7 +165,7 @@ class JobLoopFailureTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "throws", "skips", "blocks" })
-	void jobRunsAfterATaskDecoratorHasLostItsTask(String fault) {
+	void jobStillRunsAfterATaskDecoratorThrowsSkipsOrBlocksOnce(String fault) {
 		Instance instance = new Instance("a").withShortDelays();
 		AtomicInteger tasks = new AtomicInteger();
 		instance.startWith(fault, () -> tasks.incrementAndGet() == 1);
@@ -194,7 +194,7 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void respondingInstanceKeepsTheElection(CapturedOutput output) throws InterruptedException {
+	void watchdogDoesNotReportAResponsiveInstanceAsStalled(CapturedOutput output) throws InterruptedException {
 		Instance instance = new Instance("a");
 		instance.start(InstantSource.system(), this.taskScheduler::execute);
 		for (int i = 0; i < 10; i++) {

@@ -83,7 +83,7 @@ class JobsAfterDataLossTests {
 			cron,     02:06,    ,          0,    1,      03:00
 			cron,     23:00,    ,          1,    0,      03:00
 			""")
-	void runsThatWereDueBeforeTheTakeoverAreMissed(String schedule, String takeover, String requested, int runs,
+	void runsDueBeforeARecoveryWithPossibleDataLossAreSkippedAndCountedAsMissed(String schedule, String takeover, String requested, int runs,
 			int missed, String next) {
 		AtomicInteger started = new AtomicInteger();
 		Job job = new Job("job", SCHEDULES.get(schedule), InstantSource.fixed(at("02:05")),

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SimulatedRun(Instant planned, boolean manual, ClusterLock lock, Attempt attempt) {
 
-	/** Empty if the job does not start. */
+	/** Tries to start a run. The result is empty if the job does not start. */
 	public static CompletableFuture<Optional<SimulatedRun>> begin(Attempt attempt) {
 		return attempt.begin()
 			.thenApply((start) -> start

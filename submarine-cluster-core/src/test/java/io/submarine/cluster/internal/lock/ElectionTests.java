@@ -42,7 +42,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void firstCandidateLeadsAndAllKnowIt() {
+	void firstCandidateBecomesLeaderAndAllCandidatesSeeTheSameLeader() {
 		assertThat(this.a.election.leader()).isEmpty();
 		this.a.join(true);
 		this.b.join(false);
@@ -56,7 +56,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void askingWhoLeadsIsNoCandidacy() {
+	void queryingTheLeaderDoesNotJoinTheElection() {
 		assertThat(this.b.locks.holder("x")).isEmpty();
 		this.a.join(true);
 		assertThat(this.b.locks.holder("x")).contains("a");
@@ -65,14 +65,14 @@ class ElectionTests {
 	}
 
 	@Test
-	void applicationCannotJoinAnElectionOfJobs() {
+	void applicationCannotJoinAnElectionReservedForScheduledJobs() {
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> this.a.locks.election("scheduled-tasks/0123"))
 			.withMessageContaining("ClusterLocks.holder");
 	}
 
 	@Test
-	void nextLeadsOnlyWhenTheListenerOfTheLastHasReturned(CapturedOutput output) {
+	void successorBecomesLeaderOnlyAfterTheResigningLeadersListenerReturns(CapturedOutput output) {
 		this.a.join(true);
 		this.b.join(false);
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -100,7 +100,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void listenerThatDelaysTheEventAboutALossIsReported(CapturedOutput output) {
+	void blockedListenerThatDelaysALeadershipLossEventIsLogged(CapturedOutput output) {
 		CompletableFuture<Void> work = new CompletableFuture<>();
 		this.a.listener = (event) -> work.join();
 		try {
@@ -126,7 +126,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void candidateOutlastsAStartWithoutAQuorum() {
+	void candidateThatStartsWithoutAQuorumBecomesLeaderWhenTheQuorumReturns() {
 		this.client.beforeApply((command) -> {
 			throw new NotAppliedException(Reason.NO_QUORUM, "no leader", null);
 		});

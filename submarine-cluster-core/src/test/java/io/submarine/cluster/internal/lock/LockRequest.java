@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.lock.ClusterLock;
 
-/** A request for a lock that blocks no thread, for the simulation. */
+/** A non-blocking lock request for use in simulations. */
 public final class LockRequest {
 
 	private final TicketLocks locks;
@@ -16,7 +16,10 @@ public final class LockRequest {
 		this.waiter = locks.enqueue(new Waiter(name, wait ? Waiter.Kind.WAITING : Waiter.Kind.NOW, ""));
 	}
 
-	/** The lock; null if it is taken, or the request was ended. */
+	/**
+	 * Returns a future that completes with the lock, or with {@code null} if the lock is
+	 * already held or the request was canceled.
+	 */
 	public CompletableFuture<? extends ClusterLock> result() {
 		return this.waiter.result;
 	}

@@ -41,7 +41,10 @@ import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-/** Locks for callers that must not block, and warnings for those that misuse them. */
+/**
+ * Tests the non-blocking {@code withLock} API and the warnings about incorrect use of
+ * locks.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class LockedWorkTests {
 
@@ -72,7 +75,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void onlyLocksOfTheApplicationWaitForTheClusterDuringStartup() {
+	void applicationLocksWaitForTheClusterDuringStartupButJobLocksDoNot() {
 		StartupWait startup = mock();
 		given(startup.remaining()).willReturn(LONG);
 		ClusterClient starting = mock(ClusterClient.class, delegatesTo(this.client));
@@ -98,7 +101,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void workThatThrowsOrClosesTheLockReleasesItOnce() {
+	void lockIsReleasedOnceWhenTheCallbackClosesItAndThrowsOrReturnsNull() {
 		IllegalStateException failure = new IllegalStateException();
 		assertThatFailureOf(this.a.withLock("x", LONG, (lock) -> {
 			lock.close();
@@ -110,7 +113,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void failureAfterTheWaitNamesTheHolder() {
+	void lockTimeoutExceptionNamesTheCurrentHolder() {
 		this.b.acquire("x");
 		for (Duration wait : new Duration[] { Duration.ZERO, Duration.ofMillis(20) }) {
 			assertThatFailureOf(this.a.withLock("x", wait, CompletableFuture::completedFuture))
@@ -124,7 +127,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void otherFailuresComeThroughTheFuture() {
+	void invalidNameOrUnresponsiveClusterFailsTheFutureInsteadOfThrowing() {
 		assertThatFailureOf(this.a.withLock("", LONG, CompletableFuture::completedFuture))
 			.isInstanceOf(NotAppliedException.class);
 		CompletableFuture<Void> answers = new CompletableFuture<>();
@@ -140,7 +143,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void cancellingEndsTheWait() {
+	void cancellingTheFutureStopsWaitingForTheLockAndSkipsTheCallback() {
 		ClusterLock other = this.b.acquire("x");
 		AtomicBoolean called = new AtomicBoolean();
 		CompletableFuture<Boolean> result = this.a.withLock("x", LONG,
@@ -154,7 +157,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void cancellingDoesNotReleaseTheLockOfWorkThatHasBegun(CapturedOutput output) {
+	void cancellingTheFutureKeepsTheLockUntilTheRunningWorkFinishes(CapturedOutput output) {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> result = this.a.withLock("x", LONG, (lock) -> work);
 		await().until(() -> work.getNumberOfDependents() > 0);
@@ -180,7 +183,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void eventLoopIsNeverBlocked() {
+	void blockingLockCallsAreRejectedOnAReactorThreadAndCloseDoesNotBlock() {
 		assertThatIllegalStateException().isThrownBy(() -> onEventLoop(() -> this.a.acquire("x")))
 			.withMessageContainingAll("lock 'x'", "withLock");
 		assertThatIllegalStateException().isThrownBy(() -> onEventLoop(() -> this.a.holder("x")));
@@ -217,14 +220,14 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void lockWithTheNameOfAnElectionIsWarnedOf(CapturedOutput output) {
+	void acquiringALockWithTheNameOfAnElectionLogsAWarning(CapturedOutput output) {
 		this.a.election("x");
 		this.a.acquire("x");
 		assertThat(output).contains("Lock 'x' has the same name as an election");
 	}
 
 	@Test
-	void candidateSubscribesOnlyToTheReleasesOfItsElection() {
+	void candidateWatchesOnlyTheKeysOfItsOwnElection() {
 		this.b.acquire("leader");
 		ClusterClient observed = mock(ClusterClient.class, AdditionalAnswers.delegatesTo(this.client));
 		TicketLocks candidate = new TicketLocks(observed, () -> "c", Duration.ofHours(1), LONG, (event) -> {

@@ -36,7 +36,7 @@ class LongWaitsTests {
 	}
 
 	@Test
-	void bothSidesOfADeadlockAreReportedButOnlyOneOfTheThreadsBehindIt(CapturedOutput output) {
+	void warningIsLoggedForBothDeadlockedThreadsButOnlyOnceForOtherWaiters(CapturedOutput output) {
 		CompletableFuture<Void> proceed = new CompletableFuture<>();
 		acquireBoth(this.a, "x", proceed, "y");
 		acquireBoth(this.b, "y", proceed, "x");

@@ -14,7 +14,8 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Real locks without a server. Their timers run only when the test advances the time.
+ * Provides real locks without a server. Their timers run only when the test advances the
+ * time.
  */
 public final class SteppedLocks implements AutoCloseable {
 

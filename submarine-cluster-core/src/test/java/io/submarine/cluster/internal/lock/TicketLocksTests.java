@@ -50,7 +50,11 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
-/** Each {@link TicketLocks} is a process. They share one state machine. */
+/**
+ * Tests the lock protocol, in which an instance queues for a lock by storing an entry
+ * called a ticket. Each {@link TicketLocks} represents one instance, and all instances
+ * share one state machine.
+ */
 class TicketLocksTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);
@@ -75,7 +79,10 @@ class TicketLocksTests {
 		});
 	}
 
-	/** Tasks are run in real time, but read these clocks. */
+	/**
+	 * Returns lock calls whose tasks are scheduled in real time, but read the given
+	 * clocks.
+	 */
 	private LockCalls callsWith(LongSupplier nanoTime, LongSupplier wallMillis) {
 		Loop real = Scheduler.SYSTEM.newLoop("locks", this.client.ownTasks());
 		Loop loop = mock(Loop.class, AdditionalAnswers.delegatesTo(real));
@@ -99,7 +106,7 @@ class TicketLocksTests {
 		return this.a.tickets(name, false).getOrDefault(name, List.of()).stream().map(Ticket::holder).toList();
 	}
 
-	/** Returns when the process knows that it has to wait. */
+	/** Requests the lock, and returns once the instance knows that it has to wait. */
 	private CompletableFuture<HeldLock> waiting(TicketLocks locks, String name) {
 		Waiter waiter = locks.enqueue(new Waiter(name, Waiter.Kind.WAITING, ""));
 		assertThat(waiter.answered).succeedsWithin(LONG);
@@ -112,7 +119,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockHasOneHolderAndTheNextHasALargerToken() {
+	void lockIsExclusiveAndTheNextHolderGetsALargerFencingToken() {
 		ClusterLock first = this.a.acquire("x");
 		assertThat(first.isHeld()).isTrue();
 		assertThat(this.b.tryAcquire("x", Duration.ZERO)).isNull();
@@ -126,7 +133,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockIsAcquiredAfterAProtocolStepHasThrown() {
+	void acquisitionIsRetriedAfterAnInternalError() {
 		AtomicBoolean failed = new AtomicBoolean();
 		// The member ID is read by the step that stores the ticket.
 		TicketLocks failing = new TicketLocks(this.client, () -> {
@@ -141,7 +148,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void threadForgetsALockThatAnotherThreadHasClosed() {
+	void lockClosedByAnotherThreadIsNoLongerTrackedForTheAcquiringThread() {
 		ClusterLock lock = this.a.acquire("x");
 		assertThat(ThreadLocks.acquired()).contains(lock);
 		assertThat(this.threads.submit(lock::close)).succeedsWithin(LONG);
@@ -169,7 +176,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockAndReleaseCostOneCommandEachAndALookNone() {
+	void acquireAndReleaseWriteOnceEachAndAFailedTryAcquireWritesNothing() {
 		this.a.acquire("other");
 		List<Command.OperationCase> commands = new CopyOnWriteArrayList<>();
 		this.client.beforeApply((command) -> commands.add(command.getOperationCase()));
@@ -181,7 +188,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void threadsOfAProcessShareOneTicketAndProcessesTakeTurns() {
+	void threadsOfAnInstanceShareOneQueuePositionAndInstancesTakeTurns() {
 		ClusterLock holder = this.a.acquire("x");
 		var b1 = waiting(this.b, "x");
 		var b2 = waiting(this.b, "x");
@@ -197,7 +204,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void waiterThatLeavesFromTheMiddleLetsNobodyIn() {
+	void cancelingAWaiterDoesNotGrantAHeldLockToTheNextWaiter() {
 		ClusterLock holder = this.a.acquire("x");
 		Waiter middle = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		middle.answered.join();
@@ -212,7 +219,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void ticketPassesToTheNextThreadWhenTheFirstGivesUp() {
+	void canceledWaiterPassesItsQueuePositionToTheNextThreadOfItsInstance() {
 		ClusterLock holder = this.a.acquire("x");
 		Waiter first = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		var second = waiting(this.b, "x");
@@ -224,7 +231,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void waitCountsOnlyForOtherHolders() {
+	void tryAcquireTimeoutAppliesOnlyWhileTheLockIsHeldElsewhere() {
 		assertThat(this.a.tryAcquire("x", Duration.ofNanos(1))).isNotNull();
 		assertThat(this.a.tryAcquire("y", Duration.ofSeconds(Long.MAX_VALUE))).isNotNull();
 		assertThat(this.b.tryAcquire("x", Duration.ofSeconds(Long.MIN_VALUE))).isNull();
@@ -235,14 +242,14 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void namesThatBeginAlikeAreOtherLocks() {
+	void locksWhoseNamesShareAPrefixAreIndependent() {
 		this.a.acquire("a/b");
 		assertThat(List.of("a", "a/b/c", "a/bc", "a/b!", "x".repeat(400)))
 			.allMatch((name) -> this.b.tryAcquire(name, Duration.ZERO) != null);
 	}
 
 	@Test
-	void emptyNameIsRefused() {
+	void emptyLockOrElectionNameIsRejected() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.acquire(""))
 			.withMessageContaining("at least one character");
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.election(""));
@@ -250,7 +257,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void anyOtherTextIsALockOfItsOwn() {
+	void longNamesAndNamesWithSpecialCharactersIdentifyDistinctLocks() {
 		List<String> names = List.of("a", "a/", "a//b", "a/b", "a__b", "!a", "a/!1-1", "a\n", " ", "\ud800", "\ud801",
 				"é".repeat(201), "é".repeat(202), Ticket.storedName("!a"));
 		for (String name : names) {
@@ -263,7 +270,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void keyIsAConditionThatEndsWithTheLock() {
+	void transactionConditionalOnTheLockKeyFailsAfterTheLockIsReleased() {
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 		ClusterLock lock = this.a.acquire("x");
 		metadata.commit(Transaction.when(lock.key()).isPresent().thenPut("k", 1));
@@ -274,7 +281,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockInDoubtIsLostForGoodAndKeepsItsTicketUntilItIsClosed() {
+	void lockRenewedTooLateIsPermanentlyLostButBlocksWaitersUntilClosed() {
 		TicketLocks quick = process("quick", Duration.ofSeconds(2));
 		ClusterLock lock = quick.acquire("x");
 		var sameProcess = waiting(quick, "x");
@@ -293,7 +300,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void goodNewsThatWaitedDuringAPauseGrantsNothing() {
+	void waiterWhoseLeaseLapsedDuringAPauseRequeuesInsteadOfTakingTheFreedLock() {
 		TicketLocks paused = process("paused", Duration.ofSeconds(2));
 		ClusterLock witness = paused.acquire("witness");
 		ClusterLock holder = this.a.acquire("x");
@@ -311,7 +318,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockDoesNotOutliveTheSleepOfItsMachine() {
+	void lockIsLostWhenTheWallClockJumpsPastItsTtlAsAfterAMachineSuspend() {
 		AtomicLong wall = new AtomicLong();
 		TicketLocks laptop = new TicketLocks(callsWith(System::nanoTime, wall::get), () -> "laptop",
 				Duration.ofHours(1), (event) -> {
@@ -325,8 +332,8 @@ class TicketLocksTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "at once", "while it follows the feed", "in a gap of the feed" })
-	void holderLearnsThatItsTicketIsGone(String when) {
-		// Without a clock, the lock cannot be lost for another reason.
+	void holderIsNotifiedOfTheLossWhenItsLockEntryIsDeleted(String when) {
+		// The clocks are frozen, so the lock cannot be lost through a timeout.
 		ClusterLock lock = new TicketLocks(callsWith(() -> 0, () -> 0), () -> "holder", Duration.ofSeconds(1),
 				(event) -> {
 				})
@@ -350,7 +357,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void waiterWhoseLeaseEndsQueuesAgain() {
+	void waiterRejoinsTheQueueWhenItsLeaseExpires() {
 		ClusterLock other = this.b.acquire("other");
 		ClusterLock holder = this.a.acquire("x");
 		var waiter = waiting(this.b, "x");
@@ -362,14 +369,15 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void releaseInAGapOfTheFeedIsFound() {
+	void waiterDetectsAReleaseMissedDuringAChangeFeedGap() {
 		ClusterLock first = this.a.acquire("x");
 		ClusterLock other = process("c", LONG).acquire("other");
 		var waiter = waiting(this.b, "x");
 		await().until(() -> this.client.openFeeds() == 1);
 		CompletableFuture<Void> resumed = new CompletableFuture<>();
 		this.client.ownTasks().execute(resumed::join);
-		// The subscription has asked for one chunk, which this uses up.
+		// The subscription has requested only one chunk. This change fills that chunk, so
+		// later changes are not delivered yet.
 		this.client.expire(leaseOf(other.key()));
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 		metadata.put("k", 0);
@@ -382,7 +390,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void olderTicketOnALaterPageCounts() {
+	void waitersKeepTheirOrderWhenTheLockQueueSpansSeveralPages() {
 		long lease = MetadataTemplates.of(this.client).leases().grant(LONG);
 		IntStream.range(0, 1500)
 			.forEach((i) -> this.client.apply(Command.newBuilder()
@@ -401,7 +409,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void oneSubscriptionServesAllWaitsAndEndsAfterThem() {
+	void waitersShareOneFeedSubscriptionThatClosesWhenNoLongerNeeded() {
 		TicketLocks waiter = process("waiter", Duration.ofSeconds(6));
 		List<ClusterLock> held = IntStream.range(0, 300).mapToObj((i) -> this.a.acquire("x" + i)).toList();
 		var waits = IntStream.range(0, 300).mapToObj((i) -> waiting(waiter, "x" + i)).toList();
@@ -411,10 +419,13 @@ class TicketLocksTests {
 		await().until(() -> this.client.openFeeds() == 0);
 	}
 
-	/** Compares random steps of three processes with a plain queue. */
+	/**
+	 * Runs random operations on three instances, and compares the results with a simple
+	 * FIFO queue.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 })
-	void whateverHappensOnlyTheFirstInLineHolds(long seed) {
+	void onlyTheHeadOfTheQueueHoldsTheLockUnderRandomCancellationsAndCrashes(long seed) {
 		SplittableRandom random = new SplittableRandom(seed);
 		Map<String, TicketLocks> processes = new HashMap<>();
 		Map<String, Waiter> line = new LinkedHashMap<>();
@@ -451,7 +462,7 @@ class TicketLocksTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void releaseThatFailsSaysWhyAndIsRepeated(CapturedOutput log) {
+	void failedReleaseIsLoggedWithItsCauseAndRetried(CapturedOutput log) {
 		ClusterLock lock = this.a.acquire("x");
 		this.client.failNext(() -> new NotAppliedException(Reason.SERVER_UNAVAILABLE, "the disk is full", null));
 		lock.close();
@@ -460,7 +471,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void closeWaitsForATaskOfTheLossButNotForItsOwnCaller() {
+	void closeWaitsForARunningOnLostCallbackUnlessCalledFromThatCallback() {
 		ClusterLock slow = this.a.acquire("slow");
 		ClusterLock own = this.a.acquire("own");
 		ClusterLock closed = this.a.acquire("closed");
@@ -491,7 +502,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void interruptedThreadStillReleases() {
+	void interruptedThreadCanReleaseItsLockAndStaysInterrupted() {
 		ClusterLock lock = this.a.acquire("x");
 		Thread.currentThread().interrupt();
 		lock.close();
@@ -500,7 +511,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void stopEndsWaitsAndRevokesTheLeaseOnlyIfAllLocksAreClosed() {
+	void shutdownFailsWaitersAndRevokesTheLeaseOnlyIfAllLocksAreClosed() {
 		ClusterLock open = this.a.acquire("x");
 		long kept = leaseOf(open.key());
 		var waiter = waiting(this.b, "x");
@@ -515,7 +526,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void newCallFailsWithTheReasonButAWaiterKeepsTrying() {
+	void fullStoreFailsANewAcquireWhileAnExistingWaiterKeepsRetrying() {
 		ClusterLock holder = this.a.acquire("x");
 		var waiter = waiting(this.a, "x");
 		AtomicInteger refused = new AtomicInteger();

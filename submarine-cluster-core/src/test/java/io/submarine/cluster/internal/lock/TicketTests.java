@@ -8,7 +8,7 @@ class TicketTests {
 
 	/** Otherwise a waiter behind a forged ticket would never learn of its deletion. */
 	@Test
-	void everyKeyInTheQueueOfALockBelongsToThatLock() {
+	void lockNameIsParsedFromAKeyEvenIfItsSuffixContainsTheSeparator() {
 		assertThat(Ticket.nameOf(Ticket.prefixOf("a/b") + "7-1")).isEqualTo("a/b");
 		assertThat(Ticket.nameOf(Ticket.prefixOf("a") + "x/!y")).isEqualTo("a");
 	}

@@ -24,7 +24,7 @@ class UnstableNamesTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "orders/a:com.example.Order$Id@555279de", "[B@17aeff7c", "Key[ids=[Ljava.lang.Long;@7aeff7c]" })
-	void nameWithAnIdentityHashCodeIsReportedOnce(String name, CapturedOutput output) {
+	void lockNameContainingAnIdentityHashCodeLogsOneWarning(String name, CapturedOutput output) {
 		TicketLocks locks = new TicketLocks(this.client, () -> "a", Duration.ofSeconds(6), Duration.ofSeconds(30),
 				(event) -> {
 				});

@@ -56,7 +56,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void showsMembersThatWereThereAndThoseThatComeLater() {
+	void directoryListsExistingMembersAndMembersThatJoinLater() {
 		this.registrations.joinServer(SERVER);
 		this.directory.start();
 		assertThat(this.directory.find(SERVER)).get().satisfies((server) -> {
@@ -78,7 +78,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void listenersThatBlockAllThreadsHoldUpNeitherTheDirectoryNorRegistration() {
+	void blockedCallbacksDoNotDelayDirectoryUpdatesOrMemberRegistration() {
 		CountDownLatch blocked = new CountDownLatch(1);
 		try {
 			for (int i = 0; i < 100; i++) {
@@ -101,7 +101,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void waitForAMemberEndsInTimeThoughAllListenersBlock() {
+	void awaitingAMemberCompletesOrTimesOutEvenWhileListenersAreBlocked() {
 		CountDownLatch blocked = new CountDownLatch(1);
 		CountDownLatch called = new CountDownLatch(1);
 		try {
@@ -137,7 +137,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void tellsEachChangeOfAMemberInOrderAndShowsItBefore() {
+	void memberEventsAreDeliveredInOrderAfterTheDirectoryIsUpdated() {
 		this.directory.start();
 		this.directory.list();
 		List<String> shown = new CopyOnWriteArrayList<>();
@@ -166,14 +166,14 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void membersThatDoNotFitIntoOneAnswerAreAllRead() {
+	void directoryLoadsAllMembersWhenTheySpanSeveralPages() {
 		IntStream.range(0, 1_500).forEach((i) -> this.registrations.join(MemberKeys.CLIENTS + i, "{}"));
 		this.registrations.joinServer(SERVER);
 		assertThat(this.directory.list()).hasSize(1_501).last().returns(SERVER, ClusterMember::id);
 	}
 
 	@Test
-	void presentMembersAreReportedFirst() {
+	void newListenerReceivesEventsForExistingMembers() {
 		String key = MemberKeys.CLIENTS + "a";
 		this.registrations.report(key, this.registrations.joinInterpreter("a"), MemberState.MEMBER_STATE_SUSPECT, "{}");
 		this.registrations.joinServer(SERVER);
@@ -202,7 +202,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void changesThatAreNoLongerKeptAreFoundByReadingAgain() {
+	void directoryReloadsAndReportsTheDifferencesAfterAChangeFeedGap() {
 		long gone = this.registrations.joinInterpreter("gone");
 		long stays = this.registrations.joinInterpreter("stays");
 		this.directory.start();
@@ -220,7 +220,8 @@ class ClusterMembersTests {
 		});
 		this.registrations.joinInterpreter("new");
 		awaitLatch(engine);
-		// Whether "new" is part of what is read again, or comes after it, is a race.
+		// Depending on timing, the member "new" is either part of the reload or reported
+		// after it.
 		this.listener.awaitReceivedLast(2, "LOST gone", "JOINED new", "CHANGED stays");
 		assertThat(this.directory.find("gone")).isEmpty();
 		this.registrations.joinInterpreter("later");
@@ -228,7 +229,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void lookUpBeforeAnythingWasReadFailsInsteadOfBeingEmpty() {
+	void lookupFailsInsteadOfReturningEmptyWhenTheDirectoryWasNeverLoaded() {
 		this.client.fallSilent(true);
 		FeedClusterMembers unread = new FeedClusterMembers(this.client, () -> null, Duration.ofHours(1),
 				Duration.ofMillis(50));
@@ -240,7 +241,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void whatCannotBeReadAtFirstIsReadLater() {
+	void failedInitialLoadIsRetried() {
 		this.registrations.joinInterpreter("a");
 		for (int i = 0; i < 3; i++) {
 			this.client.failNext(() -> new ReadFailedException("read failed: no server", null));
@@ -250,7 +251,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void waitForAMemberThatDoesNotJoinEndsInTime() {
+	void awaitingAMemberThatNeverJoinsReturnsEmptyAfterTheTimeout() {
 		this.directory.start();
 		this.directory.list();
 		assertThat(this.directory.await("python-1", Duration.ofMillis(50))).isEmpty();
@@ -258,7 +259,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void waitForAMemberEndsWithTheDirectory() {
+	void awaitingAMemberFailsWhenTheDirectoryIsStopped() {
 		this.directory.start();
 		Thread[] waiting = new Thread[1];
 		CompletableFuture<ClusterMember> wait = CompletableFuture.supplyAsync(() -> await("python-1"), (task) -> {
@@ -275,7 +276,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void mayBeStartedAgainAndShowsWhatHappenedMeanwhile() {
+	void restartedDirectoryReportsChangesMadeWhileItWasStopped() {
 		long lease = this.registrations.joinInterpreter("a");
 		this.directory.start();
 		this.directory.listen(this.listener);
@@ -289,7 +290,7 @@ class ClusterMembersTests {
 	}
 
 	@Test
-	void recordThatIsNoJsonIsAMemberWithoutDetails(CapturedOutput output) {
+	void memberWithAnInvalidJsonRecordIsLoggedAndListedWithoutHostOrPort(CapturedOutput output) {
 		this.directory.start();
 		this.registrations.join(MemberKeys.CLIENTS + "odd", "<xml/>");
 		ClusterMember odd = await("odd");

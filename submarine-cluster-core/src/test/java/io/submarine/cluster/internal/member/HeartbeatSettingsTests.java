@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class HeartbeatSettingsTests extends RegistrationFixture {
 
 	@Test
-	void timesThatMakeNoSenseAreRefused() {
+	void zeroDurationsAndATimeoutNotAboveTheIntervalAreRejected() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> new HeartbeatSettings(Duration.ofSeconds(3), Duration.ofSeconds(3), LIMIT))
 			.withMessageContaining(
@@ -30,7 +30,7 @@ class HeartbeatSettingsTests extends RegistrationFixture {
 	}
 
 	@Test
-	void allProcessesSendHeartbeatsAtTheSameMoments() {
+	void heartbeatsAreAlignedTo100MillisecondWallClockBoundaries() {
 		for (long now = 0; now < 250; now += 7) {
 			long next = now + Duration.ofNanos(HeartbeatSettings.DEFAULT.nanosToNextHeartbeat(now)).toMillis();
 			assertThat(next % 100).isZero();
@@ -39,7 +39,7 @@ class HeartbeatSettingsTests extends RegistrationFixture {
 	}
 
 	@Test
-	void timeoutThatOneLostHeartbeatMayReachIsLogged(CapturedOutput output) {
+	void timeoutShorterThanThreeHeartbeatIntervalsLogsAWarning(CapturedOutput output) {
 		MemberRegistration registration = new MemberRegistration(this.client, this::fields,
 				new HeartbeatSettings(Duration.ofSeconds(3), Duration.ofSeconds(8), LIMIT), NO_USAGE,
 				(lease, replaced) -> {

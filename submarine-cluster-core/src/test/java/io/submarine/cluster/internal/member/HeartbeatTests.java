@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 class HeartbeatTests extends RegistrationFixture {
 
 	@Test
-	void heartbeatsChangeNothingInTheState() {
+	void heartbeatsDoNotModifyTheReplicatedState() {
 		started(registration());
 		var before = this.client.state();
 		int beats = this.client.beats().size();
@@ -22,7 +22,7 @@ class HeartbeatTests extends RegistrationFixture {
 	}
 
 	@Test
-	void usageThatFailsStopsNoHeartbeat() {
+	void heartbeatsContinueWhenSamplingResourceUsageFails() {
 		started(registration(this::fields, () -> {
 			throw new IllegalStateException("no such file");
 		}));
@@ -31,14 +31,14 @@ class HeartbeatTests extends RegistrationFixture {
 	}
 
 	@Test
-	void heartbeatsCarryTheUsage() {
+	void heartbeatsIncludeTheResourceUsage() {
 		started(registration(this::fields, () -> "{}".getBytes(StandardCharsets.UTF_8)));
 		await().until(() -> !this.client.beats().isEmpty());
 		assertThat(this.client.beats()).allMatch((beat) -> beat.getUsage().toStringUtf8().equals("{}"));
 	}
 
 	@Test
-	void failedHeartbeatsAreFollowedByTheNext() {
+	void heartbeatsContinueAfterFailuresWithoutLosingTheRegistration() {
 		started(registration());
 		for (int i = 0; i < 10; i++) {
 			this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "no leader", null));
@@ -49,7 +49,7 @@ class HeartbeatTests extends RegistrationFixture {
 	}
 
 	@Test
-	void unconfirmedMemberIsInDoubt() {
+	void memberReportsItselfAsNotRegisteredWhenHeartbeatsGetNoResponse() {
 		HeartbeatSettings brief = new HeartbeatSettings(Duration.ofMillis(20), Duration.ofMillis(200), LIMIT);
 		MemberRegistration registration = new MemberRegistration(this.client, this::fields, brief, NO_USAGE,
 				(lease, replaced) -> {

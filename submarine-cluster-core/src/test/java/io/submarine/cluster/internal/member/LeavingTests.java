@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class LeavingTests extends RegistrationFixture {
 
 	@Test
-	void leavingEndsTheLeaseAndTheRecord() {
+	void deregisteringRevokesTheLeaseAndDeletesTheMemberRecord() {
 		MemberRegistration registration = started(registration());
 		long lease = registration.leaseId();
 		registration.close(LIMIT);
@@ -32,7 +32,7 @@ class LeavingTests extends RegistrationFixture {
 	}
 
 	@Test
-	void leavingWaitsNoLongerThanItsLimit(CapturedOutput output) {
+	void deregisteringTimesOutAndIsLoggedWhenTheClusterIsUnresponsive(CapturedOutput output) {
 		MemberRegistration registration = started(registration());
 		this.client.fallSilent(true);
 		long begin = System.nanoTime();
@@ -44,7 +44,7 @@ class LeavingTests extends RegistrationFixture {
 	}
 
 	@Test
-	void leavingWhileRegisteringLeavesNothingBehind() {
+	void closingDuringRegistrationLeavesNoLeaseOrMemberRecord() {
 		MemberRegistration registration = registration();
 		CompletableFuture<Void> closed = new CompletableFuture<>();
 		this.client.beforeApply((command) -> {
@@ -55,7 +55,7 @@ class LeavingTests extends RegistrationFixture {
 					closed.complete(null);
 				});
 				leaving.start();
-				// It waits only after it has begun to leave.
+				// The thread enters a timed wait only after it has started to deregister.
 				Awaitility.await().until(() -> leaving.getState() == Thread.State.TIMED_WAITING);
 			}
 		});

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.workbench.InterpreterStart;
 
-/** A member without a process: its record and its heartbeats. */
+/** Registers a member and sends its heartbeats, without starting a separate process. */
 public final class LivingMember implements AutoCloseable {
 
 	public static final HeartbeatSettings SETTINGS = new HeartbeatSettings(Duration.ofMillis(300),
@@ -24,19 +24,22 @@ public final class LivingMember implements AutoCloseable {
 		this.registered = this.presence.start().toCompletableFuture();
 	}
 
-	/** Registers, and waits until that is done. */
+	/** Registers a member, and waits until the registration is complete. */
 	public static LivingMember of(ClusterClient client, MemberRecord record) {
 		LivingMember living = new LivingMember(client, record);
 		living.registered.orTimeout(30, TimeUnit.SECONDS).join();
 		return living;
 	}
 
-	/** Begins to register. */
+	/** Starts to register a member, without waiting. */
 	public static LivingMember joining(ClusterClient client, MemberRecord record) {
 		return new LivingMember(client, record);
 	}
 
-	/** Begins to register as the process that a server has started. */
+	/**
+	 * Starts to register a member as the process that a server has launched, without
+	 * waiting.
+	 */
 	public static LivingMember startedFor(ClusterClient client, InterpreterStart start) {
 		return new LivingMember(client,
 				MemberRecord.client(start.groupId())

@@ -51,7 +51,7 @@ class MemberEventQueueTests {
 	}
 
 	@Test
-	void listenerTooFarBehindReceivesTheDifference() {
+	void listenerReceivesOnlyTheNetChangesWhenItsQueueOverflows() {
 		this.queue.deliver();
 		run();
 		put("a", 1, MemberEvent.Kind.JOINED);
@@ -69,7 +69,7 @@ class MemberEventQueueTests {
 	}
 
 	@Test
-	void nothingIsReportedAfterTheClose() {
+	void pendingEventsAreDiscardedWhenTheQueueIsClosed() {
 		put("a", 1, MemberEvent.Kind.JOINED);
 		this.queue.close();
 		run();

@@ -35,7 +35,7 @@ import static org.mockito.Mockito.mock;
 class MemberRegistrationTests extends RegistrationFixture {
 
 	@Test
-	void registersAllFieldsUnderALeaseOfItsOwnAndSendsHeartbeats() {
+	void memberStoresItsRecordWithADedicatedLeaseAndSendsHeartbeats() {
 		MemberRegistration registration = started(registration());
 		assertThat(stored()).isEqualTo(this.fields);
 		assertThat(registration.leaseId()).isEqualTo(holder()).isPositive();
@@ -98,7 +98,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void processThatStartsReplacesTheOneBefore(CapturedOutput output) {
+	void newInstanceReplacesAnOlderInstanceWithTheSameMemberId(CapturedOutput output) {
 		MemberRegistration older = started(registration());
 		long olderLease = older.leaseId();
 		MemberRegistration newer = started(registration());
@@ -118,7 +118,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void expelledProcessDoesNotTakeItsKeyBackFromANewerOne() {
+	void expelledInstanceDoesNotReclaimItsMemberIdFromANewerInstance() {
 		MemberRegistration older = started(registration());
 		long olderLease = older.leaseId();
 		this.client.beforeApply((command) -> {
@@ -138,14 +138,14 @@ class MemberRegistrationTests extends RegistrationFixture {
 		assertThat(holder()).isEqualTo(other);
 	}
 
-	/** As another process does that starts now. */
+	/** Simulates a newly started instance that registers with the same member ID. */
 	private void registerAnother() {
 		long lease = this.client.apply(MemberCommands.grant(Duration.ofMinutes(1))).getLease().getId();
 		this.client.apply(MemberCommands.register(fields(), lease, lease));
 	}
 
 	@Test
-	void replacedBeforeItsFirstRegistrationItSaysSo() {
+	void initialRegistrationFailsWhenANewerInstanceRegistersTheSameIdFirst() {
 		MemberRegistration older = registration();
 		AtomicInteger grants = new AtomicInteger();
 		CompletableFuture<MemberRegistration> other = new CompletableFuture<>();
@@ -164,7 +164,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void registrationWhoseAnswerWasLostIsNotTakenForAnotherProcess() {
+	void memberDoesNotMistakeItsOwnRecordForAReplacementAfterALostResponse() {
 		MemberRegistration registration = started(registration());
 		long first = registration.leaseId();
 		AtomicInteger lost = new AtomicInteger();
@@ -183,7 +183,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void failuresAreFollowedByTheNextAttempt() {
+	void registrationIsRetriedUntilThereIsAQuorum() {
 		for (int i = 0; i < 5; i++) {
 			this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "no leader", null));
 		}
@@ -192,7 +192,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void recordThatCannotBeMadeIsAskedForAgain() {
+	void registrationIsRetriedWhenTheRecordSupplierThrows() {
 		AtomicInteger asked = new AtomicInteger();
 		started(registration(() -> {
 			if (asked.incrementAndGet() < 3) {
@@ -204,7 +204,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void recordIsMadeWhereUserCodeMayBlockButNoWatchIsCalled() {
+	void recordSupplierRunsOnTheCallbackPoolRatherThanTheWatchPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		started(registration(() -> {
 			threads.add(Thread.currentThread().getName());
@@ -214,7 +214,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void recordOfAnotherKeyIsRefused(CapturedOutput output) {
+	void refreshThatChangesTheMemberKeyIsRejected(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		MemberRegistration registration = started(registration(
 				() -> new MemberRecord(KEY + ((asked.getAndIncrement() == 1) ? "x" : ""), ByteString.EMPTY, null),
@@ -226,7 +226,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void doesNothingBeforeItsStart() {
+	void refreshBeforeStartDoesNotRegisterTheMember() {
 		MemberRegistration registration = registration();
 		registration.refresh();
 		started(registration());
@@ -235,7 +235,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void isForOneRun() {
+	void registrationCannotBeStartedTwiceOrAfterClose() {
 		MemberRegistration registration = started(registration());
 		assertThatIllegalStateException().isThrownBy(registration::start);
 		MemberRegistration closed = registration();
@@ -264,7 +264,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void keyOfNoMemberIsRefused() {
+	void recordWithAnInvalidMemberKeyIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> new MemberRecord("notes/7", ByteString.EMPTY, null))
 			.withMessageContaining("'notes/7' is not a valid member key");
 	}

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The record of a dead member is removed, and does not come back with half of its fields.
- * Two servers on one host have a record each.
+ * Verifies that the record of a dead member is removed and never reappears with missing
+ * fields, and that two servers on one host have separate records.
  */
 @Tag("server")
 class OfflineRecordsAreRemovedTests {
@@ -51,7 +51,7 @@ class OfflineRecordsAreRemovedTests {
 	}
 
 	@Test
-	void processThatDiesWithoutAWordIsRemovedEverywhereAndDoesNotComeBack() {
+	void memberThatStopsWithoutDeregisteringIsRemovedOnAllServersAndDoesNotRejoin() {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
 		this.views.get(1).listen(listener);
@@ -69,10 +69,11 @@ class OfflineRecordsAreRemovedTests {
 	}
 
 	@Test
-	void processThatLeavesIsRemovedAtOnce() {
+	void memberThatDeregistersIsReportedAsLeftRatherThanLost() {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
-		// A member that comes and leaves before the first read is not reported.
+		// Load the directory first, because a member that joins and leaves before the
+		// initial load is not reported.
 		assertThat(this.views.get(1).list()).isEmpty();
 		this.views.get(1).listen(listener);
 		LivingMember.of(process, MemberRecord.client("python-1").build(Map.of())).close();
@@ -80,7 +81,7 @@ class OfflineRecordsAreRemovedTests {
 	}
 
 	@Test
-	void memberRemovedWhileAliveComesBackWithAllItsFields() {
+	void runningMemberWhoseRecordIsRemovedRegistersAgainWithAllItsFields() {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		try (LivingMember member = LivingMember.of(process,
 				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of("gpu", "true")))) {

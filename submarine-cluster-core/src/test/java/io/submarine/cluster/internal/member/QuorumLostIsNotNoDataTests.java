@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Without a quorum the members must not appear to be gone: running processes would be
- * started a second time.
+ * Verifies that members do not disappear from the directory when the quorum is lost.
+ * Otherwise, running processes would be started a second time.
  */
 @Tag("server")
 class QuorumLostIsNotNoDataTests {
@@ -56,7 +56,7 @@ class QuorumLostIsNotNoDataTests {
 	}
 
 	@Test
-	void directoriesKeepWhatIsKnownAndSayThatItIsOld() {
+	void directoryKeepsKnownMembersWithoutAQuorumAndReportsThatTheyMayBeStale() {
 		this.cluster.servers().get(1).stop();
 		this.cluster.servers().get(2).stop();
 		awaitOld(this.inside, this.insider);

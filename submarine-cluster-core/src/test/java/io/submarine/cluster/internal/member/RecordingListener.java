@@ -34,7 +34,9 @@ final class RecordingListener implements Consumer<MemberEvent> {
 			.untilAsserted(() -> assertThat(received()).containsExactly(expected));
 	}
 
-	/** Waits for the events after the first few, whose order nothing decides. */
+	/**
+	 * Skips the given number of events, and waits for the expected events in any order.
+	 */
 	void awaitReceivedLast(int first, String... expected) {
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))

@@ -13,7 +13,10 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Entry;
 import org.junit.jupiter.api.AfterEach;
 
-/** Registrations with a client whose cluster is a state machine in this process. */
+/**
+ * Creates member registrations against a fake cluster that consists only of the state
+ * machine.
+ */
 abstract class RegistrationFixture {
 
 	static final String KEY = "_cluster/interpreters/python-1";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members register, send heartbeats and expire, over real servers. */
+/** Tests member registration, heartbeats and removal with real servers. */
 @Tag("server")
 class RegistrationInClusterTests {
 
@@ -145,7 +145,7 @@ class RegistrationInClusterTests {
 	}
 
 	@Test
-	void manyMembersAreReportedInOneEntryPerInterval() {
+	void statusOfAllMembersIsBatchedIntoOneLogEntryPerReportInterval() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
 		awaitLimits();
@@ -165,7 +165,7 @@ class RegistrationInClusterTests {
 	}
 
 	@Test
-	void memberStaysOverChangesOfTheLeader() {
+	void memberStaysRegisteredAcrossLeaderChanges() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
 		ClusterClient client = this.cluster.newClient("test");
@@ -186,7 +186,7 @@ class RegistrationInClusterTests {
 	}
 
 	@Test
-	void memberExpelledWhileAliveComesBackWithAllFields() {
+	void memberExpelledWhileAliveRegistersAgainWithAllFields() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
 		ClusterClient client = this.cluster.newClient("test");
@@ -203,7 +203,7 @@ class RegistrationInClusterTests {
 	}
 
 	@Test
-	void startBeforeAnyServerIsThereWaitsInTheBackground() {
+	void registrationWaitsInTheBackgroundUntilTheServersStart() {
 		cluster(Duration.ofSeconds(1));
 		ClusterClient client = this.cluster.newClient("test");
 		MemberRegistration presence = presence(client, KEY, each(200, Duration.ofMinutes(1)));
@@ -215,7 +215,7 @@ class RegistrationInClusterTests {
 	}
 
 	@Test
-	void leavingIsSeenAtOnce() {
+	void deregisteredMemberIsRemovedImmediately() {
 		cluster(Duration.ofSeconds(1));
 		this.cluster.start();
 		ClusterClient client = this.cluster.newClient("test");

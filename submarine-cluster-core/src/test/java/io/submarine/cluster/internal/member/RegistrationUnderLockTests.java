@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Registrations of processes that were started under a lock. */
+/**
+ * Tests the registration of a process that a server launched while holding a lock (the
+ * launch lock).
+ */
 class RegistrationUnderLockTests {
 
 	private static final String KEY = "_cluster/interpreters/python-1";
@@ -63,7 +66,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void oneProcessRegistersUnderALock() {
+	void onlyOneProcessCanRegisterWithTheSameLaunchLock() {
 		String key = lock(lease());
 		MemberRegistration registration = registration(key);
 		start(registration);
@@ -72,7 +75,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void processWhoseLockIsGoneStaysOut() {
+	void registrationFailsWhenTheLaunchLockHasExpired() {
 		long starter = lease();
 		String key = lock(starter);
 		this.client.expire(starter);
@@ -85,7 +88,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void lateProcessOfAnEarlierLockReplacesNobody() {
+	void processWithAnExpiredLaunchLockCannotReplaceTheCurrentMember() {
 		long dead = lease();
 		String first = lock(dead);
 		this.client.expire(dead);
@@ -100,7 +103,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void registrationWhoseAnswerWasLostIsNotTakenForALostLock() {
+	void lostRegistrationResponseIsNotMistakenForALostLaunchLock() {
 		String key = lock(lease());
 		this.client.beforeApply((command) -> {
 			if (command.hasTransaction()) {
@@ -115,7 +118,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void registersAgainWithoutTheLockWhenItWasExpelledWhileAlive() {
+	void expelledProcessRegistersAgainEvenAfterItsLaunchLockHasExpired() {
 		long starter = lease();
 		MemberRegistration registration = registration(lock(starter));
 		start(registration);
@@ -127,7 +130,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void processThatHasLeftJoinsAgainWithoutTheLockButReplacesNoSuccessor() {
+	void deregisteredProcessCanRejoinWithoutItsLaunchLockUnlessASuccessorRegistered() {
 		long starter = lease();
 		String key = lock(starter);
 		MemberRegistration first = registration(key);

@@ -18,7 +18,10 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Reply;
 
-/** Members that come and go as commands say, without a process behind them. */
+/**
+ * Adds and removes members by sending commands directly, without running a process for
+ * each member.
+ */
 public final class Registrations {
 
 	private final ClusterClient client;
@@ -46,7 +49,7 @@ public final class Registrations {
 			.getId();
 	}
 
-	/** Registers a member under a new lease, and returns that. */
+	/** Registers a member with a new lease, and returns the lease ID. */
 	public long join(String key, String json) {
 		long lease = lease();
 		put(key, json, lease);

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-/** Usage as others read it. */
+/** Tests the resource usage JSON that an instance reports to the cluster. */
 @ExtendWith(OutputCaptureExtension.class)
 class UsageSamplerTests {
 
@@ -53,13 +53,13 @@ class UsageSamplerTests {
 		return JsonMapper.shared().readTree(new String(this.sampler.get(), StandardCharsets.UTF_8));
 	}
 
-	/** Takes samples until a gauge is there. */
+	/** Takes samples until the given gauge is reported. */
 	private JsonNode awaitUsage(String gauge) {
 		return await().until(this::usage, (usage) -> usage.path("last").has(gauge));
 	}
 
 	@Test
-	void systemIsMeasuredInTheUnitsPromised(@TempDir Path directory) {
+	void cpuIsReportedInCoresAndMemoryAndDiskInBytes(@TempDir Path directory) {
 		sample(Duration.ofMinutes(5), directory);
 		awaitUsage("DISK_FREE_BYTES");
 		JsonNode last = awaitUsage("CPU_CAPACITY").get("last");
@@ -73,7 +73,7 @@ class UsageSamplerTests {
 	}
 
 	@Test
-	void averageIsOverTheWindowAndNotThePeak() {
+	void reportedValueIsTheAverageOverTheSamplingWindow() {
 		AtomicInteger count = new AtomicInteger();
 		sampleFrom(BEAT.multipliedBy(4), () -> Map.of("QUEUE_LENGTH", (double) count.getAndIncrement()));
 		JsonNode usage = await().until(this::usage, (read) -> read.path("last").path("QUEUE_LENGTH").asDouble() >= 10);
@@ -88,7 +88,7 @@ class UsageSamplerTests {
 	}
 
 	@Test
-	void sourceThatThrowsIsLeftOutAndComesBack(CapturedOutput output) {
+	void failingMetricSourceIsLoggedOnceAndReportedAfterItRecovers(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		sampleFrom(Duration.ofMinutes(5), () -> {
 			if (asked.incrementAndGet() < 3) {
@@ -101,7 +101,7 @@ class UsageSamplerTests {
 	}
 
 	@Test
-	void sourceThatBlocksHoldsUpNobody(CapturedOutput output) {
+	void blockedMetricSourceIsOmittedWithoutDelayingOtherSources(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		Supplier<Map<String, Double>> blocking = () -> {
 			if (asked.incrementAndGet() > 1) {
@@ -132,7 +132,7 @@ class UsageSamplerTests {
 	}
 
 	@Test
-	void nothingRunsAfterItsEnd() {
+	void closedSamplerStopsItsThreadsAndTakesNoMoreSamples() {
 		AtomicInteger asked = new AtomicInteger();
 		sampleFrom(Duration.ofMinutes(5), () -> Map.of("ASKED", (double) asked.incrementAndGet()));
 		awaitUsage("ASKED");

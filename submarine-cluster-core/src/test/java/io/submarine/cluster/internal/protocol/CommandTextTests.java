@@ -10,12 +10,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Goes through the schema, so that a new text field cannot be forgotten. */
+/**
+ * Derives its test cases from the protobuf schema, so that new string fields are covered
+ * automatically.
+ */
 class CommandTextTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "\uD83D", "a\uD83Db", "\uDE00", "\uDE00\uD83D", "\uD83D\uDE00\uD83D" })
-	void findsHalfASurrogatePairInEveryField(String text) {
+	void rejectsAnUnpairedSurrogateInEveryStringField(String text) {
 		assertThat(commandsWith(text)).hasSizeGreaterThan(25).noneMatch(CommandText::isValid);
 	}
 
@@ -25,7 +28,10 @@ class CommandTextTests {
 		assertThat(commandsWith(text)).hasSizeGreaterThan(25).allMatch(CommandText::isValid);
 	}
 
-	/** A server refuses a report on members from any client. */
+	/**
+	 * Returns one command for each string field. Member reports are excluded, because
+	 * servers never accept them from clients.
+	 */
 	private static List<Command> commandsWith(String text) {
 		return withOneField(Command.getDefaultInstance(), text).map(Command.class::cast)
 			.filter((command) -> !command.hasMemberReport())

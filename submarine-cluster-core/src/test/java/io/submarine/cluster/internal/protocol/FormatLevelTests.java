@@ -16,19 +16,19 @@ class FormatLevelTests {
 	}
 
 	@Test
-	void fieldIsRefusedBelowTheLevelOfItsRelease() {
+	void commandFieldIsRejectedUntilAllServersSupportItsRelease() {
 		assertThat(FormatLevel.refusal(comparing(1), 1)).isNull();
 		assertThat(FormatLevel.refusal(comparing(1), 0)).isEqualTo(
 				"the feature 'transaction' cannot be used until all servers have been upgraded to release 0.1 or later");
 	}
 
 	@Test
-	void unknownEnumValueIsRefused() {
+	void commandWithAnUnknownEnumValueIsRejected() {
 		assertThat(FormatLevel.refusal(comparing(99), FormatLevel.NEWEST)).startsWith("'relation' uses a feature");
 	}
 
 	@Test
-	void eachReleaseThatExtendsACommandHasALevel() {
+	void newestFormatLevelCoversEveryCommandFieldAndEnumValue() {
 		assertHasLevels(Command.getDescriptor());
 	}
 

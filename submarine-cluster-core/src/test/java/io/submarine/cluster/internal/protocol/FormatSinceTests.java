@@ -22,11 +22,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Newer releases read the logs and snapshots of older ones, and talk to older clients. So
- * each message, field and enum value names its release, and {@code formats/all.txt} has a
- * list of them. The numbers and types in that list must not change, and a removed field
- * stays there as reserved. After an addition, {@code -Dformats.rewrite=true} writes the
- * list again.
+ * Guards the compatibility of the protobuf schema, because newer releases must read older
+ * logs and snapshots and communicate with older clients. Each message, field and enum
+ * value declares the release that introduced it, and is listed in {@code
+ * formats/all.txt}. The numbers and types in that file must not change, and a removed
+ * field stays there as reserved. After you extend the schema, run with {@code
+ * -Dformats.rewrite=true} to regenerate the file.
  */
 class FormatSinceTests {
 
@@ -34,14 +35,14 @@ class FormatSinceTests {
 		.of("src/test/resources/io/submarine/cluster/internal/protocol/formats/all.txt");
 
 	@Test
-	void everyMessageFieldAndEnumValueNamesItsRelease() {
+	void everyMessageFieldAndEnumValueDeclaresTheReleaseThatIntroducedIt() {
 		assertThat(list()).filteredOn((line) -> !line.contains(" returns ") && !line.endsWith(" reserved"))
 			.hasSizeGreaterThan(200)
 			.allSatisfy((line) -> assertThat(line).matches(".* since \\d+\\.\\d+"));
 	}
 
 	@Test
-	void formatsAreThoseOfTheList() throws IOException {
+	void protobufSchemaMatchesTheCheckedInBaseline() throws IOException {
 		List<String> list = list();
 		if (Boolean.getBoolean("formats.rewrite")) {
 			Files.createDirectories(LIST.getParent());

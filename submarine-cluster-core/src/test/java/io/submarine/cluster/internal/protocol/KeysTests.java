@@ -34,12 +34,12 @@ class KeysTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "\uD83D", "a\uD83Db", "\uDE00", "\uDE00\uD83D", "a\uD83D" })
-	void rejectsHalfASurrogatePair(String key) {
+	void rejectsUnpairedSurrogates(String key) {
 		assertThat(Keys.problem(key)).contains("unpaired surrogate at");
 	}
 
 	@Test
-	void countsBytesOfUtf8() {
+	void keyLengthIsLimitedTo512Utf8Bytes() {
 		assertThat(Keys.problem("a".repeat(512))).isNull();
 		assertThat(Keys.problem("a".repeat(513))).contains("not be longer than 512 bytes", "this key is 513 bytes");
 		assertThat(Keys.problem("\u00e4".repeat(256))).isNull();
@@ -51,7 +51,7 @@ class KeysTests {
 	}
 
 	@Test
-	void reservesTheFirstSegmentOnly() {
+	void keyIsReservedOnlyIfItsFirstSegmentIsExactlyTheReservedName() {
 		assertThat(Keys.isReserved("_cluster")).isTrue();
 		assertThat(Keys.isReserved("_cluster/servers/h:1")).isTrue();
 		assertThat(Keys.isReserved("_cluster2")).isFalse();
@@ -60,7 +60,7 @@ class KeysTests {
 	}
 
 	@Test
-	void knowsMembersByTheirKeys() {
+	void memberKeysAreRecognizedByTheirPrefix() {
 		assertThat(MemberKeys.isMember("_cluster/servers/h:1")).isTrue();
 		assertThat(MemberKeys.isMember("_cluster/interpreters/py")).isTrue();
 		assertThat(MemberKeys.isMember("_cluster/servers")).isFalse();

@@ -26,7 +26,7 @@ class HandshakeQueueTests {
 	@ParameterizedTest
 	@CsvSource({ "10.0.0.1, 10.0.0.66", "10.0.0.1, 10.0.1.%s", "2001:db8::1, 2001:db8::66",
 			"2001:db8:0:1::1, 2001:db8:0:2::%s", "2001:db8:1::1, 2001:db8:2:%s::1", "10.0.0.1, 2001:db8::%s" })
-	void floodDelaysAnotherSourceByOnlyOneComputation(String member, String flood) {
+	void handshakeFloodDelaysAPeerAtAnotherAddressByOnlyOneTask(String member, String flood) {
 		for (int i = 0; i < 100; i++) {
 			submit(this.queue.executorFor(from(flood.formatted(i))), "flood " + i);
 		}
@@ -47,7 +47,7 @@ class HandshakeQueueTests {
 	}
 
 	@Test
-	void computationsOfClosedConnectionsAreDiscarded() {
+	void queuedHandshakeTasksOfClosedConnectionsAreDiscarded() {
 		Channel closed = from("10.0.0.1");
 		submit(this.queue.executorFor(closed), "closed");
 		submit(this.queue.executorFor(from("10.0.0.2")), "open");

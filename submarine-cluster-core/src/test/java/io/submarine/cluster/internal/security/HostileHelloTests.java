@@ -40,7 +40,7 @@ class HostileHelloTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { SECP384R1, SECP521R1, X448, FFDHE2048, FFDHE8192 })
-	void expensiveGroupIsRejectedWithASharedSecret(int group) throws Exception {
+	void expensiveTlsKeyExchangeGroupIsRejectedInSharedSecretMode(int group) throws Exception {
 		SSLEngine server = new EphemeralTls().engine(false);
 		assertThatExceptionOfType(SSLException.class).isThrownBy(() -> respond(server, group))
 			.withMessageContaining("No common named group");
@@ -48,7 +48,7 @@ class HostileHelloTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { X448, FFDHE2048, FFDHE8192 })
-	void expensiveGroupIsRejectedWithCertificates(int group) throws Exception {
+	void expensiveTlsKeyExchangeGroupIsRejectedInCertificateMode(int group) throws Exception {
 		SSLEngine server = withCertificates();
 		assertThatExceptionOfType(SSLException.class).isThrownBy(() -> respond(server, group))
 			.withMessageContaining("No common named group");
@@ -56,13 +56,13 @@ class HostileHelloTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { X25519, SECP256R1, SECP384R1, SECP521R1 })
-	void curvesThatCertificatesUseRemainAvailable(int group) throws Exception {
+	void commonEllipticCurvesAreAcceptedInCertificateMode(int group) throws Exception {
 		SSLEngine server = withCertificates();
 		assertThatNoException().isThrownBy(() -> respond(server, group));
 	}
 
 	@Test
-	void failureAfterTheConnectionWasClosedDoesNotReachTheEndOfThePipeline() throws Exception {
+	void handshakeFailureOnAClosedConnectionCausesNoUnhandledNettyException() throws Exception {
 		List<Runnable> computations = new ArrayList<>();
 		EmbeddedChannel channel = new EmbeddedChannel(
 				new TlsHandler(new EphemeralTls().engine(false), computations::add));

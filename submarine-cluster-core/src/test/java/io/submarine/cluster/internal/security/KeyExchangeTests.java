@@ -11,14 +11,17 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The key of a connection, and what a stranger can learn from it. */
+/**
+ * Tests how the key of a connection is derived, and that an attacker cannot use the
+ * exchange to guess the secret offline.
+ */
 class KeyExchangeTests {
 
 	private static final String SECRET = "the secret of the cluster";
 
-	/** The vectors of RFC 9380, appendix J.4.2. */
+	/** Uses the test vectors from RFC 9380, appendix J.4.2. */
 	@Test
-	void generatorIsMappedAsTheStandardSays() {
+	void mapToCurveMatchesTheRfc9380TestVectors() {
 		assertThat(KeyExchange.mapToCurve(hex("608d892b641f0328523802a6603427c26e55e6f27e71a91a478148d45b5093cd")))
 			.isEqualTo(hex("51125222da5e763d97f3c10fcc92ea6860b9ccbbd2eb1285728f566721c1e65b"));
 		assertThat(KeyExchange.mapToCurve(hex("46f5b22494bfeaa7f232cc8d054be68561af50230234d7d1d63d1d9abeca8da5")))
@@ -26,7 +29,7 @@ class KeyExchangeTests {
 	}
 
 	@Test
-	void equalSecretsGiveANewCommonKeyEachTime() throws GeneralSecurityException {
+	void peersWithTheSameSecretAgreeOnAFreshKeyInEachExchange() throws GeneralSecurityException {
 		KeyExchange client = exchange(SECRET);
 		KeyExchange server = exchange(SECRET);
 		assertThat(client.key(server.share())).isEqualTo(server.key(client.share()))
@@ -34,7 +37,7 @@ class KeyExchangeTests {
 	}
 
 	@Test
-	void strangerWhoGuessesTheSecretAfterwardsCannotConfirmIt() throws Exception {
+	void attackerCannotVerifyAGuessedSecretOfflineAfterTheExchange() throws Exception {
 		KeyExchange member = exchange(SECRET);
 		KeyExchange stranger = exchange("a wrong guess");
 		byte[] key = member.key(stranger.share());
@@ -45,7 +48,7 @@ class KeyExchangeTests {
 	}
 
 	@Test
-	void shareThatMakesTheKeyPredictableIsRefused() throws GeneralSecurityException {
+	void keyShareThatWouldMakeTheKeyPredictableIsRejected() throws GeneralSecurityException {
 		KeyExchange member = exchange(SECRET);
 		byte[] one = new byte[KeyExchange.SHARE_BYTES];
 		one[0] = 1;
@@ -55,7 +58,7 @@ class KeyExchangeTests {
 	}
 
 	@Test
-	void generatorIsDerivedOnlyOnceForEachSecret() throws GeneralSecurityException {
+	void curveGeneratorIsCachedForEachSecretAcrossSecretRotation() throws GeneralSecurityException {
 		List<String> configured = new ArrayList<>(List.of(SECRET));
 		PreparedSecrets secrets = new PreparedSecrets(() -> configured);
 		KeyExchange.Secret first = secrets.get().get(0);

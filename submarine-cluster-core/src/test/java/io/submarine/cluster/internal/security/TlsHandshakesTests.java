@@ -19,13 +19,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TlsHandshakesTests {
 
 	@Test
-	void handshakeThatTheOtherEndCancelsIsNoRefusalOnJdk25() {
+	void userCanceledAlertOnJdk25IsTreatedAsAClosedConnectionNotARejection() {
 		assertThat(TlsHandshakes.isClosed(plaintextAlert("user_canceled"))).isTrue();
 		assertThat(TlsHandshakes.isClosed(plaintextAlert("bad_certificate"))).isFalse();
 	}
 
 	@Test
-	void handshakeThatCannotBeWrittenIsNoRefusal() throws GeneralSecurityException {
+	void handshakeWriteFailureIsTreatedAsAClosedConnectionNotARejection() throws GeneralSecurityException {
 		SslHandler tls = new SslHandler(new EphemeralTls().engine(true));
 		EmbeddedChannel channel = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
 

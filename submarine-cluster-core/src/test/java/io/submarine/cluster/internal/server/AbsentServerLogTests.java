@@ -14,7 +14,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the other servers log of one that is away. */
+/**
+ * Tests what the remaining servers log when a server shuts down or becomes unreachable.
+ */
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class AbsentServerLogTests {
@@ -23,7 +25,7 @@ class AbsentServerLogTests {
 	private Path root;
 
 	@Test
-	void leaderThatStopsInOrderIsNoReasonToWarn(CapturedOutput output) {
+	void gracefulLeaderShutdownIsLoggedAtInfoLevel(CapturedOutput output) {
 		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
 			cluster.put("key", "value");
 			JRaftClusterServer leader = cluster.leader();
@@ -34,7 +36,7 @@ class AbsentServerLogTests {
 	}
 
 	@Test
-	void followerThatIsCutOffIsAWarning(CapturedOutput output) {
+	void partitionedFollowerIsLoggedAsAWarning(CapturedOutput output) {
 		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
 			JRaftClusterServer follower = cluster.followers().get(0);
 			cluster.links().isolate(follower.address());

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Servers that avoid leadership. */
+/**
+ * Tests leadership transfers, and servers that have been told to avoid being the Raft
+ * leader.
+ */
 @Tag("server")
 class AvoidedLeadershipTests {
 
@@ -68,7 +71,7 @@ class AvoidedLeadershipTests {
 	}
 
 	@Test
-	void serverThatAvoidsLeadershipLeadsIfNoOtherCan() {
+	void clusterStillAcceptsWritesWhenAllServersAvoidLeadership() {
 		start(3);
 		this.cluster.servers().forEach((server) -> server.avoidLeadership(true));
 		for (int i = 0; i < 20; i++) {
@@ -104,7 +107,7 @@ class AvoidedLeadershipTests {
 	}
 
 	@Test
-	void leadershipIsNotTransferredToAnUnknownOrSilentServer() {
+	void leadershipTransferToAnUnknownOrUnreachableServerFails() {
 		startSteady();
 		JRaftClusterServer leader = this.cluster.leader();
 		JRaftClusterServer follower = this.cluster.followers().get(0);

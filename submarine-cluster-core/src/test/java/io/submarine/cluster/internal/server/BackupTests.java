@@ -36,7 +36,7 @@ class BackupTests {
 	Path root;
 
 	@Test
-	void backupUnderLoadHasOneRevisionAndAllAcknowledgedChanges() throws Exception {
+	void backupUnderLoadIsAConsistentSnapshotWithAllAcknowledgedWrites() throws Exception {
 		ExecutorService writer = Executors.newSingleThreadExecutor();
 		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
 			AtomicLong acknowledged = new AtomicLong(writeAllKeys(cluster));
@@ -78,7 +78,10 @@ class BackupTests {
 		}
 	}
 
-	/** One transaction, larger than a block of the backup. Returns its last revision. */
+	/**
+	 * Writes all keys in one transaction that is larger than a backup block, and returns
+	 * the transaction's last revision.
+	 */
 	private static long writeAllKeys(TestCluster cluster) {
 		Transaction.Builder all = Transaction.newBuilder();
 		for (int key = 1; key <= KEYS; key++) {
@@ -88,7 +91,7 @@ class BackupTests {
 	}
 
 	@Test
-	void withoutAQuorumOnlyALocalBackupOfAllAppliedChangesIsMade() throws IOException {
+	void withoutAQuorumOnlyALocalBackupOfACaughtUpServerSucceeds() throws IOException {
 		try (TestCluster cluster = new TestCluster(this.root, 3,
 				(settings) -> settings.electionTimeout(Duration.ofMillis(300)).localReadsWithoutQuorum(false))
 			.start()) {
@@ -109,7 +112,7 @@ class BackupTests {
 	}
 
 	@Test
-	void serverWithoutDataMakesNoBackup() {
+	void backupFailsWhenTheServerIsNotRunningOrHasNotCaughtUp() {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
 			assertNoLocalBackup(cluster.first(), "not running");
 			cluster.first().start();

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The voters follow the server list with which most of them were started. */
+/**
+ * Tests that the set of voters changes to match the server list that a majority of the
+ * voters were started with.
+ */
 @Tag("server")
 class ChangedListTests {
 
@@ -31,7 +34,7 @@ class ChangedListTests {
 	private final TestCluster cluster = new TestCluster();
 
 	@Test
-	void oneServerGrowsToThreeAndShrinksToAnotherOne() {
+	void clusterKeepsItsDataWhileGrowingToThreeServersAndShrinkingToADifferentOne() {
 		this.cluster.bootstrap("a");
 		this.cluster.put("of-one");
 		this.cluster.start("bc", "abc");
@@ -57,7 +60,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void listOfAMinorityChangesNothingAndEachServerSaysWhatIsMissing() {
+	void serverIsAddedOnlyWhenAMajorityListsItAndAllServersReportThePendingRestarts() {
 		this.cluster.bootstrap("abc");
 		this.cluster.start("d", "abd");
 		this.cluster.roll("a", "abd");
@@ -76,7 +79,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void deadMachineIsReplacedAndVotesWithItsFilesWhenItIsListedAgain() {
+	void replacedServerVotesAgainWithItsOldIdWhenItIsAddedBackToTheServerList() {
 		this.cluster.bootstrap("abc");
 		int id = IdentityFile.read(this.cluster.directory('c')).id();
 		this.cluster.stop("c");
@@ -86,7 +89,8 @@ class ChangedListTests {
 		this.cluster.start("c", "abc");
 		this.cluster.awaitClients("c");
 		this.cluster.stop("abd");
-		// Its log still says that it votes, and no leader is there to correct that.
+		// The log of server c still lists c as a voter, and no leader is running to
+		// correct that.
 		this.cluster.start("c", "d");
 		this.cluster.awaitClients("c");
 		this.cluster.start("abc", "abc");
@@ -96,7 +100,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void clusterMovesInTwoStepsAndNotInOne() {
+	void replacingAllServersRequiresAnIntermediateListWithOldAndNewServers() {
 		this.cluster.bootstrap("abc");
 		this.cluster.put("k");
 		assertThatThrownBy(() -> this.cluster.start("c", "def")).isInstanceOfSatisfying(ServerStartException.class,
@@ -110,9 +114,12 @@ class ChangedListTests {
 		assertThat(this.cluster.has('d', "k")).isTrue();
 	}
 
-	/** It does not know the candidates, and they need its vote. */
+	/**
+	 * The candidates are not in the voter's outdated configuration, but they need its
+	 * vote for a majority.
+	 */
 	@Test
-	void voterThatSleptThroughAChangeElectsANewServer() {
+	void voterThatMissedAMembershipChangeVotesForANewlyAddedServer() {
 		this.cluster.bootstrap("abc");
 		this.cluster.stop("c");
 		this.cluster.start("abde", "abcde");
@@ -126,7 +133,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void diskThatIsMountedLateGetsItsVoteBack() throws IOException {
+	void serverVotesWithItsOriginalDataDirectoryAgainAfterRunningWithAnEmptyOne() throws IOException {
 		this.cluster.bootstrap("abc");
 		this.cluster.stop("c");
 		Path late = Files.move(this.cluster.directory('c'), this.cluster.file("late"));
@@ -141,7 +148,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void serversThatRanAloneDoNotBeginBesideEachOther() {
+	void formerSingleServersStayUnavailableWhenListedTogetherWithDataOfDifferentClusters() {
 		List.of("a", "b", "c").forEach(this.cluster::bootstrap);
 		TestClient.of(this.cluster.server('a')).apply(TestClient.put("k", "v"));
 		for (char server : List.of('a', 'b', 'c')) {
@@ -155,7 +162,7 @@ class ChangedListTests {
 	}
 
 	@Test
-	void serverThatRanAloneWaitsForASlowServerButNotForAStoppedOne() throws IOException {
+	void formerSingleServerWaitsAtStartupForAnUnresponsivePeerButNotForAStoppedPeer() throws IOException {
 		this.cluster.bootstrap("a");
 		try (ServerSocket silent = new ServerSocket()) {
 			silent.bind(new InetSocketAddress(this.cluster.address('b').host(), this.cluster.address('b').port()));
@@ -185,12 +192,12 @@ class ChangedListTests {
 	}
 
 	@Test
-	void serverThatIsAskedDuringItsStartStartsItsNodeOnce() {
+	void serverStartsItsRaftNodeOnlyOnceWhenAPeerQueriesItDuringStartup() {
 		this.cluster.bootstrap("ab");
 		AtomicInteger starts = new AtomicInteger();
 		this.cluster.customizer = (settings) -> settings.customizeNodeOptions((options) -> {
 			starts.incrementAndGet();
-			// The other server asks several times meanwhile.
+			// During this delay, the other server queries this server several times.
 			TestCluster.eventually()
 				.during(Duration.ofSeconds(2))
 				.atMost(Duration.ofSeconds(10))

@@ -69,7 +69,7 @@ class ClientsOfChangedClusterTests {
 	}
 
 	@Test
-	void clientWithTheOldListAndProcessOfTheRemovedServerFollowAMove() {
+	void remoteAndInProcessClientsSwitchToTheNewServerWhenTheirServerIsRemoved() {
 		this.cluster.bootstrap("a");
 		ClusterMetadataTemplate outside = client("a", null);
 		long lease = outside.leases().grant(Duration.ofHours(1));
@@ -84,7 +84,7 @@ class ClientsOfChangedClusterTests {
 	}
 
 	@Test
-	void clientsFollowARecoveryAndDoNotReturnToTheOldServers() {
+	void clientsSwitchToTheRecoveredClusterAndDoNotReturnToTheOldServers() {
 		this.cluster.bootstrap("abc");
 		JRaftClusterServer survivor = this.cluster.server('a');
 		ClusterMetadataTemplate outside = client("abc", null);
@@ -108,7 +108,7 @@ class ClientsOfChangedClusterTests {
 	}
 
 	@Test
-	void clientWritesAgainAfterAnOlderCopyOfTheDirectoryWasPutBack(@TempDir Path copy) throws IOException {
+	void clientCanWriteAfterTheServerRestartsFromAnOlderCopyOfItsDataDirectory(@TempDir Path copy) throws IOException {
 		this.cluster.bootstrap("a");
 		this.cluster.put("early");
 		this.cluster.stop("a");

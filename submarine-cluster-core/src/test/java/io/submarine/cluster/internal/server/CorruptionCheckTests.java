@@ -35,7 +35,7 @@ class CorruptionCheckTests {
 	private final Server c = new Server("c");
 
 	@Test
-	void firstEntryOfEachPeriodGetsAChecksumOffTheWritePath() {
+	void checksumIsComputedInTheBackgroundAtTheFirstLogEntryOfANewPeriod() {
 		this.a.apply(1, "v");
 		this.a.apply(PERIOD - 1, "v");
 		this.a.apply(PERIOD, "v");
@@ -64,7 +64,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void idleStateGetsOneChecksumAtOnceAfterAStartAndLaterAfterAPeriod() {
+	void idleServerComputesAChecksumAtStartupAndThenOnePeriodAfterTheIndexChanges() {
 		this.a.apply(1, "v");
 		this.a.check.tick(2, 1000);
 		this.a.check.tick(2, 1000);
@@ -79,7 +79,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void stateThatIsNewerThanTheIndexIsNotTakenForIt() {
+	void noChecksumIsComputedForALogIndexThatTheStateHasAlreadyPassed() {
 		this.a.apply(1, "v");
 		this.a.check.tick(1, 1000);
 		this.a.apply(2, "v");
@@ -88,14 +88,14 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void singleServerComputesNothing() {
+	void singleServerComputesNoChecksums() {
 		this.voters.subList(1, 3).clear();
 		this.a.reach("v");
 		assertThat(this.a.indexes()).isEmpty();
 	}
 
 	@Test
-	void equalServersAgreeOnce() {
+	void matchingChecksumsAreReportedOnlyOnce() {
 		List.of(this.a, this.b).forEach((server) -> server.reach("v"));
 		assertThat(this.a.compare()).isNull();
 		assertThat(this.a.check.isPending()).isTrue();
@@ -123,7 +123,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void withoutAMajorityNobodyStopsButTheDifferenceIsReportedOnce() {
+	void mismatchIsReportedOnceWithoutStoppingTheServerWhenNoMajorityAgrees() {
 		this.a.reach("one");
 		this.b.reach("two");
 		this.c.reach("three");
@@ -133,14 +133,14 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void twoOfFiveAreNoMajority() {
+	void serverKeepsRunningWhenOnlyTwoOfFiveVotersReportADifferentChecksum() {
 		List.of("d", "e").forEach(Server::new);
 		diverge();
 		assertThat(this.a.compare(this.b.report(), this.c.report())).isNull();
 	}
 
 	@Test
-	void serversOfAnotherDataSetDiskOrFormatDoNotCount() {
+	void checksumsReportedWithADifferentDataSetServerIdOrFormatLevelAreIgnored() {
 		diverge();
 		Stream.<UnaryOperator<ServerReport.Builder>>of((report) -> report.setDataSet(2), (report) -> report.setId(2),
 				(report) -> report.setFormatLevel(2))
@@ -149,7 +149,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void snapshotOfTheLeaderEndsADifference() {
+	void loadingTheLeadersSnapshotClearsAChecksumMismatch() {
 		diverge();
 		this.a.check.loaded(this.b.state, this.b.index);
 		assertThat(this.a.compare(this.b.report(), this.c.report())).isNull();
@@ -198,7 +198,9 @@ class CorruptionCheckTests {
 			this.check.applied(this.state, this.index);
 		}
 
-		/** Has a checksum at index 2 then. */
+		/**
+		 * Applies two log entries, so that the server computes a checksum at log index 2.
+		 */
 		void reach(String value) {
 			apply(1, value);
 			apply(PERIOD, "v");

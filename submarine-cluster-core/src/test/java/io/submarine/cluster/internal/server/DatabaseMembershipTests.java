@@ -192,7 +192,7 @@ class DatabaseMembershipTests {
 	}
 
 	@Test
-	void earlierReleaseThatLacksTheFormatLevelIsNeverReady() {
+	void olderReleaseStaysInStartingStatusIfItDoesNotSupportTheClustersFormatLevel() {
 		int earlier = FormatLevel.NEWEST;
 		this.cluster.customizer = (settings) -> settings.formatLevel(earlier + 1);
 		bootstrap("abc");
@@ -204,7 +204,7 @@ class DatabaseMembershipTests {
 	}
 
 	@Test
-	void dataDirectoryOfTheOtherModeIsRejectedAtStartup() {
+	void dataDirectoryIsRejectedAfterSwitchingBetweenServerListAndDatabaseMode() {
 		this.cluster.bootstrap("a");
 		this.cluster.stop("a");
 		assertThatExceptionOfType(ServerStartException.class).isThrownBy(() -> this.cluster.startInstances("a"))

@@ -31,7 +31,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 @Tag("server")
 class DatabaseModeTests {
 
-	/** A lease that no test can wait for, which shows that a takeover did not need to. */
+	/**
+	 * A lease that outlasts every test. A takeover that succeeds with this lease cannot
+	 * have waited for it to expire.
+	 */
 	private static final Duration LONG_LEASE = Duration.ofMinutes(10);
 
 	private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
@@ -54,7 +57,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void survivorOfTwoTakesOverAndTheOtherRejoins() {
+	void survivorTakesOverWhenOneOfTwoServersCrashesAndTheCrashedServerRejoinsLater() {
 		start("ab", LONG_LEASE);
 		this.cluster.put("before");
 		this.cluster.stop("a");
@@ -66,7 +69,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void replacementRestoresTheBackupAndReportsThePossibleLoss() {
+	void newInstanceRestoresTheDatabaseBackupAndReportsPossibleDataLossAfterADiskLoss() {
 		start("a", SHORT_LEASE);
 		this.cluster.put("before");
 		long index = this.cluster.server('a').view().appliedIndex();
@@ -164,7 +167,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void serverWithoutLeaseRejectsCallsAndExpiresNothing() {
+	void serverWithoutTheDatabaseLeaseRejectsWritesAndDoesNotExpireClientLeases() {
 		start("a", SHORT_LEASE);
 		long lease = this.cluster
 			.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(6_000)).build())
@@ -183,7 +186,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void leaseIsCheckedForEachCallEvenIfTheTimerIsLate() {
+	void writeIsRejectedAfterTheDatabaseLeaseExpiresEvenIfTheTimerThreadIsBlocked() {
 		start("a", SHORT_LEASE);
 		ServerRuntime runtime = this.cluster.runtime('a');
 		CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -220,7 +223,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void restartWithAnEmptyDatabaseReportsTheLocalDataAndKeepsItsArchive() {
+	void eachRestartWithAnEmptyDatabaseReportsDataLossAndArchivesTheLocalData() {
 		start("a", LONG_LEASE);
 		for (int restart = 0; restart < 2; restart++) {
 			this.cluster.put("before");
@@ -233,7 +236,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void dataThatAnEmptiedDatabaseHasReplacedIsReportedAndStaysArchived() {
+	void serverReportsDataLossAndKeepsAnArchiveWhenANewClusterFormsOnAnEmptiedDatabase() {
 		start("a", LONG_LEASE);
 		this.cluster.disconnected = "a";
 		this.cluster.awaitWaiting('a', "Connection refused");
@@ -271,7 +274,7 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void instancesThatHaveLostTheirRegisteredAddressesReachEachOther() {
+	void instancesReachEachOtherWhenTheirCurrentAddressesDifferFromTheRegisteredOnes() {
 		launchMoved("a", this.cluster.address('e'));
 		launchMoved("b", this.cluster.address('f'));
 		this.cluster.awaitVoters("ab");

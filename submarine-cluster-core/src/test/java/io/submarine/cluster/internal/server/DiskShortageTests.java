@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Servers whose disks run out of space and get it back. */
+/**
+ * Tests how servers behave when they run out of disk space, and when space is freed
+ * again.
+ */
 @Tag("server")
 class DiskShortageTests {
 
@@ -56,7 +59,10 @@ class DiskShortageTests {
 		this.cluster.close();
 	}
 
-	/** Without the space of a snapshot that is being copied. */
+	/**
+	 * Returns the simulated free space, minus the size of any snapshot that is being
+	 * copied.
+	 */
 	private long free(Path directory) {
 		return this.free.getOrDefault(directory.getFileName().toString(), PLENTY)
 				- directory.resolve("snapshot/temp/state").toFile().length();
@@ -71,14 +77,15 @@ class DiskShortageTests {
 	}
 
 	@Test
-	void followerWithFullDiskTakesNoEntriesAndCatchesUpWhenThereIsSpace() {
+	void followerWithAFullDiskAcceptsNoLogEntriesAndCatchesUpWhenSpaceIsFreed() {
 		JRaftClusterServer full = this.cluster.followers().get(0);
 		this.cluster.put("k", "before");
 		assertThat(TestClient.of(full).read("k")).isEqualTo("before");
 		setFree(full, 0);
 		TestCluster.awaitStatus(full, ClusterStatus.READ_ONLY);
 		long last = revision(full);
-		// More entries than the leader keeps in its log.
+		// Write more log entries than the leader retains, so that the follower needs a
+		// snapshot.
 		for (int i = 0; i < 300; i++) {
 			assertThat(this.cluster.put("k", "v" + i).hasFailure()).isFalse();
 		}
@@ -92,7 +99,7 @@ class DiskShortageTests {
 	}
 
 	@Test
-	void snapshotThatNeedsMoreSpaceWaitsForIt() {
+	void snapshotTransferPausesUntilTheFollowerHasEnoughDiskSpace() {
 		JRaftClusterServer full = this.cluster.followers().get(0);
 		Path directory = this.root.resolve("server-" + full.address().port());
 		setFree(full, 0);
@@ -111,7 +118,7 @@ class DiskShortageTests {
 	}
 
 	@Test
-	void leaderShortOfSpaceTransfersLeadershipToTheServerWithSpace() {
+	void leaderLowOnDiskSpaceTransfersLeadershipToAServerWithEnoughSpace() {
 		JRaftClusterServer leader = this.cluster.leader();
 		JRaftClusterServer other = this.cluster.followers().get(0);
 		JRaftClusterServer roomy = this.cluster.followers().get(1);
@@ -131,7 +138,7 @@ class DiskShortageTests {
 	}
 
 	@Test
-	void clusterWithoutSpaceStillElectsLeadersAnswersReadsAndRenewsLeases() {
+	void clusterLowOnDiskSpaceStillElectsLeadersServesReadsAndRenewsLeases() {
 		long lease = TestClient.of(this.cluster.leader()).grant(Duration.ofMinutes(5));
 		this.cluster.put("k", "v");
 		this.cluster.servers().forEach((server) -> setFree(server, SHORT));
@@ -142,7 +149,10 @@ class DiskShortageTests {
 		assertThat(refusal(next).getMessage()).contains(next.address().toString());
 	}
 
-	/** A leader that stays: at first each tries to transfer leadership to another one. */
+	/**
+	 * Waits for a stable leader that is low on disk space. At first, each such leader
+	 * tries to transfer leadership to another server.
+	 */
 	private JRaftClusterServer shortLeader() {
 		return Awaitility.await()
 			.atMost(TIMEOUT)

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** A server has intact files with another state than its peers. */
+/**
+ * Tests a server whose files are intact but whose state differs from the state of its
+ * peers.
+ */
 @Tag("server")
 class DivergedServerTests {
 
@@ -47,7 +50,7 @@ class DivergedServerTests {
 	}
 
 	@Test
-	void serverThatDiffersStopsServingUntilItsDirectoryIsReplaced() throws IOException {
+	void divergedServerStopsServingUntilItsDataDirectoryIsReplaced() throws IOException {
 		this.cluster = new TestCluster(this.root, 3).start();
 		this.cluster.put("key", "right");
 		JRaftClusterServer wrong = this.cluster.followers().get(0);
@@ -82,7 +85,7 @@ class DivergedServerTests {
 	}
 
 	@Test
-	void serversFromASnapshotAndFromTheLogAgreeAfterAnElection() {
+	void checksumsMatchWhetherServersRestartFromASnapshotOrFromTheLog() {
 		this.cluster = new TestCluster(this.root, 3).start();
 		this.cluster.openSession();
 		this.cluster.put("key", "value");
@@ -107,7 +110,10 @@ class DivergedServerTests {
 		return outcomes;
 	}
 
-	/** As if the state had been damaged in memory before the snapshot was written. */
+	/**
+	 * Changes a value in the snapshot, as if the state had been corrupted in memory
+	 * before the snapshot was written.
+	 */
 	private static void changeSnapshot(Path data) throws IOException {
 		try (DirectoryStream<Path> folders = Files.newDirectoryStream(data.resolve("snapshot"), "snapshot_*")) {
 			Path folder = folders.iterator().next();

@@ -22,14 +22,17 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 
-/** Links between servers that lose all messages, both ways, while they are cut. */
+/**
+ * Simulates network partitions by dropping all messages between servers in both
+ * directions.
+ */
 public final class DroppableLinks {
 
 	private final Set<ServerAddress> cut = ConcurrentHashMap.newKeySet();
 
 	private final Set<ServerAddress> mute = ConcurrentHashMap.newKeySet();
 
-	/** The open streams with Raft entries, each with its two servers. */
+	/** Maps each open stream of Raft log entries to its sender and receiver. */
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
@@ -46,12 +49,15 @@ public final class DroppableLinks {
 		};
 	}
 
-	/** Cuts all links of a server. */
+	/** Partitions a server from all other servers. */
 	public void isolate(ServerAddress server) {
 		this.cut.add(server);
 	}
 
-	/** Drops the calls that a server makes, but not its answers to those of others. */
+	/**
+	 * Drops the outgoing calls of a server, but not its responses to calls from other
+	 * servers.
+	 */
 	void cutCallsOf(ServerAddress server) {
 		this.mute.add(server);
 	}
@@ -68,7 +74,8 @@ public final class DroppableLinks {
 	}
 
 	/**
-	 * The links between servers now. A pair with two links appears twice.
+	 * Returns the open Raft streams between servers. A pair of servers with two streams
+	 * appears twice.
 	 */
 	Map<ClientCall<?, ?>, String> ofRaft() {
 		return Map.copyOf(this.raft);

@@ -45,7 +45,8 @@ class FeedTests {
 		cluster.close();
 	}
 
-	// Readers of another test could displace a shared chunk.
+	// Cancels the readers, because they could otherwise evict a shared chunk that a later
+	// test relies on.
 	@AfterEach
 	void cancelReaders() {
 		this.cancellations.forEach(Runnable::run);
@@ -78,7 +79,7 @@ class FeedTests {
 	}
 
 	@Test
-	void fromNowOnBeginsAfterWhatWasAcknowledgedBefore() {
+	void readerWithoutAStartRevisionSkipsPreviouslyAcknowledgedWrites() {
 		put("now/before");
 		TestReader reader = open(cluster.followers().get(0), "now/", 0);
 		Awaitility.await().until(() -> !reader.chunks().isEmpty());
@@ -104,7 +105,7 @@ class FeedTests {
 	}
 
 	@Test
-	void readerContinuesAtAnotherServer() {
+	void readerResumesFromItsLastRevisionOnAnotherServer() {
 		long first = put("resume/0");
 		TestReader one = open(cluster.servers().get(0), "resume/", first);
 		Awaitility.await().until(() -> one.keys().contains("resume/0"));
@@ -142,7 +143,8 @@ class FeedTests {
 				.until(() -> readers.stream().allMatch((reader) -> reader.keys().contains(key)));
 			delays.add(Duration.ofNanos(System.nanoTime() - acknowledged));
 		}
-		// About a millisecond on an idle machine. The median ignores a pause of the JVM.
+		// The delay is about a millisecond on an idle machine. We use the median so that
+		// a JVM pause does not fail the test.
 		assertThat(delays.stream().sorted().toList().get(4)).isLessThan(Duration.ofMillis(500));
 	}
 
@@ -173,7 +175,7 @@ class FeedTests {
 	}
 
 	@Test
-	void readDoesNotWaitForTheThreadsOfStreams() throws InterruptedException {
+	void readCompletesWhileFeedReadersBlockTheStreamThreads() throws InterruptedException {
 		CountDownLatch busy = new CountDownLatch(2);
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		long revision = put("occupied/0");

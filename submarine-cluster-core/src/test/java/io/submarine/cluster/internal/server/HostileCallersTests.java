@@ -42,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever the port of a leader receives, the leader continues in the same term, and all
- * servers keep the same data.
+ * Tests that hostile traffic on the leader's port causes no election and does not change
+ * the data on any server.
  */
 @Tag("server")
 class HostileCallersTests {
@@ -103,7 +103,7 @@ class HostileCallersTests {
 	}
 
 	@Test
-	void randomBytes() throws IOException {
+	void leaderAndDataAreUnaffectedByRandomBytes() throws IOException {
 		List<byte[]> samples = new ArrayList<>();
 		samples.add(call("Call", requests().toByteArray()));
 		samples.add(call("Scan", ScanRequest.getDefaultInstance().toByteArray()));
@@ -112,7 +112,7 @@ class HostileCallersTests {
 	}
 
 	@Test
-	void randomMessagesInValidFrames() throws IOException {
+	void leaderAndDataAreUnaffectedByRandomMessagesInValidFrames() throws IOException {
 		Fuzz.run(List.of(requests().toByteArray()), (input) -> send(call("Call", input)));
 		Fuzz.run(List.of(FeedRequest.newBuilder().setFromRevision(1).addPrefixes("a").build().toByteArray()),
 				(input) -> send(call("Feed", input)));
@@ -121,7 +121,7 @@ class HostileCallersTests {
 	}
 
 	@Test
-	void commandsForTheTicketOfAnotherProcess() {
+	void commandsOnLockKeysAreRejectedWhenTheOwnerIsMissingOrWrong() {
 		String key = "_cluster/locks/job/!1";
 		Command.Builder ofHolder = Command.newBuilder().setReservedKeys(true).setOwner(7);
 		long lease = cluster.apply(ofHolder.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(600_000)).build())
@@ -144,9 +144,9 @@ class HostileCallersTests {
 		assertThat(leader.local().localGet(key)).isNotNull();
 	}
 
-	/** From the address that the other servers have, too. */
+	/** The flood comes from the same IP address that the other servers use. */
 	@Test
-	void endlessConnections() throws IOException {
+	void followerRejoinsAndWritesSucceedWhileTheLeaderIsFloodedWithConnections() throws IOException {
 		JRaftClusterServer follower = cluster.followers().get(0);
 		AtomicBoolean over = new AtomicBoolean();
 		CompletableFuture<Integer> flood = CompletableFuture.supplyAsync(() -> flood(over));
@@ -164,8 +164,9 @@ class HostileCallersTests {
 	}
 
 	/**
-	 * Holds more connections than the server accepts, and opens new ones. A busy server
-	 * accepts late: until it has refused one, none is closed.
+	 * Holds more connections than the server allows, and keeps opening new ones. A busy
+	 * server is slow to accept connections, so we close none until the server has
+	 * rejected one.
 	 */
 	private static int flood(AtomicBoolean over) {
 		Deque<RawConnection> open = new ArrayDeque<>();

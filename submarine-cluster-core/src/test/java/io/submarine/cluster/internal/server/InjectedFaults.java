@@ -18,9 +18,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
-/**
- * Makes calls of JRaft to the log, the vote file or the state machine of a server hang.
- */
+/** Blocks JRaft's calls to a server's log, vote file or state machine. */
 final class InjectedFaults {
 
 	private final Map<String, CompletableFuture<Void>> hanging = new ConcurrentHashMap<>();

@@ -49,7 +49,7 @@ class InstrumentationTests {
 	}
 
 	@Test
-	void outcomesOfChangesAreReported() {
+	void outcomeOfEachWriteIsReportedToTheObserver() {
 		this.instrumentation.setObserver(this.observer);
 		long begin = this.instrumentation.begin();
 		this.instrumentation.applied(begin, Reply.getDefaultInstance());

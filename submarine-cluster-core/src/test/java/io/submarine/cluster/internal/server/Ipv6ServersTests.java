@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Servers that are listed by IPv6 addresses, however those are written. */
+/** Tests server lists that contain IPv6 addresses in different notations. */
 @Tag("server")
 class Ipv6ServersTests {
 
@@ -30,17 +30,17 @@ class Ipv6ServersTests {
 	private Path root;
 
 	@Test
-	void haveOneLinkToEachPeer() {
+	void serversKeepOneRaftStreamPerPeerRegardlessOfAddressNotation() {
 		assertOneLinkEach(TransportSettings.DEFAULT);
 	}
 
 	@Test
-	void acceptTheSharedSecretOfEachPeer() {
+	void serversAuthenticateWithASharedSecretRegardlessOfAddressNotation() {
 		assertOneLinkEach(Loopback.settings(new SharedSecret(() -> List.of("a long random secret of all members"))));
 	}
 
 	@Test
-	void catchUpByASnapshot() {
+	void restartedFollowerCatchesUpFromASnapshot() {
 		try (TestCluster cluster = new TestCluster(this.root, addresses(), TestCluster.STEADY,
 				TransportSettings.DEFAULT)
 			.start()) {

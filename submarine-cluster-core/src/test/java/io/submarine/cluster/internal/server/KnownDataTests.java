@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Only an operator replaces data that a server knows of by nothing. */
+/**
+ * Tests that once a server knows that the cluster holds data, only an operator can
+ * replace the cluster with an empty one.
+ */
 @Tag("server")
 class KnownDataTests {
 
@@ -23,10 +26,10 @@ class KnownDataTests {
 	private final TestCluster cluster = new TestCluster();
 
 	@Test
-	void serverThatHasSeenDataLetsNoEmptyClusterBeBootstrappedAlsoAfterARestart() {
+	void serverThatHasSeenDataPreventsBootstrappingAnEmptyClusterEvenAfterARestart() {
 		this.cluster.bootstrap("ab");
 		this.cluster.put("k");
-		// Without a majority, nobody can give it the data.
+		// Without a majority, there is no leader that could copy the data to server b.
 		this.cluster.wipe("b");
 		this.cluster.start("b", "ab");
 		TestCluster.eventually().until(() -> KnownData.isRemembered(this.cluster.directory('b')));
@@ -41,7 +44,7 @@ class KnownDataTests {
 	}
 
 	@Test
-	void singleServerThatKnowsOfDataBeginsOnlyWithARestore() {
+	void emptySingleServerThatHasSeenDataStartsOnlyIfARestoreIsConfigured() {
 		this.cluster.bootstrap("a");
 		this.cluster.put("k");
 		this.cluster.stop("a");
@@ -56,7 +59,7 @@ class KnownDataTests {
 	}
 
 	@Test
-	void serversWhoseAddressesAllChangedContinueWithTheMostCompleteDirectory() throws IOException {
+	void mostUpToDateDataDirectoryIsRestoredAfterAllServerAddressesChange() throws IOException {
 		this.cluster.bootstrap("abc");
 		this.cluster.stop("ac");
 		this.cluster.start("c", "abc");

@@ -44,13 +44,16 @@ class LeaderLossTests {
 		this.cluster = new TestCluster(this.root, servers).start();
 	}
 
-	/** Puts under one session and number until the outcome is known, as a client does. */
+	/**
+	 * Retries a put with the same session and sequence number until the outcome is known,
+	 * as a client does.
+	 */
 	private Reply putOnce(long session, long number, String key, String value) {
 		return this.cluster.apply(TestClient.put(key, value).toBuilder().setSession(session).setNumber(number).build());
 	}
 
 	@Test
-	void acknowledgedWritesSurviveTheStopOfSeveralLeaders() {
+	void acknowledgedWritesSurviveRepeatedLeaderShutdowns() {
 		start(3);
 		long session = this.cluster.openSession();
 		for (int round = 0; round < 3; round++) {
@@ -68,7 +71,7 @@ class LeaderLossTests {
 	}
 
 	@Test
-	void writesInFlightToDistantFollowersKeepTheirOrderWhenTheLeaderIsCutOff() {
+	void writesInFlightOnSlowLinksKeepTheirOrderWhenTheLeaderIsPartitioned() {
 		this.cluster = new TestCluster(this.root, 3);
 		this.cluster.links().delay(Duration.ofMillis(50), this.distance);
 		long session = this.cluster.start().openSession();
@@ -94,7 +97,7 @@ class LeaderLossTests {
 	}
 
 	@Test
-	void writesContinueWhenTheLeaderIsCutOffAndAreAppliedOnce() {
+	void writesContinueAndAreAppliedExactlyOnceWhenTheLeaderIsPartitioned() {
 		start(3);
 		long session = this.cluster.openSession();
 		Map<String, Long> versions = new HashMap<>();
@@ -122,7 +125,7 @@ class LeaderLossTests {
 	}
 
 	@Test
-	void cutOffLeaderReportsAnUnknownOutcome() {
+	void partitionedLeaderReportsAnUnknownOutcomeForAWrite() {
 		start(3);
 		JRaftClusterServer leader = this.cluster.leader();
 		this.cluster.links().isolate(leader.address());
@@ -131,19 +134,20 @@ class LeaderLossTests {
 	}
 
 	@Test
-	void leaderThatWasJustCutOffAnswersNoLinearizableRead() {
+	void partitionedLeaderRejectsLinearizableReadsEvenBeforeANewLeaderIsElected() {
 		start(3);
 		JRaftClusterServer leader = this.cluster.leader();
 		TestClient.of(leader).apply(TestClient.put("key", "v"));
 		this.cluster.links().isolate(leader.address());
-		// No other server leads yet. A leader that trusted its clock would answer.
+		// No new leader has been elected yet. A leader that relied on a clock-based lease
+		// would serve this read.
 		CallReply reply = TestClient.of(leader)
 			.call(TestClient.get("key", Query.Consistency.LINEARIZABLE).setTimeoutMillis(200));
 		assertThat(reply.hasRefusal()).isTrue();
 	}
 
 	@Test
-	void cutOffLeaderAnswersNoLinearizableRead() {
+	void partitionedLeaderRejectsLinearizableReadsAfterANewLeaderIsElected() {
 		start(3);
 		JRaftClusterServer old = this.cluster.leader();
 		this.cluster.links().isolate(old.address());
@@ -188,7 +192,7 @@ class LeaderLossTests {
 	}
 
 	@Test
-	void cleanStopOfTheLeaderNeedsNoElectionTimeout() {
+	void gracefulLeaderShutdownYieldsANewLeaderBeforeTheElectionTimeout() {
 		this.cluster = new TestCluster(this.root, 3, (settings) -> settings.electionTimeout(Duration.ofSeconds(4)))
 			.start();
 		long begin = System.nanoTime();

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A lock has one holder, even if another leader is elected very soon. */
+/**
+ * Tests that a lock never has two holders, even if a new Raft leader is elected very soon
+ * after a partition.
+ */
 @Tag("server")
 class LeaseHolderCutOffTests {
 
@@ -27,7 +30,7 @@ class LeaseHolderCutOffTests {
 	private Path root;
 
 	@Test
-	void holdersDoNotOverlapWhenPacketsAreRejected() {
+	void lockIsNotFreedBeforeTheHoldersLeaseExpiresWhenTheLeadersConnectionsAreRejected() {
 		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
 			JRaftClusterServer old = cluster.leader();
 			List<JRaftClusterServer> others = cluster.followers();
@@ -51,7 +54,10 @@ class LeaseHolderCutOffTests {
 		}
 	}
 
-	/** Like a holder, which counts the time from its request. */
+	/**
+	 * Renews the lease and measures its TTL from the moment the request was sent, as a
+	 * real lock holder does.
+	 */
 	private static void renew(JRaftClusterServer server, long lease, AtomicLong heldUntil) {
 		long sentAt = System.nanoTime();
 		var unused = TestClient.of(server)

@@ -41,7 +41,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void entriesAreDeletedWithALeaseThatIsNotRenewed() {
+	void entriesAreDeletedWhenTheirLeaseExpires() {
 		TestClient leader = TestClient.of(cluster.leader());
 		TestReader reader = TestReader.open(cluster.followers().get(0), "lease/a", 1);
 		long lease = leader.grant(Duration.ofSeconds(1));
@@ -55,7 +55,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void renewedLeaseOutlivesItsTimeWithoutALogEntry() {
+	void renewalsKeepALeaseAliveBeyondItsTtlWithoutWritingLogEntries() {
 		TestClient leader = TestClient.of(cluster.leader());
 		long lease = leader.grant(Duration.ofSeconds(2));
 		leader.apply(putWithLease("lease/b", lease));
@@ -70,7 +70,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void changeOfLeaderGivesEveryLeaseAFullTerm() {
+	void leaseCanBeRenewedForItsFullTtlAndStillExpiresAfterALeaderChange() {
 		JRaftClusterServer before = cluster.leader();
 		long lease = TestClient.of(before).grant(Duration.ofSeconds(3));
 		TestClient.of(before).apply(putWithLease("lease/c", lease));
@@ -101,7 +101,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void sessionEndsLikeALease() {
+	void sessionExpiresWhenItIsNotRenewedWithinItsTtl() {
 		TestClient leader = TestClient.of(cluster.leader());
 		long session = leader.openSession(Duration.ofSeconds(1));
 		assertThat(leader.keepAlive(session).getKeepAlive().getTtlMillisList()).containsExactly(1000L);

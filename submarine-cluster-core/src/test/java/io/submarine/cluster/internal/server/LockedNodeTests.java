@@ -22,7 +22,10 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** JRaft locks its node while it fsyncs a vote or connects to a dead peer. */
+/**
+ * Tests that JRaft's locks do not block callers. JRaft holds the node lock while it
+ * fsyncs a vote or connects to a dead peer.
+ */
 @Tag("server")
 class LockedNodeTests {
 
@@ -30,7 +33,7 @@ class LockedNodeTests {
 	private Path root;
 
 	@Test
-	void callersOfTheServerDoNotWaitForTheLock() {
+	void serverCallsDoNotBlockTheCallingThreadWhileTheRaftNodeIsLocked() {
 		try (TestCluster cluster = new TestCluster(this.root, 1).start()) {
 			JRaftClusterServer server = cluster.leader();
 			TestClient client = TestClient.of(server);
@@ -57,7 +60,7 @@ class LockedNodeTests {
 	}
 
 	@Test
-	void callerOfAReadDoesNotWaitForTheReplicatorOfAFollowerThatIsBehind() {
+	void readDoesNotBlockTheCallingThreadWhileALaggingFollowersReplicatorIsLocked() {
 		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
 			JRaftClusterServer leader = cluster.leader();
 			JRaftClusterServer behind = cluster.followers().get(0);

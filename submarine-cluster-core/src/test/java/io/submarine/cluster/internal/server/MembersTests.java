@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members of a real cluster. */
+/** Tests how real servers track the heartbeats of members. */
 @Tag("server")
 class MembersTests {
 
@@ -58,7 +58,7 @@ class MembersTests {
 	}
 
 	@Test
-	void silentMemberIsReportedAsSuspectAndThenAsLostByEveryServer() {
+	void memberThatStopsSendingHeartbeatsIsReportedAsSuspectAndThenAsLost() {
 		String key = "_cluster/interpreters/silent";
 		TestClient leader = TestClient.of(cluster.leader());
 		MemberChanges changes = MemberChanges.of(cluster.followers().get(0));
@@ -73,7 +73,7 @@ class MembersTests {
 	}
 
 	@Test
-	void memberRecoversWithItsNextHeartbeat() {
+	void suspectMemberRecoversWithItsNextHeartbeat() {
 		String key = "_cluster/servers/10.0.0.1:6060";
 		TestClient leader = TestClient.of(cluster.leader());
 		MemberChanges changes = MemberChanges.of(cluster.followers().get(0));
@@ -88,7 +88,7 @@ class MembersTests {
 	}
 
 	@Test
-	void heartbeatHasTheTimeOfTheLeader() {
+	void heartbeatIsTimestampedWithTheLeadersClock() {
 		String key = "_cluster/servers/10.0.0.2:6060";
 		TestClient leader = TestClient.of(cluster.leader());
 		long before = System.currentTimeMillis();
@@ -125,7 +125,7 @@ class MembersTests {
 
 		@Override
 		public void onFailure(LinkException reason) {
-			// The cluster is closed.
+			// The change feed is expected to fail when the cluster shuts down.
 		}
 
 		List<String> of(String key) {

@@ -77,7 +77,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void keepsItsDataWhereFoldersCannotBeOpenedAsFiles() {
+	void dataSurvivesARestartOnAFileSystemThatCannotOpenDirectoriesAsFiles() {
 		this.root = FoldersThatAreNoFiles.at(this.root);
 		JRaftClusterServer server = started(server("windows"));
 		TestClient.of(server).apply(TestClient.put("key", "value"));
@@ -86,7 +86,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void keepsItsDataOverRestartsWithOtherPorts() {
+	void dataSurvivesRestartsOnRandomPorts() {
 		JRaftClusterServer server = server("one");
 		for (int i = 0; i < 3; i++) {
 			started(server);
@@ -99,7 +99,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void knowsItsTermWhileItStartsAndAfterItHasStopped() {
+	void serverReportsItsLastTermDuringStartupAndAfterShutdown() {
 		JRaftClusterServer server = started(server("one"));
 		long term = server.view().term();
 		server.stop();
@@ -150,7 +150,10 @@ class OneServerTests {
 			.collect(Collectors.toSet());
 	}
 
-	/** Only on systems with {@code /proc}. Elsewhere a second start would fail. */
+	/**
+	 * Lists the open files on systems with {@code /proc}. On other systems, we rely on a
+	 * leaked file making the next startup fail.
+	 */
 	private static List<String> openFiles() throws IOException {
 		Path open = Path.of("/proc/self/fd");
 		List<String> targets = new ArrayList<>();
@@ -161,7 +164,7 @@ class OneServerTests {
 						targets.add(Files.readSymbolicLink(link).toString());
 					}
 					catch (IOException ex) {
-						// It was closed in between.
+						// The file was closed after it was listed.
 					}
 				});
 			}
@@ -170,7 +173,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void listenersAreNotifiedOfEachChangeInOrder() {
+	void listenerReceivesStatusChangesInOrderEvenIfAnotherListenerThrows() {
 		JRaftClusterServer server = server("one");
 		List<ClusterStatus> statuses = new CopyOnWriteArrayList<>();
 		server.addListener((before, now) -> statuses.add(now.status()));
@@ -186,7 +189,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void localHandleOfAStoppedServerRefusesCallsUntilTheNextStart() {
+	void inProcessCallsAreRejectedWhileTheServerIsStopped() {
 		JRaftClusterServer server = server("one");
 		TestClient client = TestClient.of(server);
 		assertThat(client.call(TestClient.get("a", Query.Consistency.LOCAL)).getRefusal().getCode())
@@ -202,7 +205,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void nodeHandleForwardsOnlyCallsThatDoNotBypassTheServer() {
+	void exposedRaftNodeAllowsQueriesButRejectsApplyAndShutdown() {
 		JRaftClusterServer server = server("one");
 		Node node = server.node();
 		assertThatIllegalStateException().isThrownBy(node::getGroupId).withMessageContaining("not running");
@@ -217,7 +220,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void nodeHandleAnswersReadIndexWithAnyContext() {
+	void readIndexOnTheExposedRaftNodeSucceedsWithAnyRequestContext() {
 		JRaftClusterServer server = started(server("one"));
 		for (String context : List.of("", "my read 7", "submarine-cluster-report \u0007")) {
 			CompletableFuture<Status> answer = new CompletableFuture<>();
@@ -271,9 +274,12 @@ class OneServerTests {
 		assertThat(reply.getRefusal().getMessage()).contains("could not be applied");
 	}
 
-	/** Otherwise its reader would wait forever, and not look for another server. */
+	/**
+	 * If the change feed did not fail, its reader would wait forever instead of switching
+	 * to another server.
+	 */
 	@Test
-	void feedThatIsOpenedWhileTheServerStopsEnds() throws InterruptedException {
+	void changeFeedOpenedDuringShutdownFailsInsteadOfHanging() throws InterruptedException {
 		JRaftClusterServer server = server("one");
 		started(server);
 		List<TestReader> readers = new ArrayList<>();

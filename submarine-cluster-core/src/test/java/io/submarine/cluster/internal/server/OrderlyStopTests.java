@@ -20,7 +20,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A server that stops lets a vote end, of which JRaft would log an error. */
+/**
+ * Tests that a server completes a vote in progress before it shuts down. JRaft would
+ * otherwise log an error.
+ */
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class OrderlyStopTests {

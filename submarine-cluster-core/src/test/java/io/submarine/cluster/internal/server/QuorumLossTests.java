@@ -59,7 +59,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void serverWithoutQuorumAnswersLocalReadsWithTheirStaleness(CapturedOutput output) {
+	void serverWithoutQuorumServesOnlyLocalReadsAndReportsTheirStaleness(CapturedOutput output) {
 		loseQuorum(true, true);
 		TestCluster.awaitStatus(this.last, ClusterStatus.READ_ONLY);
 		assertThat(this.last.view().detail()).contains("no leader");
@@ -75,7 +75,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void serverMayRefuseAllReadsUntilTheQuorumIsBack(CapturedOutput output) {
+	void serverCanBeConfiguredToRejectLocalReadsUntilTheQuorumIsRestored(CapturedOutput output) {
 		loseQuorum(false, false);
 		TestCluster.awaitStatus(this.last, ClusterStatus.UNAVAILABLE);
 		awaitWarning(output, "UNAVAILABLE: there has been no leader");
@@ -89,7 +89,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void readersOfTheFeedAreSentToOtherServers() {
+	void serverWithoutQuorumFailsOpenChangeFeedsAndRejectsNewOnes() {
 		loseQuorum(true, false);
 		TestReader reader = TestReader.open(this.last, "", 1);
 		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> reader.failure() != null);
@@ -99,7 +99,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void waitingReadIsRefusedWhenLeaderAndQuorumAreLostAtOnce() {
+	void pendingReadIsRejectedWhenLeaderAndQuorumAreLostSimultaneously() {
 		this.cluster = new TestCluster(this.root, 3, (settings) -> settings.quorumLossAfter(Duration.ofSeconds(1)))
 			.start();
 		this.last = this.cluster.followers().get(0);
@@ -124,7 +124,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void serverWithoutALeaderSinceItsStartAnswersNoReads() {
+	void serverThatHasSeenNoLeaderSinceStartupServesNoReads() {
 		this.cluster = new TestCluster(this.root, 3);
 		JRaftClusterServer alone = this.cluster.servers().get(0);
 		alone.start();

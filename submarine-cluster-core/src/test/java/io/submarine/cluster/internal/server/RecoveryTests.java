@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** One server continues a cluster whose majority is lost. */
+/**
+ * Tests how a cluster is recovered from one surviving server after a majority of servers
+ * is lost.
+ */
 @Tag("server")
 class RecoveryTests {
 
@@ -32,7 +35,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void emptyServersBootstrapNothingAndJoinTheSurvivorAfterItsRecovery() {
+	void wipedServersDoNotBootstrapANewClusterAndJoinTheSurvivorAfterItsRecovery() {
 		this.cluster.bootstrap("abc");
 		this.cluster.put("in-snapshot");
 		assertThat(this.cluster.has('c', "in-snapshot")).isTrue();
@@ -56,7 +59,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void lostServersThatReturnWithTheirDisksElectNobody() {
+	void serversThatReturnWithDataFromBeforeTheRecoveryCannotJoinOrElectALeader() {
 		this.cluster.bootstrap("abc");
 		this.cluster.stop("bc");
 		awaitRefusal('a', "b", "are [<b>, <c>]");
@@ -80,7 +83,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void holderWithALongHeartbeatTimeoutTrustsItsLockNoLongerThanARecoveryWaits() {
+	void recoveryDelayLimitsHowLongADisconnectedClientConsidersItsLockHeld() {
 		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(4));
 		this.cluster.bootstrap("a");
 		ClusterLock lock = new TicketLocks(this.cluster.newClient("client"), () -> "client", Duration.ofHours(1),
@@ -92,7 +95,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void restartedServerRemembersTheLongerLockTrustOfALostServer() {
+	void restartedServerRemembersTheLongerRecoveryDelayOfALostServer() {
 		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofMinutes(1));
 		this.cluster.start("a", "ab");
 		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(1));
@@ -108,7 +111,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void majorityThatWasOnlyPartitionedReportsItsLossAfterARecovery() {
+	void partitionedMajorityReportsDataLossAfterTheClusterIsRecoveredFromTheMinority() {
 		this.cluster.bootstrap("abc");
 		this.cluster.links().isolate(this.cluster.address('c'));
 		awaitRefusal('c', "a", "are [<a>, <b>]");
@@ -121,7 +124,7 @@ class RecoveryTests {
 	}
 
 	@Test
-	void onlyTheSurvivorWithMostOfTheLogRecovers() {
+	void onlyTheSurvivorWithTheMostUpToDateLogCanRecoverTheCluster() {
 		this.cluster.bootstrap("abcde");
 		this.cluster.stop("ab");
 		this.cluster.put("k");

@@ -78,7 +78,7 @@ class ReplicaViewTests {
 	}
 
 	@Test
-	void lastChangesAreShownWithoutValues() {
+	void recentChangesAreListedInRevisionOrderWithTheirMetadata() {
 		long lease = client.grant(Duration.ofMinutes(1));
 		put("changes/a", 0);
 		put("changes/a", 0);
@@ -107,7 +107,7 @@ class ReplicaViewTests {
 	}
 
 	@Test
-	void limitsAreThoseInForce() {
+	void viewReportsTheEffectiveStoreLimits() {
 		ReplicaView.Limits limits = view().limits();
 		assertThat(limits.maxValueBytes()).isEqualTo(DefaultLimits.limits().getMaxValueBytes());
 		assertThat(limits.feedMaxItems()).isEqualTo(DefaultLimits.limits().getFeedMaxItems());

@@ -25,14 +25,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A cluster is bootstrapped with the content of a backup. */
+/** Tests bootstrapping a cluster from a backup. */
 @Tag("server")
 class RestoreTests {
 
 	@AutoClose
 	private final TestCluster cluster = new TestCluster();
 
-	/** Has the entries "kept" and "leased", the second one with a lease. */
+	/**
+	 * Writes a backup that contains the entries "kept" and "leased". The second entry is
+	 * attached to a lease.
+	 */
 	private Path backup() throws IOException {
 		CommandBatch batch = CommandBatch.newBuilder()
 			.setTimeMillis(1)
@@ -52,7 +55,7 @@ class RestoreTests {
 	}
 
 	@Test
-	void firstServerRestoresItOnceAndTheOthersGetItsData() throws IOException {
+	void firstServerRestoresTheBackupOnlyOnceAndReplicatesItToTheOtherServers() throws IOException {
 		Path backup = backup();
 		long micros = System.currentTimeMillis() * 1000;
 		this.cluster.start("ac", "abc");
@@ -74,7 +77,7 @@ class RestoreTests {
 	}
 
 	@Test
-	void serverWithDataDoesNotNeedTheFileAnyMore() throws IOException {
+	void restoredServerRestartsAfterTheBackupFileIsDeleted() throws IOException {
 		Path backup = backup();
 		this.cluster.start("a", "a", backup);
 		this.cluster.put("later");
@@ -86,7 +89,7 @@ class RestoreTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "abc" })
-	void damagedBackupIsRefusedByNameAndNothingIsBootstrapped(String list) throws IOException {
+	void corruptBackupFailsStartupWithItsPathInTheMessageAndBootstrapsNoCluster(String list) throws IOException {
 		Path backup = backup();
 		byte[] whole = Files.readAllBytes(backup);
 		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
@@ -97,7 +100,7 @@ class RestoreTests {
 	}
 
 	@Test
-	void firstServerWithoutItsBackupFailsInsteadOfBeginningEmpty() {
+	void firstServerReportsAMissingBackupInsteadOfBootstrappingAnEmptyCluster() {
 		Path missing = this.cluster.file("missing");
 		this.cluster.start("ab", "ab", missing);
 		TestCluster.eventually()

@@ -25,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * {@code ServerReportsTests} shows that a server without a report keeps the format as it
- * is.
+ * Tests clusters with mixed releases. {@code ServerReportsTests} verifies that the format
+ * level is not raised while a server's report is missing.
  */
 @Tag("server")
 class RollingUpgradeTests {
@@ -40,7 +40,7 @@ class RollingUpgradeTests {
 	private final TestCluster servers = new TestCluster();
 
 	@Test
-	void levelRisesWhenTheLastVoterKnowsItAndThenKeepsOlderServersOut() {
+	void formatLevelRisesOnceAllVotersAreUpgradedAndOlderReleasesThenCannotBecomeVoters() {
 		this.servers.bootstrap("abc");
 		this.servers.customizer = (settings) -> settings.formatLevel(NEXT);
 		this.servers.roll("ab", "abc");
@@ -64,9 +64,12 @@ class RollingUpgradeTests {
 		return this.servers.state(server).formatLevel();
 	}
 
-	/** Newer followers would apply the field, and this leader would not. */
+	/**
+	 * Followers on a newer release would apply the unknown field while this leader
+	 * ignores it, so their states would diverge.
+	 */
 	@Test
-	void leaderRefusesOnlyThoseCommandsOfANewerClientThatItDoesNotKnow() {
+	void leaderAcceptsANewerClientsCommandsUntilOneContainsAnUnknownField() {
 		try (TestCluster cluster = new TestCluster(this.root, 1).start()) {
 			TestClient client = TestClient.of(cluster.leader());
 			CallRequest.Builder request = CallRequest.newBuilder()
@@ -89,7 +92,7 @@ class RollingUpgradeTests {
 	}
 
 	@Test
-	void snapshotOfANewerReleaseIsNotTakenForDamage() {
+	void snapshotFromANewerReleaseFailsStartupWithAdviceToKeepTheDataDirectory() {
 		try (TestCluster cluster = new TestCluster(this.root, 1)) {
 			CommandBatch upgrade = CommandBatch.newBuilder()
 				.addCommands(Command.newBuilder()

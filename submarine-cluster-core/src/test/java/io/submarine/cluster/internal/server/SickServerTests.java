@@ -45,7 +45,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A server of which a part hangs or has met an error steps aside, and comes back. */
+/**
+ * Tests that a server takes itself out of service when one of its components hangs or
+ * fails, and that it rejoins afterwards.
+ */
 @Tag("server")
 class SickServerTests {
 
@@ -79,7 +82,7 @@ class SickServerTests {
 	@ParameterizedTest
 	@CsvSource({ "appendEntries, not completed a write",
 			"onApply, has not applied" })
-	void leaderThatHangsIsReplacedAndComesBack(String method, String reason) {
+	void leaderWhoseDiskOrStateMachineHangsIsReplacedAndRejoinsLater(String method, String reason) {
 		JRaftClusterServer sick = leaderOf(3);
 		this.faults.hang(sick, method);
 		var unused = TestClient.of(sick).submit(TestClient.put("key", "before"));
@@ -94,7 +97,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void followerWhoseDiskHangsLeavesAnIdleClusterAndComesBack() {
+	void followerWhoseDiskHangsInAnIdleClusterGoesOutOfServiceAndRejoinsLater() {
 		leaderOf(3);
 		JRaftClusterServer sick = this.cluster.followers().get(0);
 		this.faults.hang(sick, "appendEntries");
@@ -144,7 +147,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void followerWhoseVoteHangsStepsAsideAndItsProcessIsAClientMeanwhile() {
+	void followerThatHangsWhilePersistingItsVoteActsAsAClientUntilItRestarts() {
 		JRaftClusterServer leader = leaderOf(3);
 		List<JRaftClusterServer> followers = this.cluster.followers();
 		JRaftClusterServer sick = followers.get(0);
@@ -166,9 +169,9 @@ class SickServerTests {
 		}
 	}
 
-	/** An error in JRaft can leave the lock of a replicator taken for good. */
+	/** An error in JRaft can leave a replicator permanently locked. */
 	@Test
-	void leaderWithADeadlockIsAbandonedAndLeadsAgainAsANewNode() throws InterruptedException {
+	void deadlockedLeaderRestartsWithANewRaftNodeAndCanBecomeLeaderAgain() throws InterruptedException {
 		JRaftClusterServer sick = leaderOf(3);
 		Node node = sick.currentNode();
 		ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(node, NodeImpl.class,
@@ -186,7 +189,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void errorOnTheThreadOfACallerRestartsTheServerWithItsData() {
+	void serverRestartsAndKeepsItsDataAfterAnOutOfMemoryErrorOnACallersThread() {
 		JRaftClusterServer server = leaderOf(1);
 		this.cluster.put("key", "kept");
 		server.avoidLeadership(true);
@@ -198,7 +201,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void serverWhoseDirectoryHasVanishedStaysClosedUntilItIsBack() throws IOException {
+	void serverStaysOutOfServiceUntilItsMissingDataDirectoryReappears() throws IOException {
 		JRaftClusterServer server = leaderOf(1);
 		this.cluster.put("key", "kept");
 		Path directory = this.root.resolve("server-" + server.address().port());
@@ -213,7 +216,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void onlyServerWhoseDiskHangsServesReadsAndCanBeStopped() {
+	void singleServerWhoseDiskHangsServesReadsAndCanBeStopped() {
 		JRaftClusterServer server = leaderOf(1, MIN_STALL_TIMEOUT);
 		this.cluster.put("key", "\"before\"");
 		this.faults.hang(server, "appendEntries");
@@ -237,7 +240,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void followerThatCannotCallTheLeaderIsNotReadyAndLosesItsClients() {
+	void followerThatCannotReachTheLeaderBecomesReadOnlyAndItsClientsFailOver() {
 		JRaftClusterServer leader = leaderOf(3);
 		JRaftClusterServer follower = this.cluster.followers().get(0);
 		long lease = TestClient.of(leader).grant(Duration.ofMinutes(5));
@@ -258,7 +261,7 @@ class SickServerTests {
 	}
 
 	@Test
-	void followerThatGetsNoEntriesIsNotReady() {
+	void followerThatAppliesNoLogEntriesBecomesReadOnlyAndRejectsLinearizableReads() {
 		this.cluster = new TestCluster(this.root, 3,
 				(settings) -> settings.stallTimeout(Duration.ofHours(1)).customizeNodeOptions(this.faults::install));
 		JRaftClusterServer follower = this.cluster.start().followers().get(0);
@@ -280,13 +283,13 @@ class SickServerTests {
 		JRaftClusterServer newcomer = followers.get(0);
 		newcomer.stop();
 		FileSystemUtils.deleteRecursively(this.root.resolve("server-" + newcomer.address().port()));
-		// JRaft takes a server that lacks up to a thousand entries for one that has
-		// caught up.
+		// JRaft treats a server as caught up if it lags by at most a thousand log
+		// entries.
 		for (int snapshot = 0; snapshot < 2; snapshot++) {
 			for (int i = 0; i < 600; i++) {
 				this.cluster.put("key", "value");
 			}
-			// Either may lead by now.
+			// Either server may be the leader by now.
 			TestClient.await(leader.takeSnapshot());
 			TestClient.await(followers.get(1).takeSnapshot());
 		}
@@ -300,7 +303,7 @@ class SickServerTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void damagedSnapshotOfTheLeaderDoesNotReplaceTheDataOfAFollower(CapturedOutput log) throws IOException {
+	void followerRejectsACorruptSnapshotFromTheLeaderAndCatchesUpWithTheNextOne(CapturedOutput log) throws IOException {
 		this.cluster = new TestCluster(this.root, 3, TestCluster.STEADY);
 		JRaftClusterServer leader = this.cluster.start().leader();
 		JRaftClusterServer follower = this.cluster.followers().get(0);
@@ -321,7 +324,10 @@ class SickServerTests {
 		assertThat(follower.restarts()).isZero();
 	}
 
-	/** The error comes between the taking of a batch and its proposal. */
+	/**
+	 * Throws an OutOfMemoryError after the server has dequeued a batch of writes, but
+	 * before it proposes the batch.
+	 */
 	private static void runOutOfMemory(JRaftClusterServer server) {
 		AtomicBoolean thrown = new AtomicBoolean();
 		server.observe(new ServerObserver() {
@@ -338,7 +344,8 @@ class SickServerTests {
 			var unused = TestClient.of(server).submit(TestClient.put("lost", "value"));
 		}
 		catch (OutOfMemoryError ex) {
-			// Unless the thread of the previous write has proposed this one.
+			// The error is thrown here, unless the thread of the previous write has
+			// proposed this write.
 			assertThat(ex).hasMessage("of the test");
 		}
 	}

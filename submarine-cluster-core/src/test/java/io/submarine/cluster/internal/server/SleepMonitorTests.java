@@ -16,7 +16,7 @@ class SleepMonitorTests {
 	private final SleepMonitor monitor = new SleepMonitor(() -> this.now);
 
 	@Test
-	void sleepCountsAtOnceAndUntilSomethingIsNewerThanItsEnd() {
+	void systemSleepIsDetectedImmediatelyAndReportedOnlyIfItFallsInTheQueriedPeriod() {
 		this.now = new Moment(SECOND, 61_000);
 		assertThat(this.monitor.sleptWithin(SECOND)).isEqualTo(60 * SECOND);
 		this.monitor.check();
@@ -27,7 +27,7 @@ class SleepMonitorTests {
 	}
 
 	@Test
-	void neitherAPauseNorAClockThatIsSetBackIsASleep() {
+	void processPauseAndBackwardClockJumpAreNotTreatedAsSystemSleep() {
 		this.now = new Moment(60 * SECOND, 60_001);
 		assertThat(this.monitor.sleptWithin(100 * SECOND)).isZero();
 		this.now = new Moment(61 * SECOND, 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Followers that are short of processor time cause no election. */
+/** Tests that followers that are low on CPU time do not cause an election. */
 @Tag("server")
 class SlowFollowersTests {
 
@@ -44,9 +44,9 @@ class SlowFollowersTests {
 		return this.cluster.leader();
 	}
 
-	/** Two voters, as in the middle of a rolling update. */
+	/** The cluster has two voters, as it does in the middle of a rolling update. */
 	@Test
-	void leaderStaysAndAnswersReadsIfAnswersTakeMoreThanHalfAnElectionTimeout() {
+	void leaderKeepsItsTermAndServesReadsIfResponsesTakeOverHalfAnElectionTimeout() {
 		JRaftClusterServer leader = start(2);
 		long term = leader.view().term();
 		DroppableLinks links = this.cluster.links();
@@ -60,7 +60,7 @@ class SlowFollowersTests {
 	}
 
 	@Test
-	void leaderGivesNoPreVoteToAFollowerThatWasSilent() {
+	void leaderRejectsPreVoteRequestsFromAFollowerThatWasUnresponsive() {
 		JRaftClusterServer leader = start(3);
 		JRaftClusterServer follower = this.cluster.followers().get(0);
 		PeerId silent = follower.node().getNodeId().getPeerId();

@@ -50,15 +50,15 @@ class SnapshotTests {
 
 	private static final Command LARGE_PUT = TestClient.put("large", "v".repeat(VALUE_BYTES));
 
-	/** The retained feed is part of a snapshot. */
+	/** Keeps the change feed short, because snapshots include the retained changes. */
 	private static final Limits SHORT_FEED = DefaultLimits.limits().toBuilder().setFeedMaxBytes(1 << 17).build();
 
 	private static final Consumer<ServerSettings.Builder> SMALL_LOG = (settings) -> settings.limits(SHORT_FEED)
 		.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 4 << 20, 1_000_000));
 
 	/**
-	 * The limit of that log, which is 80 MiB, and room for a round of writes, snapshots
-	 * and the zeros at the ends of files.
+	 * The size limit of the log with {@code SMALL_LOG} (80 MiB), plus room for a round of
+	 * writes, snapshots and the zero padding at the ends of files.
 	 */
 	private static final long MAX_DISK_USAGE = 90L << 20;
 
@@ -86,7 +86,7 @@ class SnapshotTests {
 					return FileVisitResult.CONTINUE;
 				}
 
-				// The server deletes files in between.
+				// Ignores files that the server deletes during the traversal.
 				@Override
 				public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
 					if (failure instanceof NoSuchFileException) {
@@ -136,7 +136,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void followerThatNeedsDeletedEntriesCatchesUpByASnapshot() {
+	void followerThatNeedsCompactedLogEntriesCatchesUpFromASnapshot() {
 		this.cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start();
 		JRaftClusterServer away = this.cluster.followers().get(0);
 		away.stop();
@@ -209,7 +209,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void leaderWhoseSnapshotDoesNotEndRefusesWritesUntilItDoes() {
+	void leaderWithAFullLogRejectsWritesUntilItsSnapshotCompletes() {
 		this.cluster = new TestCluster(this.root, 1, SMALL_LOG).start();
 		JRaftClusterServer server = this.cluster.leader();
 		holdSnapshots(server);
@@ -225,11 +225,12 @@ class SnapshotTests {
 	}
 
 	@Test
-	void followerWhoseSnapshotDoesNotEndSaysSoAndCatchesUpLater() {
+	void followerReportsAFullLogWhileItsSnapshotHangsAndCatchesUpAfterwards() {
 		this.cluster = new TestCluster(this.root, 3, SMALL_LOG.andThen(TestCluster.STEADY)).start();
 		JRaftClusterServer slow = this.cluster.followers().get(0);
 		holdSnapshots(slow);
-		// One round at a time: a follower that lags would get the leader's snapshot.
+		// Wait for the follower after each round. If it lagged, it would receive the
+		// leader's snapshot.
 		while (slow.view().status() == ClusterStatus.AVAILABLE) {
 			Awaitility.await()
 				.atMost(TIMEOUT)
@@ -251,7 +252,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void serversThatAllStartWithAFullLogMakeRoom() {
+	void clusterAcceptsWritesAgainAfterAllServersStartWithAFullLog() {
 		AtomicLong logBytes = new AtomicLong(1L << 40);
 		List<ServerAddress> addresses = Addresses.onLoopback(2);
 		Consumer<ServerSettings.Builder> settings = (builder) -> builder.limits(SHORT_FEED)
@@ -279,7 +280,10 @@ class SnapshotTests {
 		});
 	}
 
-	/** Returns the first refusal, which is one that clients try again. */
+	/**
+	 * Submits a round of large writes and returns the first rejection, or null. Asserts
+	 * that all rejections are retryable.
+	 */
 	private static @Nullable Refusal writeRound(JRaftClusterServer leader) {
 		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> TestClient.of(leader).submit(LARGE_PUT))
 			.limit(ROUND_BYTES / VALUE_BYTES)
@@ -294,7 +298,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void snapshotIsTakenByCountAndByTime() {
+	void snapshotIsTakenWhenTheCountThresholdOrTheTimeIntervalIsReached() {
 		this.cluster = new TestCluster(this.root, 1,
 				(settings) -> settings.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 1 << 30, 10)))
 			.start();
@@ -313,7 +317,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void limitsOfANewLeaderReachEveryServer() {
+	void configuredValueSizeLimitIsEnforcedBeforeAndAfterAClusterRestart() {
 		Limits limits = DefaultLimits.limits().toBuilder().setMaxValueBytes(100).build();
 		this.cluster = new TestCluster(this.root, 3,
 				(settings) -> settings.limits(limits).electionTimeout(Duration.ofSeconds(2)))
@@ -333,9 +337,12 @@ class SnapshotTests {
 			.isEqualTo(100);
 	}
 
-	/** The reply is sent on the thread that applies the log, which this test holds up. */
+	/**
+	 * The reply is sent on the thread that applies the log, so the test can block that
+	 * thread in the callback.
+	 */
 	@Test
-	void snapshotIsNotReportedBeforeItContainsAChangeThatWasAnswered() {
+	void takeSnapshotDoesNotCompleteWhileAnAcknowledgedWriteIsStillBeingApplied() {
 		this.cluster = new TestCluster(this.root, 1).start();
 		JRaftClusterServer server = this.cluster.leader();
 		TestClient.await(server.takeSnapshot());

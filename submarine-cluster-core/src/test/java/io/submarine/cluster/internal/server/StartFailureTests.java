@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /**
- * No failed start leaves anything open: the server starts in the same JVM when the cause
- * is removed.
+ * Tests startup failures. A failed startup must release all resources, so that the server
+ * can start in the same JVM once the cause is fixed.
  */
 @Tag("server")
 class StartFailureTests {
@@ -89,7 +89,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void portInUse() throws IOException {
+	void startupFailsIfThePortIsInUse() throws IOException {
 		try (ServerSocket taken = new ServerSocket(this.address.port(), 1, InetAddress.getLoopbackAddress())) {
 			assertThat(taken.isBound()).isTrue();
 			assertThat(failure(Problem.PORT_UNAVAILABLE, this.server)).hasMessageContaining(this.address.toString());
@@ -98,7 +98,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void addressOfAnotherMachine() {
+	void startupFailsIfTheBindAddressBelongsToAnotherMachine() {
 		JRaftClusterServer elsewhere = server("test-server", List.of(this.address),
 				(settings) -> settings.bind(new ServerAddress("192.0.2.1", this.address.port())));
 		assertThat(failure(Problem.PORT_UNAVAILABLE, elsewhere)).hasMessageContaining("192.0.2.1");
@@ -106,7 +106,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void directoryOfARunningServer() {
+	void startupFailsIfARunningServerHasLockedTheDataDirectory() {
 		assertStartsAgain();
 		JRaftClusterServer second = server("test-server", Addresses.onLoopback(1), (settings) -> {
 		});
@@ -115,7 +115,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void directoryThatIsAFile() throws IOException {
+	void startupFailsIfTheDataDirectoryIsARegularFile() throws IOException {
 		Files.writeString(this.directory, "not a directory");
 		assertThat(failure(Problem.DIRECTORY_UNUSABLE, this.server)).hasMessageContaining(this.directory.toString());
 		Files.delete(this.directory);
@@ -123,7 +123,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void tooLittleDisk() {
+	void startupFailsIfFreeDiskSpaceIsBelowTheMinimum() {
 		JRaftClusterServer greedy = server("test-server", List.of(this.address),
 				(settings) -> settings.minFreeDisk(Long.MAX_VALUE));
 		assertThat(failure(Problem.DIRECTORY_UNUSABLE, greedy)).hasMessageContaining("submarine.cluster.min-free-disk");
@@ -131,7 +131,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void dataOfAnotherCluster() {
+	void startupFailsIfTheDataBelongsToAnotherCluster() {
 		runOnce(0);
 		assertThat(failure(Problem.WRONG_IDENTITY, server("other", List.of(this.address), (settings) -> {
 		}))).hasMessageContaining("'test-server'", "'other'");
@@ -139,7 +139,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void dataOfAnotherServer() {
+	void startupFailsIfTheDataBelongsToAnotherListedServer() {
 		runOnce(0);
 		ServerAddress other = Addresses.onLoopback(1).get(0);
 		assertThat(failure(Problem.WRONG_IDENTITY, server("test-server", List.of(other, this.address), (settings) -> {
@@ -148,7 +148,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void dataWithAnotherSpellingOfTheAddress() throws IOException {
+	void startupFailsIfTheStoredHostNameDiffersInLetterCase() throws IOException {
 		JRaftClusterServer named = server("test-server", List.of(new ServerAddress("localhost", this.address.port())),
 				(settings) -> {
 				});
@@ -162,35 +162,35 @@ class StartFailureTests {
 	}
 
 	@Test
-	void missingIdentity() throws IOException {
+	void startupFailsIfTheIdentityFileIsMissing() throws IOException {
 		runOnce(1);
 		Files.delete(this.directory.resolve("identity"));
 		assertDamaged("identity");
 	}
 
 	@Test
-	void damagedIdentity() throws IOException {
+	void startupFailsIfTheIdentityFileIsCorrupt() throws IOException {
 		runOnce(1);
 		flip(this.directory.resolve("identity"), 10);
 		assertDamaged("identity");
 	}
 
 	@Test
-	void missingRaftMeta() throws IOException {
+	void startupFailsIfTheRaftMetadataFileIsMissing() throws IOException {
 		runOnce(1);
 		Files.delete(this.directory.resolve("meta/raft_meta"));
 		assertDamaged("raft_meta");
 	}
 
 	@Test
-	void damagedRaftMeta() throws IOException {
+	void startupFailsIfTheRaftMetadataFileIsCorrupt() throws IOException {
 		runOnce(1);
 		flip(this.directory.resolve("meta/raft_meta"), 5);
 		assertDamaged("raft_meta");
 	}
 
 	@Test
-	void missingLogFolder() throws IOException {
+	void startupFailsIfTheLogDirectoryIsMissing() throws IOException {
 		runOnce(1);
 		Files.move(this.directory.resolve("log"), this.directory.resolve("gone"));
 		assertDamaged("log");
@@ -198,7 +198,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void emptiedLogFolder() throws IOException {
+	void startupFailsIfTheLogDirectoryWasEmptied() throws IOException {
 		runOnce(1);
 		try (DirectoryStream<Path> files = Files.newDirectoryStream(this.directory.resolve("log"))) {
 			for (Path file : files) {
@@ -209,30 +209,31 @@ class StartFailureTests {
 	}
 
 	@Test
-	void missingLogFile() throws IOException {
+	void startupFailsIfALogFileIsMissing() throws IOException {
 		runOnce(1);
 		Files.delete(lastLogFile());
 		assertDamaged("is missing, so the Raft log is incomplete");
 	}
 
 	@Test
-	void emptiedLogFile() throws IOException {
+	void startupFailsIfALogFileWasEmptied() throws IOException {
 		runOnce(10);
 		Files.write(lastLogFile(), new byte[0]);
 		assertDamaged("ends at offset 0");
 	}
 
 	@Test
-	void damageInTheMiddleOfTheLog() throws IOException {
+	void startupFailsIfTheMiddleOfTheLastLogFileIsCorrupt() throws IOException {
 		runOnce(20);
 		flip(lastLogFile(), 1_000);
 		assertDamaged(lastLogFile() + " is corrupt at offset");
 	}
 
 	@Test
-	void damageInAnOlderPartOfTheLog() throws IOException {
+	void startupFailsIfAnOlderLogFileIsCorrupt() throws IOException {
 		assertStartsAgain();
-		// A start would merge a small file into the next one.
+		// Make the log file large, because the server merges a small file into the next
+		// one at startup.
 		for (int i = 0; i < 6; i++) {
 			TestClient.of(this.server).apply(TestClient.put("large", "x".repeat(60_000)));
 		}
@@ -245,7 +246,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void directoryOfAnUnknownFormat() throws IOException {
+	void startupFailsIfTheDataDirectoryHasAnUnknownFormatVersion() throws IOException {
 		runOnce(1);
 		Path identity = this.directory.resolve("identity");
 		Map<String, String> properties = CheckedProperties.read(identity);
@@ -260,7 +261,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void copyOfASnapshotUnderASimilarNameIsNoDamage() throws IOException {
+	void straySnapshotCopyIsReportedAsAForeignFileInsteadOfCorruption() throws IOException {
 		runOnce(1);
 		Path copy = Files.createDirectory(this.directory.resolve("snapshot/snapshot_1.bak"));
 		assertThat(failure(Problem.FOREIGN_FILE, this.server)).hasMessageStartingWith(copy.toString());
@@ -270,7 +271,7 @@ class StartFailureTests {
 	}
 
 	@Test
-	void damagedSnapshot() throws IOException {
+	void startupFailsIfTheSnapshotIsCorrupt() throws IOException {
 		runOnce(1);
 		assertStartsAgain();
 		TestClient.await(this.server.takeSnapshot());
@@ -282,12 +283,13 @@ class StartFailureTests {
 
 	private void assertDamaged(String file) {
 		assertThat(failure(Problem.DAMAGED, this.server)).hasMessageContaining(file);
-		// Again: the first attempt has created no file and left no lock.
+		// A second attempt fails in the same way, which shows that the first attempt
+		// created no file and left no lock behind.
 		assertThat(failure(Problem.DAMAGED, this.server)).hasMessageContaining(file);
 	}
 
 	@Test
-	void tornEndOfTheLogIsRepaired() throws IOException {
+	void tornWriteAtTheEndOfTheLogIsRepairedAtStartup() throws IOException {
 		runOnce(50);
 		byte[] content = Files.readAllBytes(lastLogFile());
 		// The second sector of a frame has reached the disk, and its first one has not.

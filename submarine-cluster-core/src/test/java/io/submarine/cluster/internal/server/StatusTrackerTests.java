@@ -122,14 +122,14 @@ class StatusTrackerTests {
 	}
 
 	@Test
-	void viewShowsALostLeaseBeforeTheNextUpdate() {
+	void viewReportsReadOnlyImmediatelyWhenTheDatabaseLeaseIsLost() {
 		this.tracker.becameLeader(1);
 		this.server.lacksLease = true;
 		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
 	}
 
 	@Test
-	void followerWithALeaseReportsThePauseOfItsLeader() {
+	void followerWithAValidDatabaseLeaseIsReadOnlyWhileItsLeaderIsPaused() {
 		follow();
 		this.server.leaderPaused = true;
 		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);

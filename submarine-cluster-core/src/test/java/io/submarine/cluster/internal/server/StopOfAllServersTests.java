@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class StopOfAllServersTests {
 
 	@Test
-	void leaderDoesNotWaitForASuccessorOnceTheOthersAreGone(@TempDir Path root) {
+	void stoppingLeaderAbandonsTheLeadershipTransferOnceAllFollowersHaveStopped(@TempDir Path root) {
 		try (TestCluster cluster = new TestCluster(root, 3,
 				(settings) -> settings.electionTimeout(Duration.ofMinutes(1)))) {
 			JRaftClusterServer leader = cluster.start().leader();

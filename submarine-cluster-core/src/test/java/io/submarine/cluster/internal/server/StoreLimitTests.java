@@ -21,7 +21,10 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How large store and feed may become on servers with heaps of different sizes. */
+/**
+ * Tests the size limits of the key-value store and the change feed when the servers have
+ * different heap sizes.
+ */
 @Tag("server")
 class StoreLimitTests {
 
@@ -55,7 +58,7 @@ class StoreLimitTests {
 	}
 
 	@Test
-	void followsTheSmallestHeapEvenOfARestartedServer() {
+	void storeLimitFollowsTheSmallestHeapAndShrinksWhenAServerRestartsWithLessHeap() {
 		try (TestCluster cluster = cluster(FROM_HEAPS, 9_000_000, 8_000_000, 9_000_000).start();
 				TestCluster smaller = cluster(FROM_HEAPS, 9_000_000, 8_000_000, 100_000)) {
 			awaitLimit(cluster.servers(), 8_000_000);
@@ -74,7 +77,7 @@ class StoreLimitTests {
 	}
 
 	@Test
-	void newcomerWhoseHeapIsTooSmallForTheStoreGetsNoVote() {
+	void newServerDoesNotBecomeAVoterIfItsHeapIsTooSmallForTheStore() {
 		try (TestCluster cluster = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 9_000_000).start();
 				TestCluster smaller = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 100_000)) {
 			for (int i = 0; i < 10; i++) {
@@ -92,7 +95,7 @@ class StoreLimitTests {
 	}
 
 	@Test
-	void isTheConfiguredOneIfThereIsOne() {
+	void configuredLimitsOverrideTheLimitsDerivedFromTheHeap() {
 		try (TestCluster cluster = cluster(
 				FROM_HEAPS.toBuilder().setMaxStoreBytes(7_000_000).setFeedMaxBytes(6_000_000).build(), 100_000)) {
 			cluster.start();

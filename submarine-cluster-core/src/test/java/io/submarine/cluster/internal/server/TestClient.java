@@ -24,7 +24,7 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.SessionOpen;
 
-/** Calls of one server, without the routing and retries of a real client. */
+/** Calls one server directly, without the routing and retries of a real client. */
 public final class TestClient {
 
 	private static final int MILLIS = 5000;
@@ -83,7 +83,10 @@ public final class TestClient {
 		return send(CallRequest.newBuilder().setCommand(command));
 	}
 
-	/** The reply of a command that must be applied. */
+	/**
+	 * Submits a command and returns its reply. Fails the test if the command is not
+	 * applied.
+	 */
 	public Reply apply(Command command) {
 		CallReply reply = await(submit(command));
 		if (!reply.hasCommand() || reply.getCommand().hasFailure()) {
@@ -120,7 +123,7 @@ public final class TestClient {
 					.setUsage(ByteString.copyFromUtf8("{}")))));
 	}
 
-	/** Registers a member under a lease of its own. */
+	/** Registers a member with a dedicated lease, and returns the ID of the lease. */
 	long join(String key, Duration ttl) {
 		long lease = grant(ttl);
 		apply(Command.newBuilder()
@@ -135,7 +138,7 @@ public final class TestClient {
 			.setQuery(Query.newBuilder().setConsistency(consistency).setGet(Get.newBuilder().setKey(key)));
 	}
 
-	/** A linearizable read; null if there is no such key. */
+	/** Performs a linearizable read. Returns null if the key does not exist. */
 	String read(String key) {
 		CallReply reply = call(get(key, Query.Consistency.LINEARIZABLE));
 		if (!reply.hasQuery() || reply.getQuery().hasFailure()) {

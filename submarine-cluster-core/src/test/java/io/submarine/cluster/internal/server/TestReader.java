@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 
-/** Records what it reads from a feed. */
+/** Reads the change feed and records the chunks that it receives. */
 final class TestReader implements StreamReceiver<FeedChunk> {
 
 	private final List<FeedChunk> chunks = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ final class TestReader implements StreamReceiver<FeedChunk> {
 		this.requestsAll = requestsAll;
 	}
 
-	/** A reader that takes all there is under a prefix. */
+	/** Opens a reader that requests all changes under a prefix. */
 	static TestReader open(JRaftClusterServer server, String prefix, long fromRevision) {
 		TestReader reader = new TestReader(true);
 		reader.call = server.local().feed(request(prefix, fromRevision), reader);
@@ -33,7 +33,7 @@ final class TestReader implements StreamReceiver<FeedChunk> {
 		return reader;
 	}
 
-	/** A reader that gets what {@link #ask} asks for. */
+	/** Opens a reader that receives only the chunks requested with {@link #ask}. */
 	static TestReader openSlow(JRaftClusterServer server, String prefix, long fromRevision) {
 		TestReader reader = new TestReader(false);
 		reader.call = server.local().feed(request(prefix, fromRevision), reader);

@@ -59,7 +59,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void manyReadersOfAFollowerAllGetAnAnswer() {
+	void followerServesManyConcurrentLinearizableReads() {
 		TestClient.of(cluster.leader()).apply(TestClient.put("read/many", "v"));
 		TestClient follower = TestClient.of(cluster.followers().get(0));
 		List<CompletableFuture<CallReply>> replies = new ArrayList<>();
@@ -71,7 +71,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void followerNamesTheLeader() {
+	void followerRejectsAWriteAndReturnsTheLeadersAddress() {
 		JRaftClusterServer leader = cluster.leader();
 		CallReply reply = TestClient
 			.await(TestClient.of(cluster.followers().get(0)).submit(TestClient.put("refused", "v")));
@@ -80,22 +80,24 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void clientsMayNotSendTheLeadersOwnCommands() {
+	void leaderOnlyCommandIsRejectedWhenAClientSendsIt() {
 		Command expire = Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().addLeaseIds(1)).build();
 		CallReply reply = TestClient.await(TestClient.of(cluster.leader()).submit(expire));
 		assertThat(reply.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID);
 	}
 
 	@Test
-	void changeTooLargeForAMessageBetweenServersIsRefused() {
+	void writeTooLargeForAReplicationMessageIsRejected() {
 		CallReply reply = TestClient
 			.await(TestClient.of(cluster.leader()).submit(TestClient.put("huge", "v".repeat(9 << 20))));
 		assertThat(reply.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID);
 	}
 
-	// The leader applies the command in its memory, the others the bytes in the log.
+	// The leader applies the in-memory command, while followers parse the bytes in the
+	// log. An unpaired surrogate does not survive serialization, so their states would
+	// diverge.
 	@Test
-	void changeThatOtherServersWouldReadDifferentlyIsRefused() {
+	void writeWithAnUnpairedSurrogateInItsKeyIsRejected() {
 		CallReply reply = TestClient.await(TestClient.of(cluster.leader()).submit(TestClient.put("half\uD800", "v")));
 		assertThat(reply.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID);
 	}
@@ -134,9 +136,10 @@ class ThreeServersTests {
 		assertThat(micros.stream().sorted().toList().get(10)).isLessThan(50_000L);
 	}
 
-	// A heartbeat that began a chain of its own would be repeated within the last second.
+	// If an extra heartbeat started its own periodic timer, the repeated heartbeats would
+	// be counted during the final second of this test.
 	@Test
-	void singleWriteCostsOneHeartbeatForEachFollower() {
+	void isolatedWriteCausesAtMostOneExtraHeartbeatPerFollower() {
 		JRaftClusterServer follower = cluster.followers().get(0);
 		TestClient leader = TestClient.of(cluster.leader());
 		IntSupplier extra = extraHeartbeats();
@@ -149,7 +152,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void leaderWithWaitingWritesAddsFewHeartbeats() {
+	void leaderSendsFewExtraHeartbeatsWhileWritesAreQueued() {
 		JRaftClusterServer leader = cluster.leader();
 		TestClient client = TestClient.of(leader);
 		Command put = TestClient.put("series", "v".repeat(300_000));
@@ -162,7 +165,10 @@ class ThreeServersTests {
 		assertThat(extra.getAsInt()).isLessThan((int) entries / 2);
 	}
 
-	/** Counts from now on, without the regular heartbeats to both followers. */
+	/**
+	 * Returns a counter of the heartbeats sent from now on, excluding the periodic
+	 * heartbeats to both followers.
+	 */
 	private static IntSupplier extraHeartbeats() {
 		long start = System.nanoTime();
 		int before = cluster.links().heartbeats();
@@ -179,7 +185,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void statusIsAnsweredByEveryServer() {
+	void everyServerRespondsToAStatusQuery() {
 		JRaftClusterServer leader = cluster.leader();
 		assertThat(cluster.servers()).allSatisfy((server) -> {
 			StatusReply status = TestClient.of(server)
@@ -194,7 +200,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void portServesTheSameCalls() {
+	void remoteClientCanWriteAndReadThroughTheClusterPort() {
 		JRaftClusterServer leader = cluster.leader();
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "a-client", TransportSettings.DEFAULT)) {
 			Connection connection = connector.connect(leader.address());
@@ -212,7 +218,8 @@ class ThreeServersTests {
 		TestClient.await(before.transferLeadership(Duration.ofSeconds(10)));
 		JRaftClusterServer after = cluster.leader();
 		assertThat(after.address()).isNotEqualTo(address);
-		// A majority knows the new leader first. Other tests ask any server.
+		// So far, only a majority is sure to know the new leader. Wait for all servers,
+		// because later tests may query any of them.
 		Awaitility.await()
 			.until(() -> cluster.servers()
 				.stream()

@@ -51,7 +51,7 @@ class TopicServersTests {
 	}
 
 	@Test
-	void rollingRestartLosesNothing() {
+	void noMessageIsLostDuringARollingRestart() {
 		this.cluster.bootstrap("abc");
 		NumberListener listener = new NumberListener().subscribe(client("abc"), "t");
 		assertReceivesAll(listener, publishDuring(client("abc"), () -> this.cluster.roll("abc", "abc")));
@@ -93,7 +93,7 @@ class TopicServersTests {
 	}
 
 	@Test
-	void slowSubscriberHasAGapAndDelaysNobodyElse() {
+	void slowSubscriberIsNotifiedOfMissedMessagesAndDoesNotDelayOtherSubscribers() {
 		this.cluster.bootstrap("a");
 		Topics subscriber = client("a");
 		CompletableFuture<Void> released = new CompletableFuture<>();
@@ -121,7 +121,7 @@ class TopicServersTests {
 	}
 
 	@Test
-	void promotedStandbyAndDemotedServerMissNothing() {
+	void promotedStandbyAndDemotedServerMissNoMessages() {
 		this.cluster.startInstances("abc");
 		this.cluster.awaitVoters("abc");
 		this.cluster.startInstances("d");

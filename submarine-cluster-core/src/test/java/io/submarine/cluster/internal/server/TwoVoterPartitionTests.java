@@ -31,7 +31,7 @@ class TwoVoterPartitionTests {
 	@ParameterizedTest(name = "{0} to {1} voters, {2}")
 	@CsvSource({ "2, 3, COPYING", "2, 3, JOINT", "2, 3, FINAL", "3, 2, JOINT", "3, 2, FINAL", "2, 1, JOINT",
 			"2, 1, FINAL" })
-	void atMostOneSideContinues(int before, int after, Stage stage) {
+	void atMostOneSideOfAPartitionServesRequestsAtEachStageOfAMembershipChange(int before, int after, Stage stage) {
 		start('a');
 		this.cluster.awaitVoters("a");
 		String voters = "abc".substring(0, before);

@@ -30,7 +30,10 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How servers get their votes, and lose them with their disks. */
+/**
+ * Tests how servers become voters, and how they stop being voters when they lose their
+ * disks.
+ */
 @Tag("server")
 class VotersTests {
 
@@ -56,7 +59,7 @@ class VotersTests {
 	}
 
 	@Test
-	void firstStartNeedsAllServers() {
+	void bootstrapWaitsUntilAllListedServersAreRunning() {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
 			List<JRaftClusterServer> servers = cluster.servers();
 			servers.subList(0, 2).forEach(JRaftClusterServer::start);
@@ -73,7 +76,7 @@ class VotersTests {
 	}
 
 	@Test
-	void onlyVoterLeadsAgainAfterItLostTheServersThatItWasAdding() {
+	void bootstrapResumesAfterTheFirstVoterWasPartitionedFromTheJoiningServers() {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
 			interruptBootstrap(cluster);
 			cluster.links().heal();
@@ -83,10 +86,11 @@ class VotersTests {
 	}
 
 	/**
-	 * A server notes the voters of an entry while that is still on its way to the disk.
+	 * A server records the voters of a configuration log entry before that log entry has
+	 * reached the disk.
 	 */
 	@Test
-	void bootstrapEndsAfterTheJoiningServersCrashedBeforeTheirFirstEntryWasWritten() throws IOException {
+	void bootstrapCompletesIfJoiningServersCrashedBeforeWritingTheirFirstLogEntry() throws IOException {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
 			JRaftClusterServer first = bootstrapping(cluster);
 			List<JRaftClusterServer> joining = cluster.servers().stream().filter((server) -> server != first).toList();
@@ -114,10 +118,11 @@ class VotersTests {
 	}
 
 	/**
-	 * The other two still count four voters, so they need the vote of the removed one.
+	 * The other two followers still count four voters, so they need the vote of the
+	 * removed server.
 	 */
 	@Test
-	void leaderIsReplacedIfTheEndOfARemovalReachedOnlyTheRemovedServer() {
+	void newLeaderIsElectedIfTheFinalConfigurationReachedOnlyTheRemovedServer() {
 		try (TestCluster cluster = new TestCluster(this.root, 4, TestCluster.STEADY).start()) {
 			cluster.put("before", "v");
 			JRaftClusterServer leader = cluster.leader();
@@ -153,7 +158,8 @@ class VotersTests {
 	}
 
 	/**
-	 * The first server steps down with the entry that adds the others, which they lack.
+	 * Makes the first server step down after it has appended the log entry that adds the
+	 * other servers, but before they receive that log entry.
 	 */
 	private static void interruptBootstrap(TestCluster cluster) {
 		JRaftClusterServer first = bootstrapping(cluster);
@@ -165,11 +171,11 @@ class VotersTests {
 	}
 
 	/**
-	 * The server that bootstrapped that cluster has lost its disk before the others got
-	 * its data.
+	 * This happens if the server that bootstrapped the old cluster loses its disk before
+	 * the other servers have received its data.
 	 */
 	@Test
-	void serverLeavesAClusterThatNoLongerExistsUnderANewId() throws IOException {
+	void serverThatWasJoiningALostClusterJoinsTheNewClusterWithANewId() throws IOException {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
 			JRaftClusterServer joining = cluster.servers().get(1);
 			joining.start();
@@ -188,7 +194,7 @@ class VotersTests {
 	}
 
 	@Test
-	void lostDiskOfTheLeaderIsReplacedWithoutACall() {
+	void leaderThatLostItsDiskRejoinsAutomaticallyWithANewId() {
 		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
 			cluster.put("k", "v");
 			JRaftClusterServer wiped = cluster.leader();
@@ -205,11 +211,11 @@ class VotersTests {
 	}
 
 	/**
-	 * Two of three servers have the write, and one of them loses its disk. If that one
-	 * voted for the third server, the write would be forgotten.
+	 * Two of three servers store the write, and one of them loses its disk. If the wiped
+	 * server voted for the third server, the write would be lost.
 	 */
 	@Test
-	void serverWithoutItsDataElectsNobody() {
+	void wipedServerDoesNotHelpElectAServerThatMissedAnAcknowledgedWrite() {
 		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
 			cluster.put("early", "v");
 			JRaftClusterServer asleep = cluster.followers().get(0);
@@ -236,12 +242,16 @@ class VotersTests {
 		}
 	}
 
-	/** The snapshot that it got from the leader is older than its vote. */
+	/**
+	 * The snapshot that the server received from the leader was taken before the server
+	 * became a voter.
+	 */
 	@Test
-	void serverThatGotASnapshotKnowsItsVoteAfterARestart() {
+	void serverThatJoinedFromASnapshotIsStillAVoterAfterARestart() {
 		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
 			for (int i = 0; i < 2; i++) {
-				// The log is cut at the snapshot before the last.
+				// We need two snapshots, because the log is only compacted up to the
+				// previous snapshot.
 				cluster.put("k" + i, "v");
 				TestClient.await(cluster.leader().takeSnapshot());
 			}

@@ -71,7 +71,7 @@ class WatchdogTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void onlyServerRejectsWritesUntilItsDiskResponds(CapturedOutput output) {
+	void singleServerRejectsWritesUntilItsStalledDiskResponds(CapturedOutput output) {
 		this.server.followers = 0;
 		this.server.last++;
 		assertThat(run(4)).isNull();
@@ -96,14 +96,14 @@ class WatchdogTests {
 	}
 
 	@Test
-	void leaderStaysInServiceIfTheOnlyWorkingFollowerIsNoMajority() {
+	void leaderWithAStalledDiskStaysInServiceIfTheHealthyFollowersAreNotAMajority() {
 		this.server.last++;
 		this.server.stalledFollowers = 1;
 		assertThat(run(HOUR)).isNull();
 	}
 
 	@Test
-	void leaderLeavesIfItsFollowersCommitWithoutItsDisk() {
+	void leaderWithAStalledDiskIsRestartedIfItsFollowersKeepCommitting() {
 		this.beforeEachCheck = () -> {
 			this.server.commitAll();
 			this.server.last++;
@@ -112,7 +112,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void leaderLeavesIfItsFollowersHaveCommittedEverythingThatItCanAccept() {
+	void leaderWithAStalledDiskIsRestartedIfAllWritesAreCommittedAndItAcceptsNoMore() {
 		this.server.last += 1024;
 		this.server.commitAll();
 		this.server.acceptsWrites = false;
@@ -120,7 +120,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void idleLeaderFindsOutThatTheOtherDisksHaveStalledShortlyAfterItsOwn() {
+	void idleLeaderStaysInServiceIfTheFollowersDisksStallShortlyAfterItsOwnDisk() {
 		this.server.last++;
 		this.server.commitAll();
 		assertThat(run(7)).isNull();
@@ -142,7 +142,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void idleLeaderWritesOnlyWhileAFollowerReportsAStalledDisk() {
+	void idleLeaderProposesEmptyWritesOnlyWhileAFollowerReportsAStalledDisk() {
 		this.beforeEachCheck = () -> {
 			this.server.durable = this.server.last;
 			this.server.commitAll();
@@ -157,7 +157,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void followerLeavesIfTheClusterKeepsCommittingWithoutItsDisk() {
+	void followerWithAStalledDiskIsRestartedIfTheClusterKeepsCommitting() {
 		this.server.leader = false;
 		this.server.last++;
 		this.beforeEachCheck = () -> this.server.announced++;
@@ -173,7 +173,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void serverThatCannotWriteItsVoteLeavesOnlyIfTheOthersHaveALeader() {
+	void serverThatCannotPersistItsVoteIsRestartedOnlyIfTheOtherServersHaveALeader() {
 		this.server.leader = false;
 		this.server.locked = true;
 		this.server.writingVote = true;
@@ -189,7 +189,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void blockedStateMachineIsRestarted() {
+	void serverIsRestartedIfItsStateMachineIsBlocked() {
 		commitWithoutApplying();
 		this.beforeEachCheck = () -> this.server.cpuNanos += TimeUnit.MICROSECONDS.toNanos(10);
 		assertRestartAfter(5, "the state machine has not applied any of the committed log entries for 5000 ms");
@@ -203,13 +203,13 @@ class WatchdogTests {
 	}
 
 	@Test
-	void blockedTimerThreadIsRestarted() {
+	void serverIsRestartedIfItsTimerThreadIsBlocked() {
 		this.timer.hangs = true;
 		assertRestartAfter(5, "the server's timer thread has not responded");
 	}
 
 	@Test
-	void blockedNetworkThreadIsRestarted() {
+	void serverIsRestartedIfANetworkThreadIsBlocked() {
 		this.network.hangs = true;
 		assertRestartAfter(5, "a network thread of the cluster port has not responded");
 	}
@@ -225,14 +225,14 @@ class WatchdogTests {
 	}
 
 	@Test
-	void blockedBackgroundThreadIsRestartedAfterFiveMinutes() {
+	void serverIsRestartedIfItsBackgroundThreadIsBlockedForFiveMinutes() {
 		this.background.hangs = true;
 		assertThat(run(290)).isNull();
 		assertThat(run(20)).contains("the background thread that writes snapshots has not responded");
 	}
 
 	@Test
-	void pauseOfTheProcessIsNotAStall() {
+	void processPauseCausesNoRestart() {
 		commitWithoutApplying();
 		assertThat(run(4)).isNull();
 		this.clock.advance(Duration.ofHours(1));
@@ -262,7 +262,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void lostQuorumIsNotAStall() {
+	void lostQuorumCausesNoRestart() {
 		this.server.durable = ++this.server.last;
 		assertThat(run(3)).isNull();
 		this.server.leader = false;

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A fault of the state machine itself, in the middle of a command. The fault is a lease
- * with a key that has no entry: when the lease ends, its first entry is deleted, and the
- * second one is not found.
+ * Tests an internal error of the state machine in the middle of a command. To provoke the
+ * error, we attach a key without an entry to a lease. When the lease is revoked, the
+ * state machine deletes its first entry and then fails to find the second.
  */
 class ApplyNeverThrowsTests {
 
@@ -47,7 +47,7 @@ class ApplyNeverThrowsTests {
 	}
 
 	@Test
-	void theFaultIsTheReplyOfItsCommandAndOfNoOther() {
+	void internalErrorFailsOnlyTheCommandThatCausedIt() {
 		Applied applied = apply(this.state, Commands.put("b", "1"), FAULTY, Commands.put("c", "1"));
 		assertThat(applied.replies()).hasSize(3);
 		assertThat(applied.replies().get(0).hasPut()).isTrue();
@@ -58,7 +58,7 @@ class ApplyNeverThrowsTests {
 	}
 
 	@Test
-	void theFaultyCommandChangesNothing() {
+	void commandThatHitsAnInternalErrorLeavesTheStateUnchanged() {
 		ClusterState without = apply(this.state, Commands.put("b", "1"), Commands.put("c", "1")).state();
 		ClusterState with = apply(this.state, Commands.put("b", "1"), FAULTY, Commands.put("c", "1")).state();
 		assertThat(with.get("a")).isNotNull();
@@ -67,7 +67,7 @@ class ApplyNeverThrowsTests {
 	}
 
 	@Test
-	void aRetryGetsTheSameAnswerEvenFromAServerWithoutTheFault() {
+	void retryReturnsTheCachedInternalErrorEvenIfItsCauseIsGone() {
 		Command faulty = Commands.in(1, 1, FAULTY);
 		Applied first = apply(this.state, faulty);
 		assertThat(first.faults()).hasSize(1);
@@ -78,7 +78,7 @@ class ApplyNeverThrowsTests {
 	}
 
 	@Test
-	void theReplyContainsNothingThatDiffersBetweenServers() {
+	void internalErrorMessageContainsNoServerSpecificDetails() {
 		Reply reply = apply(this.state, FAULTY).replies().get(0);
 		assertThat(FailureText.of(reply.getFailure()))
 			.contains("internal error");

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** No answer is larger than a message may be, and none takes longer than it should. */
+/**
+ * Tests that every response fits in a message and takes a limited amount of work to
+ * compute.
+ */
 class BoundedReadsTests {
 
 	private static final FeedRequest ALL = FeedRequest.newBuilder().addPrefixes("").build();
@@ -33,7 +36,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aPageHoldsAThousandEntries() {
+	void listPageIsLimitedToAThousandEntries() {
 		ClusterState state = Commands.applied(puts("k", 2_500, 1));
 		ListResult page = state.list("k", "", 0);
 		assertThat(page.getEntriesCount()).isEqualTo(1_000);
@@ -45,7 +48,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aPageHoldsAMebibyte() {
+	void listPageIsLimitedToOneMebibyte() {
 		ClusterState state = Commands.applied(puts("k", 20, 60_000));
 		ListResult page = state.list("", "", 0);
 		assertThat(page.getSerializedSize()).isBetween(900_000, 1 << 20);
@@ -56,7 +59,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aPageOfMembersIsBoundedAlike() {
+	void memberPageIsLimitedToOneMebibyteAndAThousandMembers() {
 		MembersResult page = Commands.applied(puts("_cluster/servers/", 20, 60_000)).members("", "", 0);
 		assertThat(page.getSerializedSize()).isBetween(900_000, 1 << 20);
 		assertThat(page.getMore()).isTrue();
@@ -66,7 +69,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void theFeedIsReadUpToABoundOfBytes() {
+	void changeFeedReadStopsAtTheByteLimitButReturnsAtLeastOneItem() {
 		ClusterState state = Commands.applied(puts("k", 10, 1_000));
 		FeedChunk chunk = state.feed(ALL, 1, 100, 3_500);
 		assertThat(chunk.getItemsCount()).isEqualTo(3);
@@ -75,7 +78,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void theFeedIsSearchedUpToABoundAndSaysHowFar() {
+	void changeFeedReadScansAtMostTenThousandItemsAndReportsItsPosition() {
 		ClusterState state = Commands.applied(puts("k", 12_000, 1));
 		FeedRequest none = FeedRequest.newBuilder().addPrefixes("other/").build();
 		FeedChunk chunk = state.feed(none, 1, 10, 1_000);
@@ -85,7 +88,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aTransactionMayNotReadMoreThanAMessageHolds() {
+	void transactionIsRejectedIfItsResultsExceedTheMessageSizeLimit() {
 		ClusterState state = Commands.applied(Commands.put("large", 65_536));
 		Transaction.Builder reads = Transaction.newBuilder();
 		for (int i = 0; i < 128; i++) {
@@ -98,7 +101,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aTransactionMayNotBeLargerThanAMessage() {
+	void transactionIsRejectedIfItsWritesExceedTheMessageSizeLimit() {
 		ClusterState state = Commands.applied();
 		ByteString value = ByteString.copyFrom(new byte[65_536]);
 		Transaction.Builder writes = Transaction.newBuilder();
@@ -112,7 +115,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void theKeyOfARefusalIsCut() {
+	void overlongKeyIsTruncatedInTheFailureReply() {
 		Reply reply = ClusterStateMachine
 			.apply(Commands.applied(), Commands.batch(Commands.put("k".repeat(511) + "\uD83D\uDE00".repeat(5_000), "")))
 			.replies()
@@ -127,7 +130,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aLeaseOfManyEntriesEndsInManyBatches() {
+	void leaseExpiryPublishesEachDeletionAsASeparateChangeFeedBatch() {
 		Command[] puts = puts("k", 300, 1);
 		Command[] all = new Command[puts.length + 2];
 		all[0] = Commands.grant();

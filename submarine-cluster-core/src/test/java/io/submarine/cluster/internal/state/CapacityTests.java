@@ -18,7 +18,7 @@ class CapacityTests {
 	private static final String TICKET = "_cluster/locks/job/!1";
 
 	@Test
-	void resultsWithManyCopiesOfAReservedEntryCannotExceedTheLimitOfTheStore() {
+	void fullStoreRejectsATransactionWhoseCachedResultHoldsManyCopiesOfALockEntry() {
 		ClusterState full = Commands.applied(Commands.openSession(),
 				Commands.put(TICKET, 1000).toBuilder().setReservedKeys(true).build(),
 				Command.newBuilder()

@@ -14,12 +14,18 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Commands that no client of ours would send. */
+/**
+ * Tests the state machine with randomly mutated commands that the library's client would
+ * never send.
+ */
 class CommandFuzzTests {
 
 	private final List<byte[]> samples = new ArrayList<>();
 
-	/** Full of what commands can meet. */
+	/**
+	 * A state that was populated by random commands, so that the mutated commands have
+	 * data to act on.
+	 */
 	private final ClusterState state = populated();
 
 	private final ClusterState restarted = Snapshots.reloaded(this.state);
@@ -38,7 +44,7 @@ class CommandFuzzTests {
 	}
 
 	@Test
-	void areRefusedOrAppliedAlikeOnEveryServer() {
+	void fuzzedCommandsProduceTheSameRepliesAndStateOnEveryServer() {
 		Fuzz.run(this.samples, (input) -> {
 			CommandBatch batch;
 			try {
@@ -52,7 +58,8 @@ class CommandFuzzTests {
 			assertThat(applied.faults()).isEmpty();
 			assertThat(elsewhere.replies()).isEqualTo(applied.replies());
 			if (applied.state().formatLevel() > FormatLevel.NEWEST) {
-				// No server of this release goes on from there.
+				// A server of this release stops when it reaches an unsupported format
+				// level.
 				return;
 			}
 			byte[] after = Snapshots.of(applied.state());
@@ -62,7 +69,7 @@ class CommandFuzzTests {
 	}
 
 	@Test
-	void areRefusedWithoutATrace() {
+	void rejectedFuzzedCommandsLeaveTheStateUnchanged() {
 		byte[] before = Snapshots.of(this.state);
 		Fuzz.run(this.samples, (input) -> {
 			CommandBatch batch;
@@ -73,7 +80,8 @@ class CommandFuzzTests {
 				return;
 			}
 			for (Command command : batch.getCommandsList()) {
-				// In a session even a refusal is remembered.
+				// Clear the session, because a session caches even a rejection, which
+				// would change the state.
 				Applied applied = ClusterStateMachine.apply(this.state,
 						CommandBatch.newBuilder().addCommands(command.toBuilder().clearSession()).build());
 				if (applied.replies().get(0).hasFailure()) {

@@ -38,7 +38,7 @@ final class Commands {
 		return Command.newBuilder().setSessionOpen(SessionOpen.newBuilder().setTtlMillis(1_000)).build();
 	}
 
-	/** All puts in one transaction. */
+	/** Returns a transaction that puts the value under all given keys. */
 	static Command putAll(List<String> keys, String value) {
 		Transaction.Builder transaction = Transaction.newBuilder();
 		keys.forEach((key) -> transaction.addSuccess(Operation.newBuilder().setPut(operand(key, value))));
@@ -53,7 +53,7 @@ final class Commands {
 		return CommandBatch.newBuilder().setTimeMillis(1_000).addAllCommands(List.of(commands)).build();
 	}
 
-	/** An empty cluster to which the commands were applied. */
+	/** Returns the state that results from applying the commands to an empty cluster. */
 	static ClusterState applied(Command... commands) {
 		return ClusterStateMachine.apply(ClusterState.empty("test", DefaultLimits.limits()), batch(commands)).state();
 	}

@@ -17,7 +17,7 @@ class ConfigureOperationTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void eachNegativeLimitIsRefused(FieldDescriptor field) throws TextFormat.ParseException {
+	void eachNegativeLimitIsRejected(FieldDescriptor field) throws TextFormat.ParseException {
 		Limits limits = TextFormat.parse(field.getName() + ": -1", Limits.class);
 		Command command = Command.newBuilder().setConfigure(Configure.newBuilder().setLimits(limits)).build();
 		Failure failure = ClusterStateMachine.apply(Commands.applied(), Commands.batch(command))
@@ -28,7 +28,7 @@ class ConfigureOperationTests {
 		assertThat(failure.getSubject()).isEqualTo(field.getName());
 	}
 
-	static List<FieldDescriptor> eachNegativeLimitIsRefused() {
+	static List<FieldDescriptor> eachNegativeLimitIsRejected() {
 		return Limits.getDescriptor().getFields();
 	}
 

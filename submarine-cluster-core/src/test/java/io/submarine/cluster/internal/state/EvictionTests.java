@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Verifies who pays when a quota is full. */
+/** Verifies whose entries are evicted when a quota is full. */
 class EvictionTests {
 
 	private static final int LIMIT = 200_000;
@@ -49,7 +49,7 @@ class EvictionTests {
 	}
 
 	@Test
-	void abandonedSessionsAreEvictedBeforeActiveUsersWhoHoldMore() {
+	void abandonedSessionsAreEvictedBeforeSessionsOfActiveUsersWhoUseMoreSpace() {
 		IntStream.range(0, 100).forEach((i) -> apply(login("shop", "old" + i, "old" + i, 2_000)));
 		List.of("phone", "tablet", "laptop").forEach((id) -> apply(login("shop", "alice", id, 2_000)));
 		apply(login("shop", "bob", "cart", 60_000));
@@ -67,7 +67,7 @@ class EvictionTests {
 	}
 
 	@Test
-	void returningKeysDoNotFillTheQuotaWithSparsePages() {
+	void evictedRateLimitKeysKeepExactTokenCountsWhileOtherKeysAreEvictedAndReused() {
 		for (int i = 0; i < 1_000; i++) {
 			String key = Keys.BUCKETS + "shop/" + ((i % 20 == 0) ? "once" + i : "regular" + i % 100);
 			apply(Transaction.newBuilder().addSuccess(put(key, Quota.RATE_LIMITS, "limit", 100, i)));
@@ -79,7 +79,7 @@ class EvictionTests {
 	}
 
 	@Test
-	void limitedNumberOfBoundsCoversAllDiscardedKeys() {
+	void sixteenUpperBoundsCoverTheTokenUsageOfAllDiscardedRateLimitKeys() {
 		Map<String, QuotaUse> uses = new HashMap<>();
 		for (int tokens = 500; tokens > 0; tokens--) {
 			String key = Keys.BUCKETS + "shop/" + tokens;
@@ -92,7 +92,7 @@ class EvictionTests {
 	}
 
 	@Test
-	void randomWritesKeepTheIndexAndAllConsumptionOnEveryReplica() {
+	void evictionUnderRandomWritesIsDeterministicAndPreservesSessionIndexAndTokenUsage() {
 		long seed = Long.getLong("simulation.seed", 1);
 		System.out.println("Seed: " + seed);
 		Random random = new Random(seed);

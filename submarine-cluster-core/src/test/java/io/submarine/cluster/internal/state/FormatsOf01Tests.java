@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A snapshot and an entry of the log as release 0.1 wrote them. Every later release must
- * read both and make the same of them: the files are never written again. (They were, by
- * {@code -Dformats.write-0.1=true}.)
+ * Reads a snapshot and a log entry that release 0.1 wrote. Every later release must
+ * interpret both in the same way, so never regenerate these files. They were originally
+ * generated with {@code -Dformats.write-0.1=true}.
  */
 class FormatsOf01Tests {
 
@@ -48,7 +48,7 @@ class FormatsOf01Tests {
 			"lease_revoke { lease_id: 2 }");
 
 	@Test
-	void areReadAndMeanTheSame() throws IOException {
+	void snapshotAndLogEntryFromTheFirstReleaseStillProduceTheSameStateAndReplies() throws IOException {
 		if (Boolean.getBoolean("formats.write-0.1")) {
 			write();
 		}
@@ -70,7 +70,9 @@ class FormatsOf01Tests {
 		Files.write(FOLDER.resolve("meaning.txt"), describe(state, batch.build()));
 	}
 
-	/** With each kind of feed item in it. */
+	/**
+	 * Returns the state for the snapshot, which contains every kind of change feed item.
+	 */
 	private static ClusterState beforeTheEntry() {
 		return ClusterStateMachine
 			.apply(SnapshotTests.small(),

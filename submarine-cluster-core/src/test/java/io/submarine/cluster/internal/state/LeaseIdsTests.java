@@ -24,13 +24,13 @@ class LeaseIdsTests {
 	}
 
 	@Test
-	void beginAtTheTimeOfTheDataSet() {
+	void leaseIdsCountUpFromTheBootstrapTimeInMicroseconds() {
 		assertThat(configureAndGrant(5)).isEqualTo(5_000);
 		assertThat(configureAndGrant(9)).isEqualTo(5_001);
 	}
 
 	@Test
-	void areExactInJsonWhateverTheClockSays() {
+	void leaseIdsAreSafeJsonIntegersEvenIfTheClockIsFarInTheFuture() {
 		assertThat(configureAndGrant(Long.MAX_VALUE)).isBetween(1L << 51, 1L << 52);
 	}
 

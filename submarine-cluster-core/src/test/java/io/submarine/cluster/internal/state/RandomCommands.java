@@ -31,8 +31,9 @@ import io.submarine.cluster.internal.protocol.SessionOpen;
 import io.submarine.cluster.internal.protocol.Transaction;
 
 /**
- * Commands of all kinds over few keys, leases and sessions and with narrow bounds, so
- * that they meet each other; some malformed, some repeated, some late.
+ * Generates random commands of all kinds. They use few keys, leases and sessions, and low
+ * limits, so that they often conflict. Some commands are malformed, duplicated or out of
+ * order.
  */
 final class RandomCommands {
 
@@ -46,14 +47,16 @@ final class RandomCommands {
 
 	private final List<Command> sent = new ArrayList<>();
 
-	/** The newest lease granted: ids to guess from. */
+	/**
+	 * The ID of the newest granted lease. Random lease IDs are chosen near this value.
+	 */
 	private long newest;
 
 	RandomCommands(Random random) {
 		this.random = random;
 	}
 
-	/** Learns from an answer which leases there are. */
+	/** Records the ID of the granted lease, if the reply contains one. */
 	void answered(Reply reply) {
 		if (reply.hasLease()) {
 			this.newest = Math.max(this.newest, reply.getLease().getId());

@@ -34,7 +34,7 @@ import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import io.submarine.cluster.internal.state.ReferenceModel.Refused;
 
-/** What each command does to the {@link ReferenceModel}. */
+/** Applies commands to the {@link ReferenceModel}. */
 final class ReferenceCommands {
 
 	private final ReferenceModel model;
@@ -43,7 +43,10 @@ final class ReferenceCommands {
 
 	private final long owner;
 
-	/** The keys of the entries that the command stores, or its session. */
+	/**
+	 * The keys of the entries that the command writes, or that its session caches as part
+	 * of the result.
+	 */
 	final List<String> stored = new ArrayList<>();
 
 	private int feedBatchBegin;

@@ -15,9 +15,9 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
- * What the state machine promises, written again in the simplest way: hash maps that are
- * changed in place, copied as a whole before each command and put back when it is
- * refused; sizes summed up anew each time. Shares no code with the state machine.
+ * A deliberately simple second implementation of the state machine, with which it shares
+ * no code. The model uses mutable hash maps, copies them before each command, and
+ * restores them if the command is rejected. Sizes are always computed from scratch.
  */
 final class ReferenceModel {
 
@@ -25,7 +25,7 @@ final class ReferenceModel {
 
 	Map<Long, Long> leases = new HashMap<>();
 
-	/** Of sessions and other leases of the library. */
+	/** The owners of sessions and of the library's other leases, by lease ID. */
 	Map<Long, Long> owners = new HashMap<>();
 
 	Map<Long, Map<Long, Reply>> results = new HashMap<>();
@@ -48,7 +48,10 @@ final class ReferenceModel {
 
 	long trimmedTo;
 
-	/** Applies a command. Details of failures are taken over from the real reply. */
+	/**
+	 * Applies a command. The details of a failure are copied from the real state
+	 * machine's reply.
+	 */
 	Reply apply(long now, Command command, Reply real) {
 		this.time = Math.max(this.time, now);
 		long session = command.getSession();
@@ -192,7 +195,7 @@ final class ReferenceModel {
 		this.trimmedTo = other.trimmedTo;
 	}
 
-	/** Thrown when the promise is that nothing changes. */
+	/** Thrown when a command is rejected and must leave the state unchanged. */
 	static final class Refused extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;

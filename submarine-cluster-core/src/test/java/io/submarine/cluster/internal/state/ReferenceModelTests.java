@@ -27,9 +27,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The same random commands on two machines, one of them with other batches and restarted
- * from snapshots in between, and on a {@link ReferenceModel}: all three agree in all
- * there is. Each failure names the seed; {@code -Dmodel.seed=...} runs that one alone.
+ * Applies the same random commands to two state machines and to a {@link ReferenceModel},
+ * and asserts that all replies and states match. The second state machine uses different
+ * batches and occasionally restarts from a snapshot. Each failure reports its seed, which
+ * you can replay with {@code -Dmodel.seed=...}.
  */
 class ReferenceModelTests {
 
@@ -43,7 +44,7 @@ class ReferenceModelTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@MethodSource("seeds")
-	void agreeOnEverything(long seed) {
+	void stateMachineMatchesTheReferenceModelRegardlessOfBatchingAndRestarts(long seed) {
 		System.out.println("reference model with seed " + seed);
 		Random random = new Random(seed);
 		RandomCommands commands = new RandomCommands(random);
@@ -82,7 +83,7 @@ class ReferenceModelTests {
 	}
 
 	@Test
-	void theCommandsMeetEveryResultAndRefusal() {
+	void randomCommandsCoverTheMainResultTypesAndAllRegularFailureCodes() {
 		RandomCommands commands = new RandomCommands(new Random(1));
 		ClusterState state = ClusterState.empty("model", DefaultLimits.limits());
 		Set<Enum<?>> met = new HashSet<>();

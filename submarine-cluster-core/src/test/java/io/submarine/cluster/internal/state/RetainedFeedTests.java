@@ -31,7 +31,7 @@ class RetainedFeedTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 7, 63, 64, 65, 200 })
-	void findsEachItemByItsRevisionHoweverItCame(int step) {
+	void everyItemIsFoundByRevisionRegardlessOfTheAppendBatchSize(int step) {
 		RetainedFeed feed = RetainedFeed.after(0);
 		for (long next = 1; next <= 1_000; next += step) {
 			feed = feed.append(items(next, Math.min(1_000, next + step - 1)));
@@ -42,14 +42,14 @@ class RetainedFeedTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 0, 1, 62, 63, 64, 65, 1_000_000_000_063L })
-	void beginsAtAnyRevision(long trimmedTo) {
+	void feedCanStartAtAnyRevision(long trimmedTo) {
 		RetainedFeed feed = RetainedFeed.after(trimmedTo).append(items(trimmedTo + 1, trimmedTo + 130));
 		assertThat(revisions(feed)).hasSize(130).startsWith(trimmedTo + 1).endsWith(trimmedTo + 130);
 	}
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 63, 64, 65, 128, 300 })
-	void keepsTheNewestWhenTrimmed(long kept) {
+	void trimmingKeepsTheNewestItemsAndUpdatesTheByteCount(long kept) {
 		RetainedFeed feed = RetainedFeed.after(0).append(items(1, 300)).trim(kept, Long.MAX_VALUE);
 		assertThat(revisions(feed)).isEqualTo(LongStream.rangeClosed(301 - kept, 300).boxed().toList());
 		long bytes = 0;
@@ -60,7 +60,7 @@ class RetainedFeedTests {
 	}
 
 	@Test
-	void goesOnAfterHavingBeenTrimmedToItsLastItem() {
+	void appendWorksAfterTheFeedIsTrimmedToItsLastItem() {
 		RetainedFeed feed = RetainedFeed.after(0);
 		for (long revision = 1; revision <= 200; revision++) {
 			feed = feed.append(items(revision, revision)).trim(1, 1);
@@ -69,14 +69,15 @@ class RetainedFeedTests {
 	}
 
 	@Test
-	void itemsThatAreOldAreAsTheyWere() {
+	void oldItemsAreUnchangedAfterBeingPackedIntoEncodedBlocks() {
 		List<FeedItem> items = LongStream.rangeClosed(60, 10_000)
 			.mapToObj((revision) -> FeedItem.newBuilder()
 				.setRevision(revision)
 				.setMore(revision % 3 != 0)
 				.setPut(Entry.newBuilder()
 					.setKey("key-" + revision)
-					// Large ones are not packed.
+					// Alternate between small and large values, because large items are
+					// not packed.
 					.setValue(ByteString.copyFrom(new byte[(revision / 64 % 2 == 0) ? 10 : 5_000])))
 				.build())
 			.toList();
@@ -93,7 +94,7 @@ class RetainedFeedTests {
 	}
 
 	@Test
-	void futuresOfOneFeedDoNotMeet() {
+	void twoFeedsDerivedFromTheSameFeedDoNotAffectEachOther() {
 		RetainedFeed feed = RetainedFeed.after(0).append(items(1, 10));
 		FeedItem left = FeedItem.newBuilder().setRevision(11).setTimeMillis(1).build();
 		FeedItem right = FeedItem.newBuilder().setRevision(11).setTimeMillis(2).build();
@@ -105,7 +106,7 @@ class RetainedFeedTests {
 	}
 
 	@Test
-	void isTheSameWhenNothingIsAppendedOrTrimmed() {
+	void appendAndTrimReturnTheSameInstanceIfNothingChanges() {
 		RetainedFeed feed = RetainedFeed.after(0).append(items(1, 3));
 		assertThat(feed.append(List.of())).isSameAs(feed);
 		assertThat(feed.trim(3, Long.MAX_VALUE)).isSameAs(feed);

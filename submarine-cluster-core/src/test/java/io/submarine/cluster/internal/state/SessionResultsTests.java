@@ -15,9 +15,12 @@ import static org.awaitility.Awaitility.await;
 
 class SessionResultsTests {
 
-	/** A refused command drops its draft, and a snapshot reads an earlier state. */
+	/**
+	 * Sessions must be immutable, because a rejected command discards its changes and a
+	 * snapshot reads an earlier state.
+	 */
 	@Test
-	void sessionStaysAsItIsWhateverIsMadeOfIt() {
+	void cachingAndAcknowledgingResultsDoesNotModifyEarlierSessionVersions() {
 		Random random = new Random(1);
 		List<Version> versions = new ArrayList<>(List.of(new Version(Session.NEW, TreePMap.empty())));
 		for (int step = 0; step < 3_000; step++) {
@@ -29,7 +32,7 @@ class SessionResultsTests {
 	}
 
 	@Test
-	void largeResultIsReleasedWhenItIsAcknowledged() {
+	void largeCachedResultCanBeGarbageCollectedOnceAcknowledged() {
 		Session session = Session.NEW.remember(1, reply(10)).remember(2, reply(10_000)).remember(3, reply(10));
 		session = session.remember(4, reply(10)).remember(5, reply(10));
 		WeakReference<Reply> large = new WeakReference<>(session.reply(2));

@@ -19,7 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * A disk that rots, a copy that broke off, a writer that erred: never loaded in silence.
+ * Tests that a snapshot is rejected if it was corrupted by a failing disk, an interrupted
+ * copy or a bug in the writer.
  */
 class SnapshotDamageTests {
 
@@ -35,7 +36,7 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void eachBitFlippedIsRefused() {
+	void snapshotWithAnyBitFlippedIsRejected() {
 		for (int i = 0; i < this.sound.length * 8; i++) {
 			byte[] damaged = this.sound.clone();
 			damaged[i / 8] ^= (byte) (1 << (i % 8));
@@ -44,7 +45,7 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void eachByteZeroedIsRefused() {
+	void snapshotWithAnyByteZeroedIsRejected() {
 		for (int i = 0; i < this.sound.length; i++) {
 			if (this.sound[i] != 0) {
 				byte[] damaged = this.sound.clone();
@@ -55,14 +56,14 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void eachPlaceToBreakOffIsRefused() {
+	void snapshotTruncatedAtAnyOffsetIsRejected() {
 		for (int length = 0; length < this.sound.length; length++) {
 			assertRefused(Arrays.copyOf(this.sound, length), "length " + length);
 		}
 	}
 
 	@Test
-	void anythingAfterTheEndIsRefused() {
+	void snapshotWithTrailingBytesIsRejected() {
 		for (int extra = 1; extra < 20; extra++) {
 			assertRefused(Arrays.copyOf(this.sound, this.sound.length + extra), extra + " zeros more");
 		}
@@ -72,7 +73,7 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void blocksInAnotherOrderAreRefused() throws IOException {
+	void snapshotWithReorderedMissingOrDuplicateBlocksIsRejected() throws IOException {
 		byte[] first = block(0, HEAD);
 		byte[] second = block(1, entry("a"));
 		byte[] end = block(2, end(2));
@@ -83,7 +84,7 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void aLengthThatTheFileDoesNotHaveIsNotAllocated() {
+	void blockLengthBeyondTheEndOfTheFileIsReportedAsTruncation() {
 		byte[] damaged = this.sound.clone();
 		int length = "submarine-cluster snapshot 1\n".length();
 		damaged[length] = 0x7f;
@@ -92,7 +93,7 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void recordsThatDisagreeAreRefusedThoughTheirChecksumsMatch() throws IOException {
+	void inconsistentRecordsAreRejectedEvenIfTheirChecksumsMatch() throws IOException {
 		assertDamaged("the header record must be the first record and must appear only once", entry("a"), HEAD, end(2));
 		assertDamaged("the header record must be the first record and must appear only once", HEAD, HEAD, end(2));
 		assertDamaged("the key of the entry with revision 0 appears more than once", HEAD, entry("a"), entry("a"),
@@ -120,14 +121,14 @@ class SnapshotDamageTests {
 	}
 
 	@Test
-	void aRecordOfANewerReleaseIsRefused() throws IOException {
+	void unknownRecordTypeIsRejectedAsWrittenByANewerRelease() throws IOException {
 		byte[] snapshot = Snapshots.file(block(0, HEAD, SnapshotRecord.newBuilder(), end(2)));
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
 			.withMessageContaining("written by a newer release");
 	}
 
 	@Test
-	void whatIsNoRecordIsRefused() throws IOException {
+	void unparsableRecordIsRejectedAsCorrupt() throws IOException {
 		byte[] payload = { 3, 8, 8, 8 };
 		byte[] snapshot = Snapshots.file(Snapshots.framed(0, payload));
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Snapshots of any content: loaded as they were written, or refused in one way. */
+/**
+ * Tests that a snapshot with arbitrary content is either loaded as it was written, or
+ * rejected with a {@code SnapshotFormatException}.
+ */
 class SnapshotFuzzTests {
 
 	private static final int NAME_AND_FRAME = "submarine-cluster snapshot 1\n".length() + 2 * Integer.BYTES;
@@ -29,7 +32,7 @@ class SnapshotFuzzTests {
 	}
 
 	@Test
-	void damageIsNoticed() {
+	void randomlyCorruptedSnapshotIsEitherRejectedOrLoadedAsWritten() {
 		Fuzz.run(List.of(this.sound), (input) -> {
 			try {
 				assertThat(Snapshots.of(Snapshots.read(input, "test"))).isEqualTo(this.sound);
@@ -40,9 +43,9 @@ class SnapshotFuzzTests {
 		});
 	}
 
-	/** As from a peer that means harm, or errs. */
+	/** A malicious or faulty peer could send such a snapshot. */
 	@Test
-	void recordsWithTheRightChecksumMakeASoundStateOrNone() throws IOException {
+	void fuzzedRecordsWithAValidChecksumAreRejectedOrYieldAConsistentState() throws IOException {
 		byte[] records = new byte[this.sound.length - NAME_AND_FRAME];
 		System.arraycopy(this.sound, NAME_AND_FRAME, records, 0, records.length);
 		assertThat(Snapshots.file(Snapshots.framed(0, records))).isEqualTo(this.sound);

@@ -23,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class SnapshotTests {
 
-	/** Something of everything that a state can hold. */
+	/**
+	 * Returns a small state that contains entries, leases, a session, a member and a
+	 * trimmed change feed.
+	 */
 	static ClusterState small() {
 		Command member = Commands.put("_cluster/servers/h:1", "{}")
 			.toBuilder()
@@ -41,7 +44,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void holdsAllThereIs() {
+	void completeStateSurvivesASnapshotRoundTrip() {
 		ClusterState state = small();
 		ClusterState read = Snapshots.reloaded(state);
 		assertThat(read.cluster()).isEqualTo("test");
@@ -61,13 +64,13 @@ class SnapshotTests {
 	}
 
 	@Test
-	void anEmptyStateIsASnapshotToo() {
+	void emptyStateSurvivesASnapshotRoundTrip() {
 		ClusterState state = ClusterState.empty("test", DefaultLimits.limits());
 		assertThat(Snapshots.of(Snapshots.reloaded(state))).isEqualTo(Snapshots.of(state));
 	}
 
 	@Test
-	void manyBlocksAndAWindowLargerThanABlock() {
+	void largeStateWithCachedResultsLargerThanABlockSurvivesASnapshotRoundTrip() {
 		List<Command> commands = new ArrayList<>();
 		commands.add(Commands.openSession());
 		for (int i = 0; i < 200; i++) {
@@ -88,7 +91,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void holdsTheOldPartOfTheFeedThatIsKeptEncoded() {
+	void oldChangeFeedItemsInEncodedBlocksSurviveASnapshotRoundTrip() {
 		ClusterState state = Commands.applied(
 				IntStream.range(0, 3_000).mapToObj((i) -> Commands.put("k" + i % 7, i % 300)).toArray(Command[]::new));
 		assertThat(state.feed.block(1)).isInstanceOf(FeedBlock.Packed.class);
@@ -99,7 +102,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void goesOnWhereItWas() {
+	void reloadedStateGivesTheSameReplyToTheNextCommandAsTheOriginalState() {
 		ClusterState state = small();
 		Command next = Commands.in(1, 3, Commands.put("a", "2"));
 		assertThat(ClusterStateMachine.apply(Snapshots.reloaded(state), Commands.batch(next)).replies())
@@ -107,20 +110,20 @@ class SnapshotTests {
 	}
 
 	@Test
-	void beginsWithALineThatPeopleCanRead() {
+	void snapshotStartsWithAHumanReadableHeaderLine() {
 		assertThat(new String(Snapshots.of(small()), StandardCharsets.ISO_8859_1))
 			.startsWith("submarine-cluster snapshot 1\n");
 	}
 
 	@Test
-	void ofAnotherClusterIsRefusedByName() {
+	void snapshotOfAnotherClusterIsRejectedWithBothClusterNames() {
 		assertThatExceptionOfType(SnapshotFormatException.class)
 			.isThrownBy(() -> Snapshots.read(Snapshots.of(small()), "workbench-server"))
 			.withMessage("belongs to cluster 'test', but this server belongs to cluster 'workbench-server'");
 	}
 
 	@Test
-	void ofANewerReleaseIsRefusedByVersion() {
+	void snapshotWithANewerFileFormatVersionIsRejected() {
 		byte[] snapshot = Snapshots.of(small());
 		snapshot["submarine-cluster snapshot ".length()] = '2';
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
@@ -128,7 +131,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void ofAHigherFormatLevelIsRefused() {
+	void snapshotWithAnUnsupportedFormatLevelIsRejected() {
 		int known = FormatLevel.NEWEST;
 		Configure higher = Configure.newBuilder().setFormatLevel(known + 1).build();
 		ClusterState state = ClusterStateMachine
@@ -141,7 +144,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void anyOtherFileIsRefused() {
+	void fileThatIsNotASnapshotIsRejected() {
 		for (String other : List.of("", "\n", "PK\u0003\u0004", "submarine-cluster", "x".repeat(100_000))) {
 			assertThatExceptionOfType(SnapshotFormatException.class)
 				.isThrownBy(() -> Snapshots.read(other.getBytes(StandardCharsets.UTF_8), "test"))
@@ -150,7 +153,7 @@ class SnapshotTests {
 	}
 
 	@Test
-	void aStreamThatFailsFailsTheWriter() {
+	void writerPropagatesAnIoExceptionFromTheOutputStream() {
 		IOException full = new IOException("no space left on device");
 		OutputStream out = new OutputStream() {
 
@@ -166,7 +169,7 @@ class SnapshotTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { -500_000, 500_000 })
-	void restoreAddsOnlyTheDowntimeToTheTimeOfTheLog(long wallOffset) {
+	void restoreAdvancesTheLogClockByTheDowntimeRegardlessOfTheSystemClockOffset(long wallOffset) {
 		ClusterState state = Snapshots.reloaded(ClusterStateMachine
 			.apply(small(),
 					Commands.batch().toBuilder().setTimeMillis(1_000_000).setWallOffsetMillis(wallOffset).build())

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Snapshots in memory. */
+/** Writes and reads snapshots in memory. */
 final class Snapshots {
 
 	private Snapshots() {
@@ -28,7 +28,7 @@ final class Snapshots {
 		return SnapshotReader.read(new ByteArrayInputStream(snapshot), cluster);
 	}
 
-	/** What a server that was restarted now would have. */
+	/** Writes the state to a snapshot and reads it back, as a restarted server would. */
 	static ClusterState reloaded(ClusterState state) {
 		try {
 			return read(of(state), state.cluster());
@@ -38,7 +38,7 @@ final class Snapshots {
 		}
 	}
 
-	/** A block with the right checksum. */
+	/** Wraps the payload in a block with a valid checksum. */
 	static byte[] framed(long index, byte[] payload) throws IOException {
 		ByteArrayOutputStream block = new ByteArrayOutputStream();
 		DataOutputStream out = new DataOutputStream(block);
@@ -48,7 +48,7 @@ final class Snapshots {
 		return block.toByteArray();
 	}
 
-	/** A snapshot of blocks. */
+	/** Builds a snapshot file from the given blocks. */
 	static byte[] file(byte[]... blocks) throws IOException {
 		ByteArrayOutputStream file = new ByteArrayOutputStream();
 		file.write("submarine-cluster snapshot 1\n".getBytes(StandardCharsets.US_ASCII));

@@ -7,11 +7,14 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whoever holds a state goes on seeing it as it was. */
+/**
+ * Tests that a state is immutable, so that later commands never affect code that still
+ * holds a reference to it.
+ */
 class StateIsAValueTests {
 
 	@Test
-	void laterCommandsDoNotChangeIt() {
+	void applyingCommandsDoesNotModifyTheOriginalState() {
 		ClusterState state = Commands.applied(Commands.openSession(), Commands.in(1, 1, Commands.put("a", "1")),
 				Commands.put("b", "1"));
 		byte[] before = Snapshots.of(state);
@@ -27,7 +30,7 @@ class StateIsAValueTests {
 	}
 
 	@Test
-	void twoFuturesOfOneStateDoNotMeet() {
+	void twoStatesDerivedFromTheSameStateHaveIndependentChangeFeeds() {
 		ClusterState state = Commands.applied(Commands.put("a", "1"));
 		ClusterState left = ClusterStateMachine.apply(state, Commands.batch(Commands.put("l", "1"))).state();
 		ClusterState right = ClusterStateMachine.apply(state, Commands.batch(Commands.put("r", "1"))).state();
@@ -37,7 +40,7 @@ class StateIsAValueTests {
 	}
 
 	@Test
-	void aNewClusterHoldsNothing() {
+	void initialStateHasRevisionZeroAndNoEntriesOrLeases() {
 		ClusterState state = ClusterState.empty("test", DefaultLimits.limits());
 		assertThat(state.cluster()).isEqualTo("test");
 		assertThat(state.revision()).isZero();
@@ -52,7 +55,7 @@ class StateIsAValueTests {
 	}
 
 	@Test
-	void anEmptyBatchMovesTheClockOnly() {
+	void emptyBatchAdvancesTheTimeButNotTheRevision() {
 		ClusterState state = ClusterStateMachine
 			.apply(ClusterState.empty("test", DefaultLimits.limits()), Commands.batch())
 			.state();

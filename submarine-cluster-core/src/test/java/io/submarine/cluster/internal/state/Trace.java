@@ -35,7 +35,10 @@ final class Trace {
 
 	private static final Pattern REPEATED = Pattern.compile("\\$\\{(.)\\*(\\d+)}");
 
-	/** A constant of a newer release, which the text format of protobuf 3 cannot read. */
+	/**
+	 * Matches an enum constant of a newer release, which the text format of protobuf 3
+	 * cannot parse.
+	 */
 	private static final Pattern UNKNOWN_CONSTANT = Pattern.compile("(?:relation|state): (\\d+)");
 
 	private final UnaryOperator<ClusterState> afterEach;
@@ -50,7 +53,10 @@ final class Trace {
 		this.afterEach = afterEach;
 	}
 
-	/** The trace with what really comes out of it in place of what is written there. */
+	/**
+	 * Runs a trace and returns its lines, with the expected output replaced by the actual
+	 * output.
+	 */
 	static List<String> play(List<String> lines, UnaryOperator<ClusterState> afterEach) throws Exception {
 		Trace trace = new Trace(afterEach);
 		for (int i = 0; i < lines.size(); i++) {
@@ -70,7 +76,7 @@ final class Trace {
 		return trace.out;
 	}
 
-	/** A command from its text. */
+	/** Parses a command in protobuf text format. */
 	static Command command(String text) {
 		try {
 			return parse(text, Command.newBuilder()).build();
@@ -123,7 +129,7 @@ final class Trace {
 		}
 	}
 
-	/** Adds the sentence that a client makes of a failure. */
+	/** Adds the error message that a client would create for the failure. */
 	private void describe(Failure failure) {
 		if (failure.getCode() != Failure.Code.UNSPECIFIED) {
 			this.out.add("< says: " + printable(FailureText.of(failure)));

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The traces under {@code traces/}: what comes out is what is written there. After a
- * change that is meant, {@code -Dtraces.rewrite=true} writes them anew: the difference is
- * the review.
+ * Runs the traces under {@code traces/} and compares the actual output with the recorded
+ * output. After an intentional change, you can regenerate the traces with {@code
+ * -Dtraces.rewrite=true} and review the diff.
  */
 class TraceTests {
 
@@ -30,7 +30,7 @@ class TraceTests {
 
 	@ParameterizedTest
 	@MethodSource("names")
-	void comesOutAsWritten(String name) throws Exception {
+	void stateMachineProducesTheOutputRecordedInTheTraceFile(String name) throws Exception {
 		Path file = FOLDER.resolve(name);
 		List<String> lines = Files.readAllLines(file);
 		List<String> played = Trace.play(lines, UnaryOperator.identity());
@@ -44,13 +44,13 @@ class TraceTests {
 
 	@ParameterizedTest
 	@MethodSource("names")
-	void comesOutTheSameWhenTheServerIsRestartedAfterEachCommand(String name) throws Exception {
+	void outputIsTheSameIfTheStateIsReloadedFromASnapshotAfterEachCommand(String name) throws Exception {
 		List<String> lines = Files.readAllLines(FOLDER.resolve(name));
 		assertThat(Trace.play(lines, Snapshots::reloaded)).isEqualTo(Trace.play(lines, UnaryOperator.identity()));
 	}
 
 	@Test
-	void thereAreEnough() throws IOException {
+	void atLeastTwentyFiveTraceFilesExist() throws IOException {
 		assertThat(names()).hasSizeGreaterThanOrEqualTo(25);
 	}
 

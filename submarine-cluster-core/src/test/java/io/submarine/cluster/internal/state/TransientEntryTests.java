@@ -43,7 +43,7 @@ class TransientEntryTests {
 	private long time = 1_000;
 
 	@Test
-	void floodAffectsNeitherTheStoreNorTheChangeFeedNorOtherQuotas() {
+	void floodOfAnonymousSessionsDoesNotAffectTheStoreTheChangeFeedOrOtherQuotas() {
 		apply(Trace.command("publish { event { id: '1' type: 't' } }"));
 		apply(put("a", Quota.SESSIONS, 1));
 		for (int i = 0; i < 10_000; i++) {
@@ -60,7 +60,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void quotasAreAdditionalToAFullStore() {
+	void sessionCanBeSavedWhenTheKeyValueStoreIsFull() {
 		apply(Commands.put("big", 780));
 		long before = this.state.snapshotBytes();
 		assertThat(apply(Commands.put("more", 1)).hasFailure()).isTrue();
@@ -71,7 +71,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void fullSessionQuotaEvictsForLoginsButNotForRenewals() {
+	void loginEvictsASessionWhenTheQuotaIsFullButRenewalDoesNot() {
 		apply(put("a", Quota.SESSIONS, 10));
 		apply(put("b", Quota.SESSIONS, 10));
 		apply(put("c", Quota.ANONYMOUS_SESSIONS, 10));
@@ -112,7 +112,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void loweredQuotaShrinksInLimitedSteps() {
+	void eachPutEvictsALimitedNumberOfEntriesAfterTheQuotaIsLowered() {
 		apply(Trace.command("configure { limits { rate_limits_bytes: 10000000 } }"));
 		IntStream.range(0, 1_500).forEach((i) -> apply(put("k" + i, Quota.RATE_LIMITS, 10)));
 		apply(Trace.command("configure { limits { rate_limits_bytes: 600 } }"));
@@ -135,7 +135,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void onlyCompleteStatesAndFinalBackupsKeepSessions() {
+	void sessionsAreKeptOnlyInShutdownBackupsAndWhenRestoringAStateWithoutDataLoss() {
 		apply(put("a", Quota.SESSIONS, 10));
 		apply(put("b", Quota.ANONYMOUS_SESSIONS, 10));
 		assertThat(names(this.state.restored(2, this.time))).isEmpty();
@@ -146,7 +146,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void resultDependsNeitherOnBatchingNorOnSnapshots() {
+	void sameCommandsProduceTheSameStateRegardlessOfBatchingAndSnapshots() {
 		Random random = new Random(1);
 		for (int round = 0; round < 100; round++) {
 			ClusterState before = this.state;

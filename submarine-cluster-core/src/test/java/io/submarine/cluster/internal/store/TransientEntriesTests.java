@@ -57,7 +57,7 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void eachQuotaHasASeparateWindow() {
+	void eachQuotaHasASeparateLimitOnWritesInFlight() {
 		commit(Quota.ANONYMOUS_SESSIONS, 100);
 		assertThat(this.sent).hasSize(64);
 		commit(Quota.SESSIONS, 1);
@@ -65,7 +65,7 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void writesWaitForAtMostHalfTheirTimeout() {
+	void queuedWriteFailsAfterWaitingForHalfItsTimeout() {
 		List<CompletableFuture<TransactionResult>> writes = commit(Quota.SESSIONS, 66);
 		this.scheduler.advance(Duration.ofSeconds(2));
 		this.sent.get(0).complete(Reply.getDefaultInstance());
@@ -78,7 +78,7 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void immediateFailuresDrainALongQueueAndFreeTheWindow() {
+	void synchronousFailuresDrainALongQueueAndFreeAllInFlightSlots() {
 		List<CompletableFuture<TransactionResult>> writes = commit(Quota.SESSIONS, 3_000);
 		this.failure = new IllegalStateException("stopped");
 		this.sent.forEach((write) -> write.completeExceptionally(this.failure));
@@ -108,7 +108,7 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void ownerWithABacklogNeitherExcludesNorDelaysOtherOwners() {
+	void writeBacklogOfOneUserDoesNotStarveOtherUsers() {
 		assertThat(commit(Quota.SESSIONS, 10_000).get(9_999)).isCompletedExceptionally();
 		Duration timeout = this.entries.operationTimeout();
 		Operation put = TransientEntries.put("key", ByteString.EMPTY, Quota.SESSIONS, timeout);
@@ -121,7 +121,7 @@ class TransientEntriesTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void logoutsOfEachUserHaveASeparateTurn(boolean keepSession) {
+	void floodOfLogoutsByOneUserDoesNotStarveAnotherUsersLogout(boolean keepSession) {
 		for (int i = 0; i < 100; i++) {
 			assertThat(logOut("mallory", i, keepSession)).isNotDone();
 		}
@@ -131,7 +131,7 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void everyNamespaceBecomesOneValidSegment() {
+	void everyNamespaceIsEncodedAsADistinctValidKeySegment() {
 		assertThat(Stream.of("", "a/b", "a%2Fb", "\n", "x".repeat(600)).map(TransientEntries::segment))
 			.doesNotHaveDuplicates()
 			.allMatch((segment) -> Keys.problem(segment) == null && !segment.contains("/"));

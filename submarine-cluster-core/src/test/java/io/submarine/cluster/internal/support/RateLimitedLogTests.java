@@ -20,7 +20,7 @@ class RateLimitedLogTests {
 			() -> TimeUnit.SECONDS.toNanos(this.seconds));
 
 	@Test
-	void eachLastingFailureIsLoggedOnce(CapturedOutput output) {
+	void continuouslyRepeatedWarningIsLoggedOnlyOnce(CapturedOutput output) {
 		for (; this.seconds < 3600; this.seconds++) {
 			this.log.warn("failure of a");
 			this.log.warn("failure of b");
@@ -29,7 +29,7 @@ class RateLimitedLogTests {
 	}
 
 	@Test
-	void failureThatHadEndedIsLoggedAgain(CapturedOutput output) {
+	void sameWarningIsLoggedAgainAfterAQuietPeriod(CapturedOutput output) {
 		this.log.warn("failure of a");
 		this.seconds += 600;
 		this.log.warn("failure of a");
@@ -37,7 +37,7 @@ class RateLimitedLogTests {
 	}
 
 	@Test
-	void differentFailuresAreLoggedOnceAMinute(CapturedOutput output) {
+	void distinctWarningsAreLimitedToOnePerMinute(CapturedOutput output) {
 		for (; this.seconds < 180; this.seconds++) {
 			this.log.warn("failure of " + this.seconds);
 		}

@@ -47,7 +47,7 @@ class TopicBurstTests {
 
 	@ParameterizedTest
 	@CsvSource({ "PUBLISHER,false", "RELAY,false", "RELAY,true" })
-	void burstOnThousandsOfTopicsSparesOtherTopics(Buffer buffer, boolean otherApplication) {
+	void burstAcrossThousandsOfTopicsCausesNoLossOnAnUnrelatedTopic(Buffer buffer, boolean otherApplication) {
 		Topics source = otherApplication ? this.cluster.start(2).topics : this.a.topics;
 		NumberListener room = new NumberListener().subscribe(this.b.topics, "room-1500");
 		overflow(buffer, (i) -> this.a.topics.publish("news", i), (i) -> source.publish("room-" + i, i));
@@ -57,7 +57,7 @@ class TopicBurstTests {
 
 	@ParameterizedTest
 	@CsvSource({ "PUBLISHER,1", "RELAY,1", "SUBSCRIPTION,1", "PUBLISHER,3000", "RELAY,3000", "SUBSCRIPTION,3000" })
-	void onlyTheDestinationsWithTheBurstLoseMessages(Buffer buffer, int rooms) {
+	void onlyTheStompDestinationsWithTheBurstLoseMessages(Buffer buffer, int rooms) {
 		List<String> received = new ArrayList<>();
 		List<String> lost = new ArrayList<>();
 		this.b.topics.subscribeBytes(STOMP, (message) -> received.add(message.toStringUtf8()), lost::addAll);
@@ -72,7 +72,7 @@ class TopicBurstTests {
 	}
 
 	@Test
-	void largeMessageSurvivesInABufferThatIsFullOfSmallTopics() {
+	void largeMessageIsDeliveredWhenSmallMessagesOfManyTopicsFillTheBuffer() {
 		IntStream.range(0, 1000).forEach((i) -> this.a.topics.publish("room-" + i, i));
 		List<byte[]> received = new ArrayList<>();
 		this.b.topics.subscribe("room-500x", byte[].class, received::add);
@@ -82,7 +82,7 @@ class TopicBurstTests {
 	}
 
 	@Test
-	void outageAffectsOnlyTheTopicsThatHadMessagesDuringIt() {
+	void subscriberOutageCausesGapsOnlyOnTopicsWithMissedMessages() {
 		NumberListener other = new NumberListener().subscribe(this.b.topics, "other");
 		this.a.topics.publish("news", 1);
 		this.cluster.advance(2);
@@ -96,7 +96,7 @@ class TopicBurstTests {
 	}
 
 	@Test
-	void manyMarkersForOneLongDestinationDoNotCoverOtherDestinations() {
+	void manyLossesOnALongDestinationNameAreNotReportedForOtherDestinations() {
 		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
 		TopicItem.Builder small = TopicItem.newBuilder().setTopic(STOMP).setDestination("/topic/a");
 		TopicItem.Builder large = TopicItem.newBuilder()
@@ -116,7 +116,7 @@ class TopicBurstTests {
 
 	@ParameterizedTest
 	@CsvSource({ "36,true,1", "240,true,1", "240,false,1", "36,true,5000" })
-	void manyMarkersForTwoUnrelatedNamesDoNotCoverOtherNames(int padding, boolean sameTopic, int rooms) {
+	void manyLossesOnTwoUnrelatedDestinationsAreNotReportedForAThirdDestination(int padding, boolean sameTopic, int rooms) {
 		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
 		String suffix = "x".repeat(padding);
 		TopicItem large = TopicItem.newBuilder()
@@ -159,7 +159,7 @@ class TopicBurstTests {
 	}
 
 	@Test
-	void markersStayBoundedAndCoverEveryDroppedMessage() throws IOException {
+	void lossMarkersUseBoundedMemoryAndCoverEveryDroppedMessage() throws IOException {
 		Random random = new Random(1);
 		TopicLog log = new TopicLog(CAPACITY);
 		List<String> topics = new ArrayList<>();

@@ -24,7 +24,7 @@ class TopicSimulationTests {
 	private static final int TOPICS = 3;
 
 	@Test
-	void restartsAndLostCallsCauseNeitherLossNorGaps() {
+	void serverRestartsAndDroppedRequestsCauseNeitherMessageLossNorGaps() {
 		Seeds.forEach(Seeds.count(50), (seed) -> simulate(seed, false));
 	}
 

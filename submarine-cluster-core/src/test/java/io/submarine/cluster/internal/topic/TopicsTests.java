@@ -67,7 +67,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void newSubscriberOfARestartedRelayReceivesNeitherOldMessagesNorAGap() {
+	void newSubscriberOnARestartedServerReceivesNeitherOldMessagesNorAGap() {
 		this.a.topics.publish("t", 1);
 		this.cluster.advance(20);
 		this.a.topics.publish("t", 2);
@@ -80,7 +80,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void messageThatReachesOnlyOtherRelaysIsReportedAsAGap() {
+	void gapIsReportedWhenAMessageDoesNotReachTheSubscribersServer() {
 		this.a.unreachable.add(1);
 		this.a.topics.publish("t", 1);
 		this.cluster.advance(20);
@@ -88,7 +88,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void lossIsReportedWhileTheOtherRelaysOverflowContinuously() {
+	void missedMessagesAreReportedEvenWhileTheBuffersOfOtherServersKeepOverflowing() {
 		this.a.unreachable.add(1);
 		for (int i = 1; i <= 300; i++) {
 			this.a.topics.publish("t", i);
@@ -119,7 +119,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void lossOfTheFirstExpiredSessionIsAGap() {
+	void gapIsReportedWhenTheFirstSessionExpiryEventIsLost() {
 		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
 		});
 		this.b.listenTo(-1);
@@ -153,7 +153,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void replacedDataIsAGap() {
+	void gapIsReportedWhenTheClusterDataIsReplaced() {
 		this.b.topics.dataReplaced();
 		assertCalls(GAP);
 	}
@@ -172,7 +172,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void permanentPublisherIsDeliveredOnceAndItsGapsAffectOnlySessions() {
+	void sessionEventFromAllServersIsDeliveredOnceAndGapsAffectOnlySessionSubscribers() {
 		List<ByteString> received = new ArrayList<>();
 		this.b.topics.subscribeBytes("_cluster/sessions", received::add);
 		for (TopicRelay relay : this.cluster.relays) {
@@ -214,7 +214,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void unreadableMessageIsAGapAndAFailingListenerStaysSubscribed() {
+	void unreadableMessageIsReportedAsAGapAndAFailingListenerStaysSubscribed() {
 		this.b.topics.subscribe("t", byte[].class, (message) -> {
 			throw new IllegalStateException("Expected");
 		});
@@ -275,7 +275,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void corruptItemsDoNotAffectOtherPublishers() {
+	void corruptMessagesFromOnePublisherDoNotAffectOtherPublishers() {
 		TopicRelay relay = this.cluster.relays[1];
 		long id = relay.publish(TopicPublish.getDefaultInstance(), false).getRelay();
 		TopicItem sample = TopicItem.newBuilder()

@@ -7,7 +7,10 @@ import io.submarine.cluster.internal.transport.guard.PortLimits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A port under attack, and a client that connected before. */
+/**
+ * A cluster port for tests to attack, with a legitimate client that connects before the
+ * attack.
+ */
 final class AttackedPort implements AutoCloseable {
 
 	private final Loopback loopback;
@@ -41,7 +44,10 @@ final class AttackedPort implements AutoCloseable {
 		return new RawConnection(this.port);
 	}
 
-	/** The service got nothing of the attack, and old and new clients are served. */
+	/**
+	 * Asserts that no request from the attacker reached the service, and that the port
+	 * still serves existing and new clients.
+	 */
 	void assertUnharmed() {
 		assertThat(this.service.requests).isEmpty();
 		Loopback.ask(this.before);
@@ -50,7 +56,10 @@ final class AttackedPort implements AutoCloseable {
 		assertThat(this.service.requests).hasSize(2);
 	}
 
-	/** Whether the earlier client is still connected: its first call succeeds. */
+	/**
+	 * Returns whether the client that connected before the attack can still make a call
+	 * without a retry.
+	 */
 	boolean isClientFromBeforeUp() {
 		Inbox inbox = new Inbox();
 		this.before.call(Loopback.request(0), inbox);

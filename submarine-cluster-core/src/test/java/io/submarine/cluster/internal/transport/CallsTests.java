@@ -25,7 +25,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 @Tag("server")
 class CallsTests {
 
-	/** First calls fail if connecting takes longer, as it may on a busy machine. */
+	/**
+	 * The connect timeout is long because connecting can be slow on a busy machine, which
+	 * would make the first calls fail.
+	 */
 	private final Loopback loopback = new Loopback(Loopback.settings(new LinkSettings(Duration.ofMinutes(1),
 			LinkSettings.DEFAULT.pingInterval(), LinkSettings.DEFAULT.pingTimeout())));
 
@@ -35,7 +38,7 @@ class CallsTests {
 	}
 
 	@Test
-	void firstCallsWaitForTheFirstAttemptToConnect() {
+	void callOnANewConnectionWaitsUntilTheConnectionIsEstablished() {
 		Connection connection = this.loopback.connect(this.loopback.port(ScriptedService.answering()));
 		Inbox inbox = new Inbox();
 		connection.call(Loopback.request(7), inbox);
@@ -46,7 +49,7 @@ class CallsTests {
 	}
 
 	@Test
-	void requestsOfOneThreadArriveInTheirOrder() {
+	void requestsFromOneThreadArriveInOrder() {
 		ScriptedService service = ScriptedService.answering();
 		Connection connection = this.loopback.connect(this.loopback.port(service));
 		Inbox inbox = new Inbox();
@@ -60,7 +63,7 @@ class CallsTests {
 	}
 
 	@Test
-	void eachCallerGetsItsOwnAnswerWhateverTheOrderOfAnswers() throws InterruptedException {
+	void outOfOrderResponsesAreDeliveredToTheMatchingCallers() throws InterruptedException {
 		List<Runnable> waiting = new ArrayList<>();
 		ScriptedService backwards = new ScriptedService((request, receiver) -> {
 			synchronized (waiting) {
@@ -87,14 +90,14 @@ class CallsTests {
 	}
 
 	@Test
-	void manyCallersShareMessagesBothWays() throws InterruptedException {
+	void queuedRequestsAndResponsesAreBatchedIntoFewerGrpcMessages() throws InterruptedException {
 		CountingMessages counting = new CountingMessages();
 		ScriptedService service = ScriptedService.answering();
 		ClusterPort port = this.loopback.port(service);
 		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
 		Loopback.ask(connection);
-		// The connection's thread is busy until the last call, however slow the caller
-		// is.
+		// Block the connection's thread until all calls are queued, so that batching does
+		// not depend on the speed of the caller.
 		CountDownLatch busy = new CountDownLatch(1);
 		CompletableFuture<Void> called = new CompletableFuture<>();
 		connection.call(Loopback.request(-1), new Inbox() {
@@ -124,7 +127,7 @@ class CallsTests {
 	}
 
 	@Test
-	void singleRequestIsSentAtOnce() {
+	void singleRequestIsSentWithoutWaitingForABatch() {
 		CountingMessages counting = new CountingMessages();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
@@ -138,7 +141,7 @@ class CallsTests {
 	}
 
 	@Test
-	void messagesWithSeveralRequestsAreLimitedInSize() {
+	void requestBatchesAreLimitedInSize() {
 		CountingMessages counting = new CountingMessages();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
@@ -152,7 +155,7 @@ class CallsTests {
 	}
 
 	@Test
-	void requestsBeyondTheUnansweredBytesFailUnsent() {
+	void requestsFailWithoutBeingSentWhenPendingBytesExceedTheLimit() {
 		LinkSettings tight = new LinkSettings(LinkSettings.DEFAULT.connectTimeout(),
 				LinkSettings.DEFAULT.reconnectInterval(), LinkSettings.DEFAULT.pingInterval(),
 				LinkSettings.DEFAULT.pingTimeout(), 100_000);
@@ -169,7 +172,7 @@ class CallsTests {
 	}
 
 	@Test
-	void idOfAnUnansweredRequestCannotBeUsedAgain() {
+	void idOfAPendingRequestCannotBeReused() {
 		Connection connection = this.loopback.connected(this.loopback.port(ScriptedService.silentAfter(1)));
 		connection.call(Loopback.request(3), new Inbox());
 		assertThatIllegalArgumentException().isThrownBy(() -> connection.call(Loopback.request(3), new Inbox()))
@@ -177,7 +180,7 @@ class CallsTests {
 	}
 
 	@Test
-	void receiverThatThrowsDoesNotAffectOthers() {
+	void exceptionInAResponseCallbackDoesNotAffectLaterCalls() {
 		Connection connection = this.loopback.connected(this.loopback.port(ScriptedService.answering()));
 		AtomicInteger calls = new AtomicInteger();
 		connection.call(Loopback.request(1), new Inbox() {
@@ -192,7 +195,7 @@ class CallsTests {
 	}
 
 	@Test
-	void serviceThatThrowsRepliesThatTheOutcomeIsUnknown() {
+	void callerReceivesOutcomeUnknownWhenTheServiceThrows() {
 		ScriptedService broken = new ScriptedService((request, receiver) -> {
 			if (request.getId() == 1) {
 				throw new IllegalStateException("secret");
@@ -210,7 +213,7 @@ class CallsTests {
 	}
 
 	@Test
-	void callersOnManyThreadsAreAllAnswered() throws InterruptedException {
+	void concurrentCallsEachReceiveExactlyOneResponse() throws InterruptedException {
 		Connection connection = this.loopback.connected(this.loopback.port(ScriptedService.answering()));
 		Inbox inbox = new Inbox();
 		CountDownLatch begin = new CountDownLatch(1);

@@ -46,20 +46,20 @@ class ConnectionLimitTests {
 	}
 
 	@Test
-	void clientsLeaveRoomForNewConnections() throws IOException {
+	void clientsCannotOccupyAllConnectionSlots() throws IOException {
 		for (int i = 0; i < 60; i++) {
 			RawConnection client = this.attacked.connect().preface();
 			this.connections.add(client);
 			client.call(1);
 		}
-		// Clients may use 44 of the 50 connections, and one client was there before.
+		// Clients may use 44 of the 50 connections, and one client was already connected.
 		Loopback.soon().until(() -> Loopback.refused(this.attacked.port()) >= 6);
 		Loopback.soon().until(() -> this.attacked.port().stats().connections() <= 44);
 		assertThat(this.attacked.isClientFromBeforeUp()).isTrue();
 	}
 
 	@Test
-	void callsOfOneConnectionAreLimited() throws IOException {
+	void concurrentCallsPerConnectionAreLimited() throws IOException {
 		RawConnection connection = this.attacked.connect().preface();
 		this.connections.add(connection);
 		for (int i = 0; i <= PortLimits.CALLS_PER_CONNECTION; i++) {

@@ -12,7 +12,10 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 
-/** Counts the messages of each call. A message may have several requests. */
+/**
+ * Counts the gRPC messages that are sent and received. One message can contain several
+ * requests.
+ */
 class CountingMessages implements ClientInterceptor {
 
 	private final AtomicInteger sent = new AtomicInteger();

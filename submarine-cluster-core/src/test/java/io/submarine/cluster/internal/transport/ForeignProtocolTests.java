@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Bytes that are not HTTP/2 end the connection, before and after authentication, and are
- * not decoded.
+ * Tests that the port closes a connection that sends anything other than HTTP/2, without
+ * decoding the data. This applies both before and after authentication.
  */
 @Tag("server")
 class ForeignProtocolTests {
@@ -41,10 +41,11 @@ class ForeignProtocolTests {
 	}
 
 	@Test
-	void boltFrame() throws Exception {
+	void connectionThatSendsASofaBoltFrameIsClosed() throws Exception {
 		byte[] type = "com.example.Gadget".getBytes(StandardCharsets.US_ASCII);
-		// Protocol 2, version 1, request, command 1, version 2, id, Hessian, switch,
-		// timeout, then lengths up to 2 GiB.
+		// The Bolt header contains protocol 2, version 1, the request type, command 1,
+		// version 2, an ID, the Hessian codec, a switch, a timeout, and lengths of up to
+		// 2 GiB.
 		byte[] bolt = ByteBuffer.allocate(24 + type.length)
 			.put(new byte[] { 2, 1, 1, 0, 1, 2 })
 			.putInt(1)
@@ -59,24 +60,24 @@ class ForeignProtocolTests {
 	}
 
 	@Test
-	void hessianObject() throws Exception {
+	void connectionThatSendsAHessianObjectIsClosed() throws Exception {
 		byte[] hessian = "C0\u0014com.example.Gadget\u0091\u0004name`\u0004boom".getBytes(StandardCharsets.ISO_8859_1);
 		expectClosed(hessian);
 	}
 
 	@Test
-	void javaObject() throws Exception {
+	void connectionThatSendsASerializedJavaObjectIsClosed() throws Exception {
 		expectClosed(new byte[] { (byte) 0xac, (byte) 0xed, 0, 5, 's', 'r', 0, 4, 'e', 'v', 'i', 'l' });
 	}
 
 	@Test
-	void http1() throws Exception {
+	void connectionThatSendsAnHttp1RequestIsClosed() throws Exception {
 		expectClosed("GET /actuator/health HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 	}
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 5, 8, 13, 21, 34 })
-	void randomBytes(long seed) throws Exception {
+	void connectionThatSendsRandomBytesIsClosed(long seed) throws Exception {
 		byte[] random = new byte[4096];
 		new Random(seed).nextBytes(random);
 		expectClosed(random);
@@ -84,7 +85,7 @@ class ForeignProtocolTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 5, 8, 13, 21, 34 })
-	void randomFramesAfterThePreface(long seed) throws IOException {
+	void connectionThatSendsRandomFramesAfterTheHttp2PrefaceIsClosed(long seed) throws IOException {
 		Random random = new Random(seed);
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			for (int i = 0; i < 100_000; i++) {
@@ -100,7 +101,7 @@ class ForeignProtocolTests {
 	}
 
 	@Test
-	void callOfAnotherCluster() throws Exception {
+	void connectionThatSendsACallForAnotherClusterIsClosed() throws Exception {
 		ProvenConnection.expectClosed(this.attacked.port(), settings(),
 				RawConnection.conversation("workbench-server", "/submarine.cluster.v1.Cluster/Call", new byte[0]));
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.NOT_ALLOWED, 1L);

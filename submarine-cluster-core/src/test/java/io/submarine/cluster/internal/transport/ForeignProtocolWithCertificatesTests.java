@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.transport;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.Tag;
 
-/** The same with mutual TLS. */
+/** Runs {@link ForeignProtocolTests} with mutual TLS. */
 @Tag("server")
 class ForeignProtocolWithCertificatesTests extends ForeignProtocolTests {
 

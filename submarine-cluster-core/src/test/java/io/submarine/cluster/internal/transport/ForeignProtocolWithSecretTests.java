@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.transport;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same with a shared secret. */
+/** Runs {@link ForeignProtocolTests} with a shared secret. */
 @Tag("server")
 class ForeignProtocolWithSecretTests extends ForeignProtocolTests {
 

@@ -46,7 +46,7 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void recordedHandshakeIsRejected() throws Exception {
+	void replayedHandshakeIsRejected() throws Exception {
 		byte[] recorded = record();
 		assertThat(recorded).hasSizeGreaterThan(200);
 		long refused = Loopback.refused(this.attacked.port());
@@ -59,12 +59,12 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void relayThatCopiesBytesReadsNothing() throws Exception {
+	void eavesdropperSeesNoPlaintext() throws Exception {
 		assertThat(new String(record(), StandardCharsets.ISO_8859_1)).doesNotContain(Loopback.CLUSTER, "HTTP/2");
 	}
 
 	@Test
-	void relayThatEndsTlsIsRejectedAndReceivesNoCall() throws Exception {
+	void manInTheMiddleThatTerminatesTlsIsRejectedAndReceivesNoCall() throws Exception {
 		ByteArrayOutputStream seen = new ByteArrayOutputStream();
 		Inbox inbox = new Inbox();
 		try (ServerSocket between = relayTls().getServerSocketFactory()
@@ -89,10 +89,13 @@ class HandshakeAttackTests {
 		this.attacked.assertUnharmed();
 	}
 
-	/** Greetings with: no shares, too many, a share of zeros, more than a greeting. */
+	/**
+	 * The greetings contain no key shares, too many key shares, an all-zero key share,
+	 * and trailing bytes.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "0,0", "9,288", "1,32", "1,64" })
-	void invalidGreetingEndsTheConnection(byte shares, int bytes) throws Exception {
+	void connectionIsClosedWhenTheFirstHandshakeMessageIsInvalid(byte shares, int bytes) throws Exception {
 		try (Socket stranger = connectWithTls()) {
 			stranger.getOutputStream().write(Arrays.copyOf(new byte[] { 'S', 'm', 'C', 1, 0, shares }, 9 + bytes));
 			assertThat(stranger.getInputStream().readAllBytes()).as("the reason only").hasSize(1);
@@ -101,14 +104,15 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void callerThatStopsDuringTheHandshakeIsNotReported() throws Exception {
+	void handshakeCancelledByTheCallerIsNotCountedAsARejection() throws Exception {
 		SSLEngine engine = relayTls().createSSLEngine();
 		engine.setUseClientMode(true);
 		ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
 		engine.wrap(ByteBuffer.allocate(0), hello);
 		try (RawConnection caller = this.attacked.connect()) {
 			caller.write(Arrays.copyOf(hello.array(), hello.position()));
-			// The alert "user_canceled", not encrypted yet.
+			// Send the TLS alert "user_canceled", which is not yet encrypted at this
+			// stage.
 			caller.write(new byte[] { 21, 3, 3, 0, 2, 1, 90 });
 			caller.readToEnd();
 		}
@@ -140,7 +144,10 @@ class HandshakeAttackTests {
 			.createSocket(InetAddress.getLoopbackAddress(), this.attacked.port().port());
 	}
 
-	/** Has a certificate of its own, and trusts all. */
+	/**
+	 * Returns the attacker's TLS context, which uses an unrelated certificate and trusts
+	 * every peer.
+	 */
 	private static SSLContext relayTls() throws Exception {
 		SSLContext context = SSLContext.getInstance("TLSv1.3");
 		context.init(STRANGER.toKeyManagerFactory().getKeyManagers(),
@@ -149,7 +156,7 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void silenceWithinTheHandshakeEndsTheConnection() throws Exception {
+	void connectionIsClosedWhenTheHandshakeStalls() throws Exception {
 		byte[] recorded = record();
 		try (RawConnection halfway = this.attacked.connect()) {
 			halfway.write(Arrays.copyOf(recorded, 80));
@@ -159,7 +166,7 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void clientMayNotCallTheMethodsOfServers() throws Exception {
+	void clientMayNotCallServerOnlyMethods() throws Exception {
 		assertRefused(new Identity(Loopback.CLUSTER, "python", false),
 				"only servers of the cluster may call this method");
 	}
@@ -213,7 +220,7 @@ class HandshakeAttackTests {
 			to.shutdownOutput();
 		}
 		catch (IOException ex) {
-			// Either end closed.
+			// One of the two sockets was closed.
 		}
 	}
 

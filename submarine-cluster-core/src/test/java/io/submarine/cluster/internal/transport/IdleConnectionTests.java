@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A connection without calls is closed after a while, unless it is one of this library's
+ * Tests that the port closes idle connections, except for connections from this library's
  * clients.
  */
 @Tag("server")
 class IdleConnectionTests {
 
-	/** The time until the first call is long, because the machine may be busy. */
+	/** The timeout for the first call is long, because the machine may be busy. */
 	private final AttackedPort attacked = new AttackedPort(
 			Loopback.limits(Duration.ofSeconds(4), Duration.ofSeconds(4), Duration.ofMillis(600)));
 
@@ -26,7 +26,7 @@ class IdleConnectionTests {
 	}
 
 	@Test
-	void silenceAfterACall() throws IOException {
+	void connectionThatIsIdleAfterACallReceivesAGoAwayFrame() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.call(1);
 			connection.frame(RawConnection.RST_STREAM, 0, 1, new byte[] { 0, 0, 0, 8 });
@@ -36,7 +36,7 @@ class IdleConnectionTests {
 	}
 
 	@Test
-	void messageThatIsNotCompleted() throws IOException {
+	void connectionIsClosedWhenAMessageRemainsIncomplete() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.call(1);
 			connection.frame(RawConnection.DATA, 0, 1, new byte[] { 0, 0, 0, 0, 100, 1 });

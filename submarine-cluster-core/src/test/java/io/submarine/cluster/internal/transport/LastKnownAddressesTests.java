@@ -54,7 +54,7 @@ class LastKnownAddressesTests {
 	}
 
 	@Test
-	void connectionAttemptsShareASlowLookUpAndDoNotWaitForIt() {
+	void cachedAddressesAreUsedWithoutFurtherLookupsWhileASlowLookupIsPending() {
 		assertThat(resolveWith(FIRST)).isDone();
 		for (int attempt = 0; attempt < 3; attempt++) {
 			CompletableFuture<List<InetAddress>> result = this.addresses.resolve("shop-1");

@@ -31,7 +31,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void closeEndsTheThreadsAndFreesThePort() throws IOException {
+	void closeStopsTheThreadsAndReleasesThePort() throws IOException {
 		Set<Thread> before = threads();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		int number = port.port();
@@ -56,7 +56,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void portIsBoundToItsAddressOnly() throws IOException {
+	void portListensOnlyOnTheConfiguredAddress() throws IOException {
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		assertThat(port.start()).isEqualTo(Loopback.address(port));
 		assertThatExceptionOfType(ConnectException.class)
@@ -64,7 +64,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void failureNamesAPortInUse() {
+	void startupFailureReportsTheAddressWhenThePortIsInUse() {
 		ServerAddress taken = Loopback.address(this.loopback.port(ScriptedService.answering()));
 		ClusterPort second = new ClusterPort(Loopback.CLUSTER, taken, TransportSettings.DEFAULT);
 		this.loopback.atEnd(second::close);
@@ -76,7 +76,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void failureNamesAnUnknownHost() {
+	void startupFailureReportsTheHostNameWhenTheHostIsUnknown() {
 		ClusterPort port = new ClusterPort(Loopback.CLUSTER, new ServerAddress("no-such-host.invalid", 0),
 				TransportSettings.DEFAULT);
 		this.loopback.atEnd(port::close);
@@ -84,7 +84,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void closedPortDoesNotStartAgain() {
+	void closedPortCannotBeRestarted() {
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		port.close();
 		port.close();
@@ -115,7 +115,7 @@ class LifeCycleTests {
 	}
 
 	@Test
-	void samePortServesAgainInTheSameJvm() {
+	void portNumberCanBeReusedInTheSameJvmAfterClose() {
 		for (int round = 0; round < 3; round++) {
 			ClusterPort port = this.loopback.port(ScriptedService.answering());
 			ServerAddress address = Loopback.address(port);

@@ -32,7 +32,7 @@ public final class Loopback implements AutoCloseable {
 		this(TransportSettings.DEFAULT);
 	}
 
-	/** Ports and connections have these settings by default. */
+	/** Uses the given settings as the default for ports and connections. */
 	Loopback(TransportSettings settings) {
 		this.settings = settings;
 	}
@@ -71,7 +71,7 @@ public final class Loopback implements AutoCloseable {
 		return connection;
 	}
 
-	/** Calls until there is a reply. */
+	/** Retries a call until it receives a response. */
 	public static void ask(Connection connection) {
 		soon().until(() -> {
 			Inbox inbox = new Inbox();
@@ -98,14 +98,14 @@ public final class Loopback implements AutoCloseable {
 		return new TransportSettings(PortLimits.DEFAULT, links, ConnectionSecurity.NONE);
 	}
 
-	/** The default limits with other times. */
+	/** Returns the default limits with the given timeouts. */
 	static PortLimits limits(Duration handshake, Duration firstCall, Duration idle) {
 		PortLimits usual = PortLimits.DEFAULT;
 		return new PortLimits(usual.messageBytes(), usual.connectionsPerAddress(), usual.connections(), handshake,
 				firstCall, idle);
 	}
 
-	/** Tasks run in reverse order. */
+	/** Registers a cleanup task. The tasks run in reverse order on {@link #close()}. */
 	public void atEnd(Runnable close) {
 		this.open.push(close);
 	}
@@ -114,7 +114,7 @@ public final class Loopback implements AutoCloseable {
 		return new ServerAddress("127.0.0.1", port.port());
 	}
 
-	/** The number of refused connections, for all reasons. */
+	/** Returns the number of connections that the port rejected for any reason. */
 	static long refused(ClusterPort port) {
 		return port.stats().refused().values().stream().mapToLong(Long::longValue).sum();
 	}

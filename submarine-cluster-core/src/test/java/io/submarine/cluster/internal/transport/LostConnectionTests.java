@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A failure says whether the request may have arrived. */
+/**
+ * Tests connection failures. Each failure reports whether the request may have reached
+ * the server.
+ */
 @Tag("server")
 class LostConnectionTests {
 
@@ -31,7 +34,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void refusedConnectionFailsCallsUnsent() {
+	void callsFailAsNotSentWhenTheConnectionIsRefused() {
 		ServerAddress unused = freeAddress();
 		Connection connection = this.loopback.connect(unused, TransportSettings.DEFAULT);
 		Inbox inbox = new Inbox();
@@ -44,7 +47,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void silentServerFailsCallsUnsentInTime() throws IOException {
+	void callFailsAsNotSentWhenConnectingToAnUnresponsiveServerTimesOut() throws IOException {
 		try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
 			ServerAddress address = new ServerAddress("127.0.0.1", mute.getLocalPort());
 			Connection connection = this.loopback.connect(address, withShortTimeout());
@@ -55,9 +58,9 @@ class LostConnectionTests {
 		}
 	}
 
-	/** The client's machine may have lost its power. */
+	/** This happens, for example, when the client's machine loses power. */
 	@Test
-	void connectionOfASilentClientIsClosed() throws IOException {
+	void connectionIsClosedWhenTheClientDoesNotRespondToPings() throws IOException {
 		LinkSettings links = LinkSettings.DEFAULT;
 		try (AttackedPort port = new AttackedPort(Loopback
 			.settings(new LinkSettings(links.connectTimeout(), Duration.ofSeconds(1), Duration.ofSeconds(2))));
@@ -70,7 +73,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void lostConnectionFailsRequestsAsPossiblySent() {
+	void pendingRequestsFailAsPossiblySentWhenTheConnectionIsLost() {
 		ScriptedService service = ScriptedService.silentAfter(1);
 		ClusterPort port = this.loopback.port(service);
 		Connection connection = this.loopback.connected(port);
@@ -87,7 +90,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void lostConnectionIsOpenedAgain() {
+	void clientReconnectsAfterTheServerRestarts() {
 		ClusterPort first = this.loopback.port(ScriptedService.answering());
 		ServerAddress address = Loopback.address(first);
 		Connection connection = this.loopback.connected(first);
@@ -98,7 +101,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void serverThatComesLaterIsFound() {
+	void clientConnectsToAServerThatStartsLater() {
 		ServerAddress address = freeAddress();
 		Connection connection = this.loopback.connect(address, TransportSettings.DEFAULT);
 		Loopback.soon().until(() -> isDown(connection));
@@ -107,7 +110,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void requestToAnotherClusterFailsUnsent() {
+	void requestFailsAsNotSentWhenTheServerBelongsToAnotherCluster() {
 		ScriptedService service = ScriptedService.answering();
 		ClusterPort port = this.loopback.port(service);
 		Connection connection = this.loopback.connector("workbench-server", TransportSettings.DEFAULT)
@@ -144,7 +147,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void streamFailsAtOnceWhileThereIsNoConnection() {
+	void streamFailsInsteadOfWaitingWhileDisconnected() {
 		Connection connection = this.loopback.connect(freeAddress(), TransportSettings.DEFAULT);
 		Loopback.soon().until(() -> isDown(connection));
 		StreamInbox<FeedChunk> feed = new StreamInbox<>();
@@ -171,7 +174,7 @@ class LostConnectionTests {
 		return Loopback.settings(new LinkSettings(Duration.ofMillis(300), links.pingInterval(), links.pingTimeout()));
 	}
 
-	/** An address without a server. */
+	/** Returns an address on which no server is listening. */
 	private static ServerAddress freeAddress() {
 		return Addresses.onLoopback(1).get(0);
 	}

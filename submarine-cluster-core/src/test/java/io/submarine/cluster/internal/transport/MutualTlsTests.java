@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Callers with a trusted certificate are served. Only a server's may act as a server. */
+/**
+ * Tests that callers need a trusted certificate, and that only a caller with a server
+ * certificate may act as a server.
+ */
 @Tag("server")
 class MutualTlsTests {
 
@@ -50,29 +53,29 @@ class MutualTlsTests {
 	}
 
 	@Test
-	void expiredCertificateIsRefused() {
+	void expiredClientCertificateIsRejected() {
 		assertRefused(settings(CERTIFICATES.issue((certificate) -> certificate.addSanDnsName("interpreter.example.com")
 			.notAfter(Instant.now().minus(Duration.ofDays(1))))));
 	}
 
 	@Test
-	void certificateOfAnotherAuthorityIsRefused() {
+	void clientCertificateFromAnUntrustedAuthorityIsRejected() {
 		assertRefused(settings(Certificates.self((certificate) -> certificate.addSanIpAddress("127.0.0.1"))));
 	}
 
 	@Test
-	void noCertificateIsRefused() {
+	void clientWithoutACertificateIsRejected() {
 		assertRefused(settings(null));
 	}
 
 	@Test
-	void withoutTlsIsRefused() {
+	void clientUsingPlaintextOrASharedSecretIsRejected() {
 		assertRefused(TransportSettings.DEFAULT);
 		assertRefused(Secrets.settings("a secret of the cluster"));
 	}
 
 	@Test
-	void olderTlsIsRefusedUnlessAllowed() {
+	void tls12IsRejectedUnlessTheServerEnablesIt() {
 		List<String> old = List.of("TLSv1.2");
 		TransportSettings client = Loopback
 			.settings(new MutualTls(() -> context(CERTIFICATES.client(), old), Tls.LOCAL));
@@ -82,7 +85,7 @@ class MutualTlsTests {
 	}
 
 	@Test
-	void serverWithAnotherNameGetsNoCall() {
+	void clientRejectsAServerCertificateWithTheWrongHostName() {
 		this.servers
 			.set(context(CERTIFICATES.issue((certificate) -> certificate.addSanDnsName("else.example.com")), Tls.NEW));
 		assertThat(failure(settings(CERTIFICATES.client())))
@@ -91,7 +94,7 @@ class MutualTlsTests {
 	}
 
 	@Test
-	void expiredServerGetsNoCall() {
+	void clientRejectsAnExpiredServerCertificate() {
 		this.servers.set(context(CERTIFICATES.issue((certificate) -> certificate.addSanIpAddress("127.0.0.1")
 			.notAfter(Instant.now().minus(Duration.ofDays(1)))), Tls.NEW));
 		assertThat(failure(settings(CERTIFICATES.client()))).hasMessageContaining("the peer's certificate has expired");
@@ -99,7 +102,7 @@ class MutualTlsTests {
 	}
 
 	@Test
-	void serverOfAnotherAuthorityGetsNoCall() {
+	void clientRejectsAServerCertificateFromAnUntrustedAuthority() {
 		this.servers
 			.set(context(Certificates.self((certificate) -> certificate.addSanIpAddress("127.0.0.1")), Tls.NEW));
 		assertThat(failure(settings(CERTIFICATES.client()))).hasMessageContaining("authority");
@@ -110,7 +113,7 @@ class MutualTlsTests {
 	void clientCertificateDoesNotAuthenticateAServer() throws Exception {
 		assertThat(append(CERTIFICATES.client())).returns(Status.Code.PERMISSION_DENIED, Status::getCode)
 			.satisfies((status) -> assertThat(status.getDescription()).contains("not authenticated", "identity"));
-		// The call was let in, though there is no Raft node.
+		// The call is authorized, although there is no Raft node to handle it.
 		assertThat(append(CERTIFICATES.server()).getCode()).isNotEqualTo(Status.Code.PERMISSION_DENIED);
 	}
 
@@ -130,7 +133,7 @@ class MutualTlsTests {
 	}
 
 	@Test
-	void serversMayBeConfiguredByAPattern() {
+	void serverCertificateMustMatchTheConfiguredWildcardName() {
 		ServerNames pattern = new ServerNames(List.of("*.servers.example.com"), true);
 		X509Bundle server = CERTIFICATES
 			.issue((certificate) -> certificate.addSanDnsName("server-1.servers.example.com"));

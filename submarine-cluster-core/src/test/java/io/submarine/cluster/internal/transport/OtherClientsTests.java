@@ -46,7 +46,7 @@ class OtherClientsTests {
 	}
 
 	@Test
-	void singleCallIsAnswered() {
+	void plainGrpcClientReceivesAResponseToEachRequestOfACall() {
 		Requests requests = Requests.newBuilder()
 			.addRequests(Loopback.request(1))
 			.addRequests(Loopback.request(2))
@@ -63,13 +63,13 @@ class OtherClientsTests {
 	}
 
 	@Test
-	void callWithoutNamesIsRefused() {
+	void callWithoutIdentityHeadersIsRejected() {
 		assertEnds(Status.Code.UNAUTHENTICATED, "submarine-cluster",
 				() -> ask(ClusterMethods.CALL, Requests.getDefaultInstance(), new Metadata()));
 	}
 
 	@Test
-	void callerOfAnotherClusterIsRefused() {
+	void callerFromAnotherClusterIsRejected() {
 		assertEnds(Status.Code.FAILED_PRECONDITION, "workbench-server", () -> ask(ClusterMethods.CALL,
 				Requests.getDefaultInstance(), CallMetadata.of(new Identity("workbench-server", "python", false))));
 	}
@@ -81,7 +81,7 @@ class OtherClientsTests {
 	}
 
 	@Test
-	void unknownMethodIsRefused() {
+	void unknownGrpcMethodIsRejected() {
 		assertEnds(Status.Code.UNIMPLEMENTED, "",
 				() -> ask(method("com.alipay.sofa.jraft.rpc.CliRequests$GetLeaderRequest/_call"),
 						Requests.getDefaultInstance(),

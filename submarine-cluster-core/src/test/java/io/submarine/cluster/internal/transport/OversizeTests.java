@@ -26,7 +26,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void messageOfTwoGibibytesIsRefusedAtItsLength() throws IOException {
+	void messageDeclaringTwoGibibytesIsRejectedWithoutAllocatingTheMemory() throws IOException {
 		long before = usedMemory();
 		for (int i = 0; i < 50; i++) {
 			try (RawConnection connection = this.attacked.connect().preface()) {
@@ -41,7 +41,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void incompleteMessagesOnManyCallsEndTheConnection() throws IOException {
+	void connectionWithIncompleteMessagesOnManyCallsIsClosed() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			byte[] part = new byte[16_000];
 			int calls = 0;
@@ -62,7 +62,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void incompleteMessagesOfAllConnectionsAreLimited() throws IOException {
+	void totalSizeOfIncompleteMessagesIsLimitedAcrossConnections() throws IOException {
 		PortLimits usual = PortLimits.DEFAULT;
 		Duration never = Duration.ofHours(1);
 		try (AttackedPort small = new AttackedPort(
@@ -86,7 +86,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void compressedMessageIsRefused() throws IOException {
+	void compressedMessageIsRejected() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.call(1);
 			connection.frame(RawConnection.DATA, 0, 1, new byte[] { 1, 0, 0, 0, 1, 0 });
@@ -96,7 +96,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void garbledMessageIsRefused() throws IOException {
+	void malformedMessageIsRejected() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.call(1);
 			connection.frame(RawConnection.DATA, 0, 1,
@@ -107,7 +107,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void hugeHeadersAreRefused() throws IOException {
+	void oversizedHeadersAreRejected() throws IOException {
 		ByteArrayOutputStream block = new ByteArrayOutputStream();
 		block.write(RawConnection.callHeaders("/submarine.cluster.v1.Cluster/Call"));
 		RawConnection.header(block, "x", "y".repeat(12_000));
@@ -119,7 +119,7 @@ class OversizeTests {
 	}
 
 	@Test
-	void endlessHeadersEndTheConnection() throws IOException {
+	void connectionThatSendsEndlessHeadersIsClosed() throws IOException {
 		byte[] part = new byte[16_000];
 		Arrays.fill(part, (byte) 'x');
 		try (RawConnection connection = this.attacked.connect().preface()) {

@@ -26,23 +26,24 @@ class PortStatsTests {
 	}
 
 	@Test
-	void bytesAreCountedAsTheyGoOverTheWire() throws IOException {
-		// A ping must not be the first frame. The port answers, and closes the
-		// connection.
+	void sentAndReceivedBytesAreCountedAtTheSocketLevel() throws IOException {
+		// HTTP/2 does not allow a ping as the first frame, so the port responds and
+		// closes the connection.
 		byte[] request = ("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + "\0\0\b\6\0\0\0\0\0" + "12345678")
 			.getBytes(StandardCharsets.US_ASCII);
 		try (RawConnection connection = new RawConnection(this.port)) {
 			connection.write(request);
 			byte[] answer = connection.readToEnd();
-			// The port's first frame is written before the monitor is there.
+			// The port's first frame is not counted, because it is written before the
+			// monitor is installed.
 			assertThat(this.port.stats().sentBytes()).isPositive().isBetween(answer.length - 64L, (long) answer.length);
 			assertThat(this.port.stats().receivedBytes()).isEqualTo(request.length);
 		}
 	}
 
 	@Test
-	void openAndRefusedConnectionsAreCounted() throws IOException {
-		// A connection that has called is not replaced.
+	void openAndRejectedConnectionsAreCounted() throws IOException {
+		// New connections cannot evict a connection that has already made a call.
 		Connection first = this.loopback.connected(this.port);
 		for (int i = 0; i < 3; i++) {
 			try (RawConnection more = new RawConnection(this.port)) {

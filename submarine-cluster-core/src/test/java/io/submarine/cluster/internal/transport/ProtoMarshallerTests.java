@@ -19,20 +19,23 @@ class ProtoMarshallerTests {
 	private final CallRequest message = Loopback.request(7);
 
 	@Test
-	void messageIsReadAsItWasWritten() throws IOException {
+	void messageSurvivesASerializationRoundTrip() throws IOException {
 		ProtoMarshaller<CallRequest> marshaller = new ProtoMarshaller<>(CallRequest.parser());
 		byte[] bytes = write(marshaller.stream(this.message));
 		assertThat(marshaller.parse(new ByteArrayInputStream(bytes))).isEqualTo(this.message);
 	}
 
 	@Test
-	void checkedMessageStandsBetweenHeadAndChecksum() throws IOException {
+	void checksummedMessageIsWrittenAsHeaderThenPayloadThenChecksum() throws IOException {
 		byte[] bytes = write(ProtoMarshaller.checked(new byte[] { 1, 2 }, this.message));
 		assertThat(bytes).startsWith(1, 2).hasSize(2 + this.message.getSerializedSize() + 4);
 		assertThat(CallRequest.parseFrom(Arrays.copyOfRange(bytes, 2, bytes.length - 4))).isEqualTo(this.message);
 	}
 
-	/** As gRPC does, which relies on the length. */
+	/**
+	 * Drains the stream as gRPC does, and checks the announced length because gRPC relies
+	 * on it.
+	 */
 	private static byte[] write(InputStream stream) throws IOException {
 		int length = stream.available();
 		ByteArrayOutputStream target = new ByteArrayOutputStream();

@@ -66,7 +66,7 @@ public final class RawConnection implements Closeable {
 		return write(frameBytes(type, flags, stream, payload));
 	}
 
-	/** Sends the first bytes of each HTTP/2 client. */
+	/** Sends the HTTP/2 client connection preface. */
 	RawConnection preface() throws IOException {
 		write(greeting());
 		return this;
@@ -89,7 +89,7 @@ public final class RawConnection implements Closeable {
 		return all.toByteArray();
 	}
 
-	/** Begins a call that the port lets in. */
+	/** Starts a call with headers that the port accepts. */
 	boolean call(int stream) throws IOException {
 		return frame(HEADERS, END_HEADERS, stream, callHeaders("/submarine.cluster.v1.Cluster/Call"));
 	}
@@ -119,7 +119,10 @@ public final class RawConnection implements Closeable {
 		awaitFrame(stream, (type, flags) -> type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0));
 	}
 
-	/** Reads frames until the other side accepts no more calls. */
+	/**
+	 * Reads frames until the peer sends GOAWAY, which means that it accepts no more
+	 * calls.
+	 */
 	void awaitGoAway() throws IOException {
 		awaitFrame(0, (type, flags) -> type == GO_AWAY);
 	}
@@ -168,7 +171,7 @@ public final class RawConnection implements Closeable {
 		return block.toByteArray();
 	}
 
-	/** A literal header that is not indexed. */
+	/** Writes an HPACK literal header field without indexing. */
 	static void header(ByteArrayOutputStream block, String name, String value) throws IOException {
 		block.write(0);
 		string(block, name);

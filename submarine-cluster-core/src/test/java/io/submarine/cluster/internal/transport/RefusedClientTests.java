@@ -29,8 +29,8 @@ import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Calls fail at once if each server refuses the client, and wait if a server may come
- * back that does not.
+ * Tests that calls fail immediately if all servers reject the client, but wait if an
+ * unreachable server might still accept the client.
  */
 @Tag("server")
 class RefusedClientTests {
@@ -95,7 +95,7 @@ class RefusedClientTests {
 	}
 
 	@Test
-	void wrongSecretFailsAtOnceAndACorrectedOneIsNoticed() {
+	void callsFailFastWithAWrongSecretAndSucceedOnceTheServerAddsThatSecret() {
 		List<String> known = new CopyOnWriteArrayList<>(List.of(OLD));
 		ClusterPort port = server(Loopback.ANY_PORT, Loopback.settings(new SharedSecret(() -> known)));
 		RoutedClusterClient client = client(Loopback.CLUSTER, Secrets.settings(NEW), Loopback.address(port));
@@ -105,7 +105,7 @@ class RefusedClientTests {
 	}
 
 	@Test
-	void otherClusterFailsAtOnce() {
+	void callsFailFastWhenTheServerBelongsToAnotherCluster() {
 		ClusterPort port = server(Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		assertRefused(client("workbench-server", TransportSettings.DEFAULT, Loopback.address(port)),
 				"the server does not belong to cluster 'workbench-server'");

@@ -32,18 +32,18 @@ class ScriptedService implements ClusterService {
 		this.script = script;
 	}
 
-	/** Answers at once, on the thread of the request. */
+	/** Returns a service that responds immediately, on the calling thread. */
 	static ScriptedService answering() {
 		return new ScriptedService((request, receiver) -> receiver.onReply(answer(request)));
 	}
 
-	/** Never answers. */
+	/** Returns a service that never responds. */
 	static ScriptedService silent() {
 		return new ScriptedService((request, receiver) -> {
 		});
 	}
 
-	/** Answers some requests, and no others after that. */
+	/** Returns a service that stops responding after the given number of requests. */
 	static ScriptedService silentAfter(int answers) {
 		AtomicInteger left = new AtomicInteger(answers);
 		return new ScriptedService((request, receiver) -> {

@@ -41,25 +41,25 @@ class SharedSecretTests {
 	}
 
 	@Test
-	void oneSecretInCommonIsEnough() {
+	void callerIsServedWhenOneOfSeveralSecretsMatches() {
 		ClusterPort port = this.loopback.port(this.service, Loopback.ANY_PORT, Secrets.settings("any other", OLD));
 		Loopback.ask(this.loopback.connect(Loopback.address(port), Secrets.settings(NEW, OLD)));
 	}
 
 	@Test
-	void wrongSecretIsRefused() {
+	void callerWithAWrongSecretIsRejected() {
 		ClusterPort port = this.loopback.port(this.service);
 		assertRefused(port, Secrets.settings(NEW), "has no shared secret in common with this instance");
 	}
 
 	@Test
-	void noSecretIsRefused() {
+	void callerWithoutASecretIsRejected() {
 		ClusterPort port = this.loopback.port(this.service);
 		assertRefused(port, TransportSettings.DEFAULT, "");
 	}
 
 	@Test
-	void serverWithoutSecretGetsNoCall() {
+	void clientWithASecretSendsNoRequestToAServerWithoutASecret() {
 		ClusterPort port = this.loopback.port(this.service, Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		LinkException failure = failure(port, Secrets.settings(OLD));
 		assertThat(failure).hasMessageContaining("does not use shared secret authentication");
@@ -84,7 +84,7 @@ class SharedSecretTests {
 	}
 
 	@Test
-	void otherClusterIsRefusedByName() {
+	void callerWithTheCorrectSecretButAnotherClusterNameIsRejected() {
 		ClusterPort port = this.loopback.port(this.service);
 		Connection connection = this.loopback.connector("workbench-server", Secrets.settings(OLD))
 			.connect(Loopback.address(port));
@@ -93,7 +93,7 @@ class SharedSecretTests {
 	}
 
 	@Test
-	void secretsChangeWithoutLosingAConnection() {
+	void secretRotationKeepsExistingConnectionsOpen() {
 		List<String> servers = new CopyOnWriteArrayList<>(List.of(OLD));
 		ClusterPort port = this.loopback.port(this.service, Loopback.ANY_PORT,
 				Loopback.settings(new SharedSecret(() -> servers)));

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A connection must make its first valid call in time. */
+/**
+ * Tests that the port closes a connection that makes no valid call within the timeout.
+ */
 @Tag("server")
 class SilentConnectionTests {
 
@@ -21,7 +23,7 @@ class SilentConnectionTests {
 	}
 
 	@Test
-	void silenceFromTheBeginning() throws IOException {
+	void connectionThatSendsNothingIsClosed() throws IOException {
 		try (RawConnection connection = this.attacked.connect()) {
 			connection.readToEnd();
 		}
@@ -29,7 +31,7 @@ class SilentConnectionTests {
 	}
 
 	@Test
-	void oneByteAtATime() throws IOException {
+	void connectionThatStallsAfterOneByteIsClosed() throws IOException {
 		byte[] preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 		try (RawConnection connection = this.attacked.connect()) {
 			connection.write(new byte[] { preface[0] });
@@ -39,7 +41,7 @@ class SilentConnectionTests {
 	}
 
 	@Test
-	void silenceAfterThePreface() throws IOException {
+	void connectionThatStallsAfterTheHttp2PrefaceIsClosed() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.readToEnd();
 		}
@@ -47,7 +49,7 @@ class SilentConnectionTests {
 	}
 
 	@Test
-	void rejectedCallsDoNotCount() throws IOException {
+	void connectionWhoseOnlyCallWasRejectedIsClosed() throws IOException {
 		try (RawConnection connection = this.attacked.connect().preface()) {
 			connection.frame(RawConnection.HEADERS, RawConnection.END_HEADERS, 1,
 					RawConnection.callHeaders("/submarine.cluster.v1.Raft/PING"));

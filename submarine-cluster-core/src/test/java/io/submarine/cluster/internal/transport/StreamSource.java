@@ -24,7 +24,9 @@ class StreamSource<P> implements StreamCall {
 		this.receiver = receiver;
 	}
 
-	/** From now on, delivers parts at once, on the thread that requests them. */
+	/**
+	 * Starts delivering parts as soon as they are requested, on the requesting thread.
+	 */
 	synchronized void deliver(LongFunction<P> source) {
 		this.parts = source;
 		long due = this.requested.get();

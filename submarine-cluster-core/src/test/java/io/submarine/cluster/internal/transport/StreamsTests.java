@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Scans and feeds over the port. */
+/** Tests the streaming of scans and the change feed through the cluster port. */
 @Tag("server")
 class StreamsTests {
 
@@ -45,7 +45,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void readerGetsTheRequestedPartsOnly() {
+	void readerReceivesOnlyAsManyChunksAsItRequested() {
 		StreamInbox<FeedChunk> inbox = new StreamInbox<>();
 		StreamCall feed = this.connection.feed(FeedRequest.getDefaultInstance(), inbox);
 		StreamSource<FeedChunk> source = feed();
@@ -61,7 +61,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void partsComeInTheirOrder() {
+	void chunksArriveInOrder() {
 		StreamInbox<FeedChunk> inbox = new StreamInbox<>();
 		StreamCall feed = this.connection.feed(FeedRequest.getDefaultInstance(), inbox);
 		feed().deliver(StreamsTests::chunk);
@@ -72,7 +72,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void serverStopsReadingForASlowReader() {
+	void slowReaderAppliesBackpressureToTheScanOnTheServer() {
 		StreamInbox<ScanPage> inbox = new StreamInbox<>();
 		StreamCall scan = this.connection.scan(ScanRequest.getDefaultInstance(), inbox);
 		Loopback.soon().until(() -> this.service.scans.size() == 1);
@@ -91,7 +91,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void readerThatRequestsNothingDoesNotBlockOthers() {
+	void stalledStreamsDoNotBlockOtherCallsOnTheConnection() {
 		for (int i = 0; i < 20; i++) {
 			this.connection.scan(ScanRequest.getDefaultInstance(), new StreamInbox<>());
 		}
@@ -102,7 +102,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void endIsReportedOnceAfterTheLastPart() {
+	void endOfStreamIsReportedOnceAfterTheLastChunk() {
 		StreamInbox<FeedChunk> inbox = new StreamInbox<>();
 		StreamCall feed = this.connection.feed(FeedRequest.getDefaultInstance(), inbox);
 		StreamSource<FeedChunk> source = feed();
@@ -115,7 +115,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void failureHasTheMessageOfTheServer() {
+	void streamFailureContainsTheErrorMessageFromTheServer() {
 		StreamInbox<FeedChunk> inbox = new StreamInbox<>();
 		this.connection.feed(FeedRequest.getDefaultInstance(), inbox).request(1);
 		feed().receiver.onFailure(new LinkException("stopping for maintenance", false, null));
@@ -140,7 +140,7 @@ class StreamsTests {
 	}
 
 	@Test
-	void lostConnectionCancelsAtTheServerAndFailsAtTheReader() {
+	void streamIsCancelledOnTheServerAndFailsOnTheClientWhenTheConnectionIsLost() {
 		StreamInbox<FeedChunk> inbox = new StreamInbox<>();
 		this.connection.feed(FeedRequest.getDefaultInstance(), inbox).request(1);
 		StreamSource<FeedChunk> source = feed();

@@ -19,7 +19,7 @@ final class Tls {
 	/** All servers are on this machine. */
 	static final ServerNames LOCAL = new ServerNames(List.of("127.0.0.1"), false);
 
-	/** The default. */
+	/** The TLS versions that are enabled by default. */
 	static final List<String> NEW = List.of("TLSv1.3");
 
 	private Tls() {

@@ -23,7 +23,9 @@ class UnfinishedTlsTests {
 
 	private static final Certificates CERTIFICATES = new Certificates();
 
-	/** The other times are too long to end a connection within the test. */
+	/**
+	 * Only the handshake timeout is short enough to close a connection during the test.
+	 */
 	private final AttackedPort attacked = new AttackedPort(
 			new TransportSettings(Loopback.limits(Duration.ofSeconds(3), Duration.ofHours(1), Duration.ofHours(1)),
 					LinkSettings.DEFAULT, Tls.settings(CERTIFICATES, CERTIFICATES.server()).security()));
@@ -34,7 +36,7 @@ class UnfinishedTlsTests {
 	}
 
 	@Test
-	void silenceAfterTheFirstMessageAndWithinIt() throws Exception {
+	void handshakeTimesOutWhenTheCallerStallsDuringOrAfterTheClientHello() throws Exception {
 		byte[] hello = hello();
 		long start = System.nanoTime();
 		try (RawConnection whole = this.attacked.connect(); RawConnection half = this.attacked.connect()) {
@@ -49,7 +51,7 @@ class UnfinishedTlsTests {
 		this.attacked.assertUnharmed();
 	}
 
-	/** The first message of a client. */
+	/** Returns a TLS ClientHello message. */
 	private static byte[] hello() throws Exception {
 		SSLEngine engine = SSLContext.getDefault().createSSLEngine();
 		engine.setUseClientMode(true);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The name of a server leads to another one, or to none. */
+/** Tests host names that resolve to the wrong server or do not resolve at all. */
 @Tag("server")
 class WrongServerTests {
 
@@ -49,7 +49,7 @@ class WrongServerTests {
 
 	@ParameterizedTest
 	@MethodSource("securityModes")
-	void serverConnectsOnlyWhenTheRightServerAnswers(TransportSettings settings) {
+	void serverConnectsOnlyWhenThePeerIdentifiesItselfWithTheExpectedAddress(TransportSettings settings) {
 		ClusterPort wrong = this.loopback.port(this.service, Loopback.ANY_PORT, settings);
 		ServerAddress address = Loopback.address(wrong);
 		wrong.identify(OTHER);
@@ -70,7 +70,7 @@ class WrongServerTests {
 
 	@ParameterizedTest
 	@MethodSource("securityModes")
-	void clientMayUseAnAliasButNotTheNameOfAnotherServer(TransportSettings settings) {
+	void clientMayReachAServerThroughAnAliasButNotThroughAnotherServersAddress(TransportSettings settings) {
 		ClusterPort wrong = this.loopback.port(this.service, Loopback.ANY_PORT, settings);
 		wrong.identify(OTHER);
 		wrong.otherServers(List.of(Loopback.address(wrong)));
@@ -82,7 +82,7 @@ class WrongServerTests {
 	}
 
 	@Test
-	void unknownNameIsLookedUpAgainWithoutALineInTheLogOfGrpc() {
+	void unresolvableHostIsRetriedWithoutGrpcLoggingTheFailure() {
 		List<String> lines = new CopyOnWriteArrayList<>();
 		Handler handler = new Handler() {
 

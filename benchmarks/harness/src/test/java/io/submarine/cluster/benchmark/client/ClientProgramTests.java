@@ -18,7 +18,7 @@ class ClientProgramTests {
 	private final AtomicInteger most = new AtomicInteger();
 
 	@Test
-	void loadKeepsEachCallerBusyWithOneOperation() throws Exception {
+	void concurrentOperationsNeverExceedTheNumberOfCallers() throws Exception {
 		Message done = run((key, value) -> CompletableFuture.supplyAsync(() -> {
 			this.most.accumulateAndGet(this.underWay.incrementAndGet(), Math::max);
 			return this.underWay.decrementAndGet();
@@ -30,7 +30,7 @@ class ClientProgramTests {
 	}
 
 	@Test
-	void operationsThatEndAtOnceDoNotGrowTheStack() throws Exception {
+	void operationsThatCompleteSynchronouslyDoNotGrowTheStack() throws Exception {
 		Message done = run((key, value) -> {
 			this.most.accumulateAndGet(Thread.currentThread().getStackTrace().length, Math::max);
 			return CompletableFuture.completedFuture(key);
@@ -40,7 +40,7 @@ class ClientProgramTests {
 	}
 
 	@Test
-	void failuresAreCountedAndNotMeasured() throws Exception {
+	void failedOperationsAreCountedButExcludedFromThroughput() throws Exception {
 		Message done = run((key, value) -> CompletableFuture.failedFuture(new IllegalStateException("refused")));
 		assertThat(done.number("failures")).isEqualTo(done.number("all")).isPositive();
 		assertThat(done.decimal("rate")).isZero();
@@ -63,7 +63,7 @@ class ClientProgramTests {
 
 	}
 
-	/** A system that only puts. */
+	/** A benchmark target that supports only the put operation. */
 	private record PutTarget(Put put) implements Target {
 
 		@Override

@@ -32,13 +32,13 @@ class LatencyHistogramTests {
 	}
 
 	@Test
-	void nothingRecordedIsZero() {
+	void emptyHistogramReportsZeroMedianAndCount() {
 		assertThat(this.histogram.percentile(0.5)).isZero();
 		assertThat(this.histogram.count()).isZero();
 	}
 
 	@Test
-	void longestLatencyHasABucket() {
+	void longMaxValueCanBeRecordedAsALatency() {
 		this.histogram.record(Long.MAX_VALUE);
 		assertThat(this.histogram.percentile(1)).isEqualTo(Long.MAX_VALUE);
 	}

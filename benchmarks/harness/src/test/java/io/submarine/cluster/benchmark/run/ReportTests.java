@@ -38,7 +38,7 @@ class ReportTests {
 	}
 
 	@Test
-	void jsonHasEveryRound() {
+	void jsonReportContainsEveryBenchmarkRoundAndTheMedian() {
 		measured("product", 1_500, 5);
 		measured("product", 2_500, 7);
 		JsonNode load = JsonMapper.shared()
@@ -51,7 +51,7 @@ class ReportTests {
 	}
 
 	@Test
-	void optionsSayWhatIsMeasuredAndWhere() {
+	void commandLineOptionsSelectWorkloadsSystemsAndOutputFile() {
 		Options options = Options.parse("--full", "--only=put 128", "--systems=product", "--json=out.json");
 		assertThat(options.plan().name()).isEqualTo("full");
 		assertThat(options.plan().cells()).hasSize(4).allMatch((cell) -> cell.bytes() == 128);

@@ -108,7 +108,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void calledBeansAndTemplatesOfAllTransactionManagersAreChecked(
+	void lostLockRollsBackDeclarativeAndProgrammaticTransactionsOfAnyTransactionManager(
 			@Autowired @Qualifier("second") JdbcTransactionManager second) {
 		this.service.locked("outer", () -> {
 			loseLocks();
@@ -120,7 +120,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void callersTransactionIsCheckedAfterTheLockedMethodHasReturned() {
+	void outerTransactionRollsBackIfTheLockIsLostAfterTheLockedMethodReturns() {
 		assertRolledBack(() -> this.service.transactional(() -> {
 			this.service.locked("returned", this::write);
 			loseLocks();
@@ -128,7 +128,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void jobIsChecked() {
+	void transactionInAScheduledJobRollsBackAfterTheLockIsLost() {
 		FutureTask<Boolean> run = new FutureTask<>(() -> {
 			loseLocks();
 			assertWriteIsRolledBack();
@@ -151,7 +151,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void closingALostLockDoesNotAllowTheCommit() {
+	void transactionRollsBackEvenIfTheLostLockIsClosedBeforeTheCommit() {
 		assertRolledBack(() -> this.service.transactional(() -> {
 			ClusterLock lock = this.locks.acquire("closed");
 			write();
@@ -161,7 +161,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void functionOfWithLockIsChecked() {
+	void transactionInAWithLockCallbackRollsBackAfterTheLockIsLost() {
 		assertThat(this.locks.withLock("function", LIMIT, (lock) -> {
 			loseLocks();
 			assertWriteIsRolledBack();
@@ -170,7 +170,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void springIntegrationLockIsChecked(@Autowired LockRegistry<Lock> registry) {
+	void transactionRollsBackAfterASpringIntegrationLockIsLost(@Autowired LockRegistry<Lock> registry) {
 		Lock lock = registry.obtain("registry");
 		lock.lock();
 		try {
@@ -184,7 +184,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void shedLockTaskIsChecked(@Autowired LockProvider provider) {
+	void transactionRollsBackAfterAShedLockLockIsLost(@Autowired LockProvider provider) {
 		SimpleLock lock = provider.lock(new LockConfiguration(Instant.now(), "task", LIMIT, Duration.ZERO))
 			.orElseThrow();
 		try {
@@ -227,7 +227,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void checkDoesNotSaveChangesThatTheCommitWouldDiscard(@Autowired JpaTransactionManager manager) {
+	void preCommitLockCheckDoesNotFlushReadOnlyOrManualFlushTransactions(@Autowired JpaTransactionManager manager) {
 		TransactionTemplate readOnly = new TransactionTemplate(manager);
 		readOnly.setReadOnly(true);
 		this.service.locked("discarded", () -> {
@@ -241,7 +241,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void jdbcTransactionThatReadsWithJpaCommits(@Autowired @Qualifier("third") JdbcTransactionManager third) {
+	void jdbcTransactionThatReadsWithJpaCommitsWhileTheLockIsHeld(@Autowired @Qualifier("third") JdbcTransactionManager third) {
 		this.service.locked("mixed", () -> new TransactionTemplate(third).executeWithoutResult((status) -> {
 			assertThat(this.entities.find(Booking.class, 1)).isNull();
 			write();

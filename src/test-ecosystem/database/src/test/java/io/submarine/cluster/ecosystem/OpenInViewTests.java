@@ -72,7 +72,7 @@ class OpenInViewTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void changesToTheCallersObjectsAreSavedWithOneWarning(CapturedOutput output) {
+	void lockedMethodSavesChangesToPreviouslyLoadedEntitiesAndWarnsOnceAboutStaleness(CapturedOutput output) {
 		List<String> tags = this.item.tags;
 		this.stock.restock(() -> tags.add("new"));
 		this.stock.restock(() -> tags.add("sale"));
@@ -94,13 +94,13 @@ class OpenInViewTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void activeTransactionCausesAWarning(CapturedOutput output) {
+	void acquiringALockInsideATransactionWarnsAboutStaleEntities(CapturedOutput output) {
 		this.transactions.execute((status) -> this.locks.acquire("stock")).close();
 		assertThat(output).contains("may be stale");
 	}
 
 	@Test
-	void emptyPersistenceContextCausesNoWarning(CapturedOutput output) {
+	void acquiringALockWithAnEmptyPersistenceContextLogsNoWarning(CapturedOutput output) {
 		this.entities.clear();
 		this.locks.acquire("stock").close();
 		assertThat(output).doesNotContain("may be stale");

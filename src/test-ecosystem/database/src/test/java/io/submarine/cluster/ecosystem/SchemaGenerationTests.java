@@ -34,7 +34,7 @@ class SchemaGenerationTests {
 	private Path directory;
 
 	@Test
-	void entriesSurviveEveryValueOfDdlAuto(CapturedOutput log) {
+	void clusterDataInTheDatabaseSurvivesEveryHibernateDdlAutoMode(CapturedOutput log) {
 		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
 		try (PostgresServer postgres = PostgresServer.start()) {
 			String url = postgres.createDatabase();

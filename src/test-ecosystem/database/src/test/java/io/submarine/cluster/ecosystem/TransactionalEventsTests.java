@@ -90,7 +90,7 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void eventsFollowSavepointsAndIndependentTransactions(@Autowired DataSource database) {
+	void savepointRollbackDiscardsEventsAndRequiresNewPublishesAtItsOwnCommit(@Autowired DataSource database) {
 		TransactionTemplate nested = new TransactionTemplate(new JdbcTransactionManager(database));
 		nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
 		TransactionTemplate independent = new TransactionTemplate(nested.getTransactionManager());
@@ -110,7 +110,7 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void eventsOfTransactionCallbacksAreNotLost() {
+	void eventsPublishedInAfterCommitAndAfterCompletionAreDelivered() {
 		this.transactions.executeWithoutResult(
 				(status) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
@@ -156,7 +156,7 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void keyValueTransactionSurvivesARollbackAndWarnsAboutItsEvent(@Autowired ClusterMetadataTemplate metadata,
+	void keyValueTransactionWithAnEventSurvivesADatabaseRollbackAndLogsAWarning(@Autowired ClusterMetadataTemplate metadata,
 			CapturedOutput output) {
 		this.transactions.executeWithoutResult((status) -> {
 			metadata.commit(Transaction.create().thenPut("price", 1).thenPublish(new Changed("early")));

@@ -44,7 +44,7 @@ class GatewayTests {
 	Path directory;
 
 	@Test
-	void webFluxGatewaysShareALimit() {
+	void twoWebFluxGatewayInstancesShareARateLimit() {
 		String route = "spring.cloud.gateway.server.webflux.routes[0].";
 		assertSharedLimit(WebFluxGateway.class, "spring.main.web-application-type=reactive",
 				"spring.cloud.gateway.server.webmvc.enabled=false", route + "id=search", route + "uri=forward:/backend",
@@ -54,13 +54,13 @@ class GatewayTests {
 	}
 
 	@Test
-	void webMvcGatewaysShareALimit() {
+	void twoWebMvcGatewayInstancesShareARateLimit() {
 		assertSharedLimit(WebMvcGateway.class, "spring.cloud.gateway.server.webflux.enabled=false");
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "servlet,servlet,getHeader('User')", "reactive,webflux,headers.getFirst('User')" })
-	void filtersOfTheBucket4jStarterShareALimit(String type, String method, String key) {
+	void bucket4jStarterFiltersShareARateLimitAcrossInstances(String type, String method, String key) {
 		String filter = "bucket4j.filters[0].";
 		String limit = filter + "rate-limits[0].";
 		assertSharedLimit(StarterApplication.class, "spring.main.web-application-type=" + type,
@@ -84,7 +84,7 @@ class GatewayTests {
 	}
 
 	@Test
-	void webFluxApplicationStartsWithAnotherSynchronousBackend() {
+	void webFluxApplicationKeepsItsCustomBucket4jSyncCacheResolver() {
 		try (ConfigurableApplicationContext context = startStarter(OtherBackendApplication.class, "reactive")) {
 			assertThat(context.getBeanNamesForType(SyncCacheResolver.class)).containsExactly("otherBackend");
 		}
@@ -129,7 +129,8 @@ class GatewayTests {
 			.exchange((request, response) -> response.getStatusCode().value());
 	}
 
-	// Both gateways are on the class path, and this part of the other one has no switch.
+	// Both gateway variants are on the class path, and this auto-configuration of the MVC
+	// gateway cannot be disabled with a property.
 	@RestController
 	@EnableAutoConfiguration(
 			excludeName = "org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration")

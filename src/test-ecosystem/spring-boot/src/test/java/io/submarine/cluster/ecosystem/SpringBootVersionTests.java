@@ -79,12 +79,12 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void versionIsThatOfTheModule() {
+	void springBootVersionMatchesTheVersionSelectedByTheBuild() {
 		assertThat(SpringBootVersion.getVersion()).isEqualTo(System.getProperty("tests.spring-boot"));
 	}
 
 	@Test
-	void metadataAndEventsWork() {
+	void storedValueCanBeReadAndPublishedEventIsDelivered() {
 		ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 		metadata.put("greeting", List.of("hello"));
 		assertThat(metadata.get("greeting", String[].class).orElseThrow()).containsExactly("hello");
@@ -101,7 +101,7 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void healthMetricsAndEndpointAreThere() {
+	void actuatorExposesClusterHealthMetricsAndTheClusterEndpoint() {
 		await().atMost(TIMEOUT)
 			.untilAsserted(() -> assertThat(get("/actuator/health")).contains("submarineCluster", "\"UP\""));
 		assertThat(get("/actuator/metrics/submarine.cluster.leading")).contains("\"value\":1");
@@ -112,7 +112,7 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void clientSharesValuesAndLocksOverThePort() {
+	void serverSeesTheWritesAndLocksOfARemoteClient() {
 		Cluster server = context.getBean(Cluster.class);
 		try (ConfigurableApplicationContext other = startClient();
 				ClusterLock lock = other.getBean(Cluster.class).locks().acquire("work")) {
@@ -123,7 +123,7 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void jobsRunUnderTheirLocksAndOtherScheduledMethodsDoNot() {
+	void onlyMethodsOnTheClusterSchedulerRunWithAClusterLock() {
 		Jobs jobs = context.getBean(Jobs.class);
 		await().atMost(TIMEOUT).until(() -> jobs.heldLock.size() == 3);
 		assertThat(jobs.heldLock).isEqualTo(Map.of("cron", true, "fixedDelay", true, "local", false));
@@ -149,7 +149,7 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void lockedMethodHoldsTheLockOfItsKey() {
+	void clusterLockedMethodAcquiresASeparateLockPerKey() {
 		try (ConfigurableApplicationContext other = startClient()) {
 			Stock stock = context.getBean(Stock.class);
 			try (ClusterLock lock = other.getBean(Cluster.class).locks().acquire("stock/7")) {
@@ -169,9 +169,12 @@ class SpringBootVersionTests {
 			.doesNotContain("nobody-may-see-anywhere");
 	}
 
-	/** Also finds what no test calls. */
+	/**
+	 * Inspects the bytecode, so it also detects missing methods and fields in code that
+	 * no test executes.
+	 */
 	@Test
-	void allThatTheLibraryUsesExistsInTheseVersions() {
+	void everyReferencedMethodAndFieldExistsInTheSelectedDependencyVersions() {
 		JavaClasses library = new ClassFileImporter()
 			.importUrls(List.of(Cluster.class.getProtectionDomain().getCodeSource().getLocation(),
 					ClusterAutoConfiguration.class.getProtectionDomain().getCodeSource().getLocation()));

@@ -1,6 +1,6 @@
 /**
- * Applications on another Spring Boot than the library was built with. Nothing here is
- * for use by others.
+ * Tests applications that use a different Spring Boot version than the library was built
+ * with. This package is not public API.
  */
 @NullMarked
 package io.submarine.cluster.ecosystem;

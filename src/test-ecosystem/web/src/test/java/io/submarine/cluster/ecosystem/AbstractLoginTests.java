@@ -116,7 +116,7 @@ abstract class AbstractLoginTests {
 	}
 
 	@Test
-	void formLoginChangesTheIdAndReturnsToTheRequestedPage() {
+	void formLoginChangesTheSessionIdAndRedirectsToTheRequestedPage() {
 		Browser browser = new Browser();
 		assertThat(browser.get("/name").statusCode()).isEqualTo(302);
 		Browser attacker = browser.copy();
@@ -138,7 +138,7 @@ abstract class AbstractLoginTests {
 	}
 
 	@Test
-	void maximumSessionsEndsTheOlderLogin() {
+	void exceedingMaximumSessionsLogsOutTheOlderSession() {
 		Browser older = new Browser().logIn("carol");
 		Browser newer = new Browser().logIn("carol");
 		assertThat(older.get("/name").body()).isNotEqualTo("carol");
@@ -171,7 +171,7 @@ abstract class AbstractLoginTests {
 	}
 
 	@Test
-	void readingRequestsWriteNothing() {
+	void readOnlyRequestsDoNotRewriteTheStoredSession() {
 		Browser form = new Browser().logIn("grace");
 		Browser oidc = new Browser().logInWith("openid", "heidi");
 		List<Long> versions = List.of(entry(form).getVersion(), entry(oidc).getVersion());
@@ -181,7 +181,7 @@ abstract class AbstractLoginTests {
 	}
 
 	@Test
-	void parallelRequestsKeepAllAttributes() {
+	void concurrentRequestsLoseNoSessionAttribute() {
 		Browser browser = new Browser().logIn("ivan");
 		inParallel(IntStream.range(10, 34),
 				(i) -> assertThat(browser.get("/set/item" + i).statusCode()).isEqualTo(200));

@@ -142,7 +142,7 @@ abstract class AbstractTokenRefreshTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "bean", "hidden" })
-	void newTokensAreVisibleBeforeTheRequestEndsAndAreNotSavedAgain(String manager) {
+	void refreshedTokensAreSharedImmediatelyAndNotSavedAgainWhenTheRequestEnds(String manager) {
 		logIn(1);
 		Gate work = closeGate("work");
 		CompletableFuture<?> slow = send(0, "/token/" + manager + "?gate=work");
@@ -157,7 +157,7 @@ abstract class AbstractTokenRefreshTests {
 	/** Runs first, because the warning is rate-limited. */
 	@Test
 	@Order(1)
-	void rejectionOfAUsedTokenKeepsTheNewTokens(CapturedOutput log) {
+	void rejectedDuplicateRefreshDoesNotRemoveTheNewTokens(CapturedOutput log) {
 		logIn(1);
 		Gate success = closeGate("refresh1");
 		Gate rejection = closeGate("refresh2");
@@ -182,7 +182,7 @@ abstract class AbstractTokenRefreshTests {
 	}
 
 	@Test
-	void tokensFollowASessionWhoseIdChangesDuringTheRefresh() {
+	void refreshedTokensAreKeptIfTheSessionIdChangesDuringTheRefresh() {
 		logIn(1);
 		Gate provider = closeGate("refresh1");
 		CompletableFuture<?> request = send(0, "/token/bean");
@@ -194,7 +194,7 @@ abstract class AbstractTokenRefreshTests {
 	}
 
 	@Test
-	void refreshDoesNotUndoAParallelRemoval() {
+	void refreshDoesNotRestoreAConcurrentlyRemovedAuthorizedClient() {
 		logIn(1);
 		Gate provider = closeGate("refresh1");
 		CompletableFuture<?> request = send(0, "/token/bean");

@@ -59,7 +59,8 @@ class AbusedApplication {
 
 	public static void main(String[] args) throws IOException {
 		SpringApplication.run(AbusedApplication.class, args);
-		// The input is closed if the JVM of the test is killed.
+		// Standard input is closed when the test JVM dies, so this process cannot outlive
+		// the test.
 		System.in.readAllBytes();
 		Runtime.getRuntime().halt(1);
 	}
@@ -116,7 +117,10 @@ class AbusedApplication {
 		this.broker.convertAndSend(destination, text);
 	}
 
-	/** Sends more than a buffer holds to one topic, one destination or many users. */
+	/**
+	 * Sends enough messages to overflow a buffer. Depending on the round, the messages go
+	 * to one topic, one STOMP destination or many users.
+	 */
 	@GetMapping("/open/burst")
 	void burst(@RequestParam("round") int round) {
 		byte[] large = new byte[500_000];

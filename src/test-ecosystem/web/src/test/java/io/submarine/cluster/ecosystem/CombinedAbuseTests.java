@@ -83,7 +83,7 @@ class CombinedAbuseTests {
 
 	@Test
 	@Timeout(value = 25, unit = TimeUnit.MINUTES)
-	void honestUsersAreNotAffected() throws Exception {
+	void legitimateRequestsSucceedWhileSessionsRateLimitsAndTopicsAreFlooded() throws Exception {
 		start();
 		Browser idle = new Browser().logIn(0, "idle");
 		Browser alice = new Browser().logIn(1, "alice");

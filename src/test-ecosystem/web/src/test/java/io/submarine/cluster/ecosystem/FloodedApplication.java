@@ -62,7 +62,8 @@ class FloodedApplication {
 
 	public static void main(String[] args) throws IOException {
 		SpringApplication.run(FloodedApplication.class, args);
-		// The input is closed if the JVM of the test is killed.
+		// Standard input is closed when the test JVM dies, so this process cannot outlive
+		// the test.
 		System.in.readAllBytes();
 		Runtime.getRuntime().halt(1);
 	}

@@ -44,8 +44,8 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.request;
 
 /**
- * Tests that were written for the container's sessions or for another Spring Session
- * store.
+ * Verifies that MockMvc tests written for container sessions or for another Spring
+ * Session store keep working.
  */
 @SpringBootTest(classes = MockMvcSessionTests.Application.class,
 		webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
@@ -62,7 +62,7 @@ class MockMvcSessionTests {
 	private FindByIndexNameSessionRepository<?> sessions;
 
 	@Test
-	void applicationSeesTheAttributesOfTheTest() throws Exception {
+	void controllerSeesSessionAttributesSetThroughMockMvc() throws Exception {
 		Object notSerializable = new Object();
 		this.mvc.perform(get("/cart").sessionAttr("cart", notSerializable))
 			.andExpect(content().string(notSerializable.toString()));
@@ -70,7 +70,7 @@ class MockMvcSessionTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void nextRequestCanPassTheSessionOrTheCookie(boolean mockUser) throws Exception {
+	void sessionCanBeReusedThroughEitherMockHttpSessionOrTheCookie(boolean mockUser) throws Exception {
 		MvcResult first = this.mvc
 			.perform(post("/cart").with(csrf()).with(mockUser ? user("alice") : (request) -> request))
 			.andExpect(request().sessionAttribute("cart", "tea"))
@@ -107,7 +107,7 @@ class MockMvcSessionTests {
 	}
 
 	@Test
-	void realServerStillUsesTheCluster(@LocalServerPort int port) {
+	void realHttpRequestStillGetsASpringSessionCookie(@LocalServerPort int port) {
 		WebTestClient.bindToServer(new JdkClientHttpConnector())
 			.responseTimeout(Duration.ofSeconds(60))
 			.build()

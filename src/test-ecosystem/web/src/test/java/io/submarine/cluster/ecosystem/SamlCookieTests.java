@@ -25,7 +25,7 @@ class SamlCookieTests {
 	Path directory;
 
 	@Test
-	void warningRequiresSamlAndARestrictedCookie(CapturedOutput log) {
+	void warningIsLoggedOnlyIfSamlIsUsedWithoutASameSiteNoneCookie(CapturedOutput log) {
 		run();
 		run("saml=true", "server.servlet.session.cookie.same-site=none");
 		assertThat(log).doesNotContain("uses SAML");

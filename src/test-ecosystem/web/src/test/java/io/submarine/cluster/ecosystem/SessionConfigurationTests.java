@@ -38,7 +38,7 @@ class SessionConfigurationTests {
 	Path directory;
 
 	@Test
-	void timeoutAndIdGeneratorAreUsed() {
+	void configuredTimeoutAndCustomSessionIdGeneratorAreUsed() {
 		servlet().withPropertyValues("spring.session.timeout=2h")
 			.withBean(SessionIdGenerator.class, () -> () -> "custom")
 			.withBean(UserSessions.class)
@@ -86,7 +86,7 @@ class SessionConfigurationTests {
 	}
 
 	@Test
-	void useOfTheInMemoryClientServiceIsReported(CapturedOutput output) {
+	void beansThatInjectTheInMemoryOAuth2ClientServiceAreLogged(CapturedOutput output) {
 		servlet().withBean("calendar", ServiceUser.class)
 			.run((context) -> assertThat(output)
 				.contains("The beans [calendar] use the in-memory OAuth2AuthorizedClientService"));

@@ -45,7 +45,7 @@ class SessionDeserializationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void loginSurvivesAReleaseThatLacksAClass(WebApplicationType type) {
+	void instanceThatLacksAnAttributeClassIgnoresButPreservesTheAttribute(WebApplicationType type) {
 		ClassLoader oldClasses = new ClassLoader(getClass().getClassLoader()) {
 
 			@Override
@@ -75,7 +75,7 @@ class SessionDeserializationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void filterStopsAnObjectThatIsPlantedInTheSecurityContext(WebApplicationType type, CapturedOutput output) {
+	void objectInputFilterRejectsAMaliciousObjectInTheSecurityContext(WebApplicationType type, CapturedOutput output) {
 		try (ScriptedApplication victim = server(type, Allowlist.class);
 				ScriptedApplication attacker = client(type, victim, new SpringApplicationBuilder())) {
 			Browser browser = new Browser();
@@ -95,7 +95,7 @@ class SessionDeserializationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void serializerOfThePreviousStoreIsUsed(WebApplicationType type, CapturedOutput output) {
+	void existingSpringSessionJdbcOrRedisSerializerBeanIsUsed(WebApplicationType type, CapturedOutput output) {
 		try (ScriptedApplication jdbc = server(type, JdbcFormat.class, Allowlist.class);
 				ScriptedApplication redis = client(type, jdbc, new SpringApplicationBuilder(RedisFormat.class))) {
 			Browser browser = new Browser();

@@ -43,7 +43,9 @@ class SessionFloodTests {
 
 	private static final int REQUESTS = Integer.getInteger("flood.requests", 0);
 
-	/** More than the three processes together can have in flight as writes. */
+	/**
+	 * Exceeds the number of concurrent writes that the three processes allow in total.
+	 */
 	private static final int CONNECTIONS = 256;
 
 	/**

@@ -77,7 +77,7 @@ class SessionJdbcComparisonTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void responsesAreEqualWithDefaultSettings(WebApplicationType type) {
+	void clusterSessionsBehaveLikeSpringSessionJdbcWithDefaultSettings(WebApplicationType type) {
 		start(type, Object.class);
 		compareRandomRequests(true);
 		verifyIdleSessionExpires();
@@ -86,7 +86,7 @@ class SessionJdbcComparisonTests {
 
 	@ParameterizedTest
 	@CsvSource({ "ON_SET_ATTRIBUTE,IMMEDIATE", "ON_GET_ATTRIBUTE,ON_SAVE", "ALWAYS,ON_SAVE" })
-	void responsesAreEqualWithCustomSettings(SaveMode saveMode, FlushMode flushMode) {
+	void clusterSessionsBehaveLikeSpringSessionJdbcWithCustomSaveAndFlushModes(SaveMode saveMode, FlushMode flushMode) {
 		start(WebApplicationType.SERVLET, Customizations.class, "spring.session.timeout=2h",
 				"spring.session.jdbc.save-mode=" + saveMode, "spring.session.jdbc.flush-mode=" + flushMode);
 		// With ON_GET_ATTRIBUTE, JDBC lets unchanged attributes overwrite parallel

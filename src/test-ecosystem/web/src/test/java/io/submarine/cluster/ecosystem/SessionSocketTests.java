@@ -76,7 +76,7 @@ class SessionSocketTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/echo", "/", "/stomp", "/sockjs/websocket", "/sockjs/1/tab/websocket" })
-	void logoutClosesOnlyTheConnectionsOfThatLogin(String path) throws InterruptedException {
+	void logoutClosesOnlyTheWebSocketsOfTheLoggedOutSession(String path) throws InterruptedException {
 		Tab otherDevice = new Tab("/echo", session("alice"));
 		Session anonymous = session(null);
 		Tab visitor = new Tab("/echo", anonymous);
@@ -90,7 +90,7 @@ class SessionSocketTests {
 	}
 
 	@Test
-	void expiryClosesTheConnectionAfterAChangeOfTheSessionId() throws InterruptedException {
+	void sessionExpiryClosesTheWebSocketEvenIfTheSessionIdHasChanged() throws InterruptedException {
 		Session session = session("bob");
 		Tab tab = new Tab("/echo", session);
 		tab.assertOpen();
@@ -101,7 +101,7 @@ class SessionSocketTests {
 	}
 
 	@Test
-	void missedLogoutIsDetectedAfterAGap() throws InterruptedException {
+	void webSocketOfADeletedSessionIsClosedOnceMissedNotificationsAreDetected() throws InterruptedException {
 		Session session = session("carol");
 		Tab tab = new Tab("/echo", session);
 		Tab other = new Tab("/echo", session("dave"));
@@ -116,7 +116,7 @@ class SessionSocketTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/echo", "/stomp", "/sockjs/websocket" })
-	void foreignOriginIsStillRejected(String path) {
+	void crossOriginWebSocketHandshakeIsRejected(String path) {
 		assertThatThrownBy(() -> HTTP.newWebSocketBuilder()
 			.header("Origin", "https://attacker.example")
 			.buildAsync(uri(path), new WebSocket.Listener() {

@@ -26,7 +26,7 @@ import static org.springframework.security.test.web.reactive.server.SecurityMock
 class WebTestClientSessionTests {
 
 	@Test
-	void sessionAndMockLoginWorkWithoutAServer(ApplicationContext context) {
+	void sessionAndMockOidcLoginWorkWithoutAWebServer(ApplicationContext context) {
 		WebTestClient client = WebTestClient.bindToApplicationContext(context)
 			.apply(springSecurity())
 			.configureClient()

@@ -21,8 +21,8 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An application processed ahead of time, as by {@code process-aot} of Boot's plugins and
- * {@code -Dspring.aot.enabled}.
+ * Tests an application that is processed ahead of time, as with Spring Boot's {@code
+ * process-aot} goal and {@code -Dspring.aot.enabled}.
  */
 class AheadOfTimeTests {
 
@@ -32,7 +32,7 @@ class AheadOfTimeTests {
 	Path folder;
 
 	@Test
-	void processedApplicationIsAServerOrAClientAndUsesTheClusterToItsEnd() throws IOException {
+	void aotProcessedApplicationRunsAsServerOrClientAndCanWriteDuringBeanDestruction() throws IOException {
 		Path sources = this.folder.resolve("sources");
 		Path classes = Files.createDirectory(this.folder.resolve("classes"));
 		run(Jvm.command(SpringApplicationAotProcessor.class, ProcessedApplication.class.getName(), sources.toString(),

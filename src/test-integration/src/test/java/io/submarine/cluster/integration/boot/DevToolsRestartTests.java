@@ -20,7 +20,7 @@ class DevToolsRestartTests {
 	private static final Duration LIMIT = Duration.ofMinutes(2);
 
 	@Test
-	void serverIsStoppedAndStartedAgainInTheSameProcessWithItsData(@TempDir Path folder) throws IOException {
+	void serverKeepsItsDataAcrossADevToolsRestart(@TempDir Path folder) throws IOException {
 		List<String> command = new ArrayList<>(
 				Jvm.command(RestartedMain.class, "--submarine.cluster.data-dir=" + folder.resolve("data")));
 		int classPath = command.indexOf("-cp") + 1;

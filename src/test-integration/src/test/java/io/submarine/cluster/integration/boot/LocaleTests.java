@@ -22,11 +22,11 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A server in a locale with other digits than those of its files. */
+/** Tests a server whose default locale formats numbers with non-ASCII digits. */
 class LocaleTests {
 
 	@Test
-	void serverStartsAgainOnWhatItWroteInArabic(@TempDir Path folder) throws IOException {
+	void serverKeepsItsDataAcrossARestartInAnArabicLocale(@TempDir Path folder) throws IOException {
 		List<String> command = new ArrayList<>(
 				Jvm.quickCommand(CountingApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data"),
 						"--submarine.server.addr=[::1]:" + FreePorts.next()));
@@ -48,7 +48,9 @@ class LocaleTests {
 		}
 	}
 
-	/** Counts its starts in the cluster and exits with their number. */
+	/**
+	 * Increments a startup counter in the cluster and uses the count as its exit code.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	public static class CountingApplication {

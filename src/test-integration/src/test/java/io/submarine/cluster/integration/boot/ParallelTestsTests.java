@@ -23,7 +23,9 @@ import org.springframework.test.context.TestContextManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Two builds run the tests of an application, while the application runs, too. */
+/**
+ * Runs an application's tests in two JVMs while the application itself is also running.
+ */
 class ParallelTestsTests {
 
 	private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -31,7 +33,7 @@ class ParallelTestsTests {
 	private static final String PASSED = "the test has a cluster of its own";
 
 	@Test
-	void testsMeetNeitherEachOtherNorTheServersOfProduction(@TempDir Path folder) throws IOException {
+	void concurrentSpringBootTestsUseIsolatedClustersAndNeverContactProduction(@TempDir Path folder) throws IOException {
 		List<OwnedProcess> processes = new ArrayList<>();
 		try (ServerSocketChannel production = ServerSocketChannel.open()) {
 			production.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);

@@ -26,7 +26,7 @@ public class ProcessedApplication {
 	/** Created before the cluster's beans and therefore destroyed after them. */
 	record Farewell(ObjectProvider<ClusterMetadataOperations> metadata) implements DisposableBean {
 
-		/** Printed when it has used the cluster. */
+		/** Printed after the bean has written to the cluster during its destruction. */
 		static final String SAID = "stored while beans are destroyed";
 
 		@Override

@@ -8,8 +8,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Starts the processed application twice: as a server, and as a client of that server.
- * Argument: the server's data directory.
+ * Starts the AOT-processed application as a server, and then again as a client of that
+ * server. The only argument is the server's data directory.
  */
 public final class ProcessedMain {
 
@@ -36,7 +36,8 @@ public final class ProcessedMain {
 
 	private static ConfigurableApplicationContext run(String... arguments) {
 		SpringApplication application = new SpringApplication(ProcessedApplication.class);
-		// What Spring generated is found by the name of this class.
+		// Spring locates the generated AOT code by the name of the main application
+		// class.
 		application.setMainApplicationClass(ProcessedApplication.class);
 		return application.run(arguments);
 	}

@@ -9,8 +9,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Restarts itself by DevTools, as after a change of a class, and then reads the entry
- * that it wrote before.
+ * Writes an entry, triggers a DevTools restart as a class change would, and then reads
+ * the entry back.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -33,7 +33,7 @@ public class RestartedMain {
 		}
 	}
 
-	/** A class of the application, which a restart loads again. */
+	/** An application class that DevTools reloads during a restart. */
 	record Note(String text) {
 
 	}

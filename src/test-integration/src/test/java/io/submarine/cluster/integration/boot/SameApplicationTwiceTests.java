@@ -28,7 +28,7 @@ class SameApplicationTwiceTests {
 	private static final Duration LIMIT = Duration.ofMinutes(1);
 
 	@Test
-	void secondProcessRunsWithItsOwnDataAndLogsThat(@TempDir Path folder) throws IOException {
+	void secondProcessUsesSeparateTemporaryDataAndLogsHowToPersistIt(@TempDir Path folder) throws IOException {
 		Path log = folder.resolve("first.log");
 		OwnedProcess first = OwnedProcess.start(command(folder, "stay"), folder, log);
 		await().atMost(LIMIT).until(() -> !first.isAlive() || Files.readString(log).contains(CountingApplication.RUNS));
@@ -49,14 +49,20 @@ class SameApplicationTwiceTests {
 		return command;
 	}
 
-	/** Counts its starts in the cluster and exits with {@link #MORE} plus that number. */
+	/**
+	 * Increments a startup counter in the cluster and exits with {@link #MORE} plus the
+	 * count.
+	 */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	public static class CountingApplication {
 
 		static final String RUNS = "it runs";
 
-		/** Exit code 1 means a failed start. */
+		/**
+		 * Added to the exit code to distinguish it from 1, which indicates a startup
+		 * failure.
+		 */
 		static final int MORE = 10;
 
 		public static void main(String[] arguments) throws InterruptedException {

@@ -18,7 +18,7 @@ class StopWhileStartingTests {
 	private static final Duration LIMIT = Duration.ofMinutes(1);
 
 	@Test
-	void serverThatWaitsForAQuorumEndsOnRequest(@TempDir Path folder) {
+	void serverThatIsWaitingForAQuorumExitsOnSigterm(@TempDir Path folder) {
 		var ports = FreePorts.next(2);
 		String self = "127.0.0.1:" + ports.get(0);
 		Path log = folder.resolve("log");

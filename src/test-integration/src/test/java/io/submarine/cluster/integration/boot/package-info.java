@@ -1,6 +1,6 @@
 /**
- * Applications that Spring Boot's tools start in ways of their own. Nothing here is for
- * use by others.
+ * Tests special ways of starting an application, such as AOT mode and DevTools restarts.
+ * This package is not public API.
  */
 @NullMarked
 package io.submarine.cluster.integration.boot;

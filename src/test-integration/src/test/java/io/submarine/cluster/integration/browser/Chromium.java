@@ -17,31 +17,36 @@ import org.openqa.selenium.chrome.ChromeOptions;
 
 import org.springframework.util.StringUtils;
 
-/** A headless Chromium from Debian's package, without requests of its own. */
+/** Runs Debian's Chromium in headless mode, with background networking disabled. */
 final class Chromium implements AutoCloseable {
 
 	private static final Path SCREENSHOTS = Path.of("target/screenshots");
 
 	private final ChromeDriver driver;
 
-	/** Always open: WebDriver opens a window from another one. */
+	/**
+	 * This window stays open, because WebDriver needs an existing window to open a new
+	 * one.
+	 */
 	private final String firstWindow;
 
 	private String currentWindow = "";
 
 	Chromium() {
 		ChromeOptions options = new ChromeOptions();
-		// The same engine without the browser around it, which costs more than the pages.
+		// Prefer the headless shell. It uses the same engine but omits the browser UI,
+		// which needs more resources than the pages under test.
 		options.setBinary(program("chromium-headless-shell").or(() -> program("chromium")).orElseThrow().toFile());
 		options.addArguments("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--no-proxy-server",
 				"--disable-background-networking", "--disable-component-update", "--disable-sync",
 				"--disable-dev-shm-usage", "--disable-background-timer-throttling", "--disable-renderer-backgrounding",
 				"--disable-backgrounding-occluded-windows", "--force-prefers-reduced-motion", "--window-size=1200,800");
-		// Pages of the browser itself, which double the cost of each window.
+		// Disable the browser's internal pages, which double the cost of each window.
 		options.addArguments("--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,"
 				+ "PreloadTopChromeWebUI,SpareRendererForSitePerProcess");
 		if ("root".equals(System.getProperty("user.name"))) {
-			// Its sandbox does not work for root; all pages are our own.
+			// Chromium's sandbox does not work for root. Disabling it is safe, because
+			// the tests load only our own pages.
 			options.addArguments("--no-sandbox");
 		}
 		this.driver = new ChromeDriver(
@@ -94,8 +99,9 @@ final class Chromium implements AutoCloseable {
 	}
 
 	/**
-	 * WebDriver ends only the process that it has started. Debian's headless shell is a
-	 * script, whose children would live on.
+	 * Quits the browser and kills any remaining Chromium processes. WebDriver stops only
+	 * the process that it started, and Debian's headless shell is a script whose child
+	 * processes would keep running.
 	 */
 	@Override
 	public void close() {

@@ -25,8 +25,8 @@ import org.openqa.selenium.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two windows show the same note, each through another server. All tests share a cluster;
- * those that kill servers run last.
+ * Opens the same note in two windows that are connected to different servers. All tests
+ * share one cluster, so the tests that kill servers run last.
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
@@ -46,7 +46,8 @@ class NotebookPageTests {
 	static void start() throws IOException {
 		servers.start(TestFolder.create("NotebookPageTests"));
 		chromium = new Chromium();
-		// It starts while other tests run.
+		// Request the interpreter now, so that it starts while the first tests are
+		// running.
 		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html");
 		cluster.find("#start").click();
 		cluster.find("dialog .primary").click();
@@ -99,7 +100,7 @@ class NotebookPageTests {
 	}
 
 	@Test
-	void noteGoesToTheTrashAndBack() {
+	void noteTrashedInOneWindowCanBeRestoredInTheOther() {
 		this.left.press("Move the note to the trash");
 		this.right.press("Restore the note");
 		this.left.find("[aria-label='Move the note to the trash']");
@@ -107,7 +108,7 @@ class NotebookPageTests {
 
 	/** Chromium opens at most six HTTP connections to one address. */
 	@Test
-	void manyWindowsShowTheClusterAndItsEvents() {
+	void sixConsoleWindowsOnOneServerAllShowMembersAndNewEvents() {
 		List<NotebookWindow> windows = new ArrayList<>();
 		for (int i = 0; i < 6; i++) {
 			NotebookWindow window = new NotebookWindow(chromium, page(1) + "cluster.html");
@@ -123,7 +124,7 @@ class NotebookPageTests {
 
 	/** The left window's server is paused while the right window saves another text. */
 	@Test
-	void lostRaceShowsBothTexts() {
+	void conflictingEditShowsBothVersionsOfTheText() {
 		servers.process(0).pause();
 		this.left.type("left");
 		this.right.type("right");
@@ -137,12 +138,12 @@ class NotebookPageTests {
 	}
 
 	/**
-	 * A second press of the keys has no effect. The paragraph sleeps so that it still
-	 * runs then.
+	 * Pressing Ctrl+Enter during a run must have no effect. The paragraph sleeps so that
+	 * it is still running when the keys are pressed.
 	 */
 	@Test
 	@Order(Integer.MAX_VALUE - 2)
-	void resultOfARunAppearsInTheOtherWindow() {
+	void paragraphResultAppearsInTheOtherWindow() {
 		this.left.type("int answer = 6 * 7;\nThread.sleep(1000);\nanswer");
 		this.left.press("Run (Ctrl+Enter)");
 		this.left.find(".paragraph:not([data-status=READY])");
@@ -175,7 +176,7 @@ class NotebookPageTests {
 
 	@Test
 	@Order(Integer.MAX_VALUE)
-	void lostQuorumIsShownAndTextIsSavedOnceItIsBack() {
+	void pageShowsQuorumLossAndSavesPendingTextWhenTheQuorumReturns() {
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
 		IntStream.of(0, 2).forEach((server) -> servers.process(server).kill());
 		this.right.awaitStatus("READ_ONLY");

@@ -12,7 +12,7 @@ import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
 
-/** One browser window with the notebook page, and a user's actions in it. */
+/** Performs user actions on the notebook page in one browser window. */
 final class NotebookWindow {
 
 	private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -89,7 +89,7 @@ final class NotebookWindow {
 		find(".paragraph[data-draft=saved]");
 	}
 
-	/** Waits for this result of a finished paragraph. */
+	/** Waits until a paragraph has finished with the given result. */
 	void awaitResult(String text) {
 		await("result '%s'".formatted(text)).ignoreExceptions()
 			.until(() -> find(".paragraph[data-status=FINISHED] .result").getText(), text::equals);

@@ -1,5 +1,6 @@
 /**
- * The sample's pages as a person meets them: in Chromium, with servers that die.
+ * Tests the web pages of the sample application in Chromium, including their behavior
+ * when servers crash.
  */
 @NullMarked
 package io.submarine.cluster.integration.browser;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A client needs far less than a server. */
+/** Verifies that a client uses far fewer resources than a server. */
 @ExtendWith(SharedCluster.class)
 class ClientFootprintTests {
 
@@ -32,7 +32,7 @@ class ClientFootprintTests {
 	}
 
 	@Test
-	void clientHasFewThreadsLittleHeapAndNothingOfAServer(@TempDir Path folder) throws IOException {
+	void clientStaysWithinThreadAndHeapLimitsLoadsNoServerClassesAndWritesNoFiles(@TempDir Path folder) throws IOException {
 		Path temporary = Files.createDirectory(folder.resolve("tmp"));
 		Path home = Files.createDirectory(folder.resolve("home"));
 		Path classes = folder.resolve("classes");
@@ -50,8 +50,8 @@ class ClientFootprintTests {
 		List<String> loaded = Files.readAllLines(classes);
 		assertThat(loaded)
 			.anyMatch((line) -> line.contains("io.submarine.cluster.internal.client.RoutedClusterClient"));
-		// Interfaces of JRaft in signatures of beans are loaded, but no node and no
-		// store.
+		// JRaft interfaces that appear in bean signatures may be loaded, but its node and
+		// storage classes must not be.
 		assertThat(loaded.stream().filter(ClientFootprintTests::isOfAServer)).isEmpty();
 		assertThat(files(home)).isEmpty();
 		assertThat(files(temporary)).isEmpty();

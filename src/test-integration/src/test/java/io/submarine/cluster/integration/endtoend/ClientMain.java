@@ -23,8 +23,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Measures what a client adds to a Boot application: starts one without the cluster, then
- * one as a client, and compares them after some work. Argument: the servers.
+ * Measures the overhead of a client. It starts one Spring Boot application without the
+ * cluster and one as a client, and compares threads and heap usage after a workload. The
+ * only argument is the server list.
  */
 public final class ClientMain {
 
@@ -37,7 +38,10 @@ public final class ClientMain {
 	/** Printed before the live heap of the whole process in bytes. */
 	static final String ALL_HEAP = "heap of the process: ";
 
-	/** Printed before whether both applications and the watch still work. */
+	/**
+	 * The prefix of the line that reports whether both applications and the watch still
+	 * work.
+	 */
 	static final String OPEN = "all open: ";
 
 	private static final String MEMBER = "footprint";
@@ -73,7 +77,7 @@ public final class ClientMain {
 			.run();
 	}
 
-	/** Uses each kind of call, one at a time and many at once. */
+	/** Makes each kind of call, first sequentially and then concurrently. */
 	private static Watch work(ConfigurableApplicationContext context) {
 		ClusterMetadataTemplate metadata = context.getBean(ClusterMetadataTemplate.class);
 		AsyncClusterMetadataOperations async = metadata.async();

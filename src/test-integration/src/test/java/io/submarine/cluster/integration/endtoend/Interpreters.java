@@ -24,13 +24,14 @@ record Interpreters(SampleServers servers) {
 
 	private static final String SECRET = "known-to-members-of-this-cluster-only";
 
-	/** What the servers need to be started with. */
+	/** Returns the properties that the servers need for this scenario. */
 	static List<String> properties() {
 		return List.of("submarine.cluster.security.secret=" + SECRET,
 				"sample.interpreter.arguments=" + QUICK
 						+ ",--submarine.cluster.heartbeat-timeout=3s,--logging.level.root=warn",
 				"sample.interpreter.java-options=-Xmx64m",
-				// Starts quickly. The tests of the pages use the standard command.
+				// This command starts faster than the default command, which the browser
+				// tests cover.
 				"sample.interpreter.command="
 						+ String.join(",", SampleJar.command(List.of("--spring.profiles.active=interpreter"))));
 	}
@@ -71,7 +72,10 @@ record Interpreters(SampleServers servers) {
 		stop(other);
 	}
 
-	/** Through three runs and three requests to start an interpreter. */
+	/**
+	 * Concurrently sends a run request and an interpreter start request to each server,
+	 * and asserts that only one interpreter starts.
+	 */
 	private ProcessHandle startEverywhereAtOnce(String note) {
 		List<CompletableFuture<Answer>> answers = IntStream.range(0, 6)
 			.mapToObj((i) -> CompletableFuture.supplyAsync(() -> (i < 3) ? run(i, note)

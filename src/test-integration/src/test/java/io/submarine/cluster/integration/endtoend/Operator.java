@@ -10,7 +10,10 @@ import io.submarine.cluster.integration.processes.SampleServers.Answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Operations of the actuator endpoint {@code cluster} on three servers. */
+/**
+ * Invokes and verifies the operations of the {@code cluster} Actuator endpoint on three
+ * servers.
+ */
 record Operator(SampleServers servers) {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);

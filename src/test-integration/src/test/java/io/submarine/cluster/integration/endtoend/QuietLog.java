@@ -12,14 +12,17 @@ import io.submarine.cluster.integration.processes.SampleServers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Limits on what three servers log. */
+/** Verifies that three servers do not log excessively. */
 record QuietLog(SampleServers servers) {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
 
 	private static final Duration DEAD = Duration.ofSeconds(8);
 
-	/** For servers that have only just started. */
+	/**
+	 * Checks the startup logs. Call this method immediately after the servers have
+	 * started.
+	 */
 	void checkStart() {
 		awaitScheduledTasks();
 		for (int server = 0; server < 3; server++) {
@@ -35,7 +38,8 @@ record QuietLog(SampleServers servers) {
 	void killAFollower() {
 		int leader = this.servers.leader();
 		awaitScheduledTasks();
-		// Tasks that move to another server are news of their own.
+		// Kill a follower that does not run the jobs, because a job failover would log
+		// additional lines.
 		int killed = (leader + (runsTheTasks((leader + 1) % 3) ? 2 : 1)) % 3;
 		List<LogLines> before = IntStream.range(0, 3).mapToObj(this::lines).toList();
 		this.servers.process(killed).kill();
@@ -50,7 +54,10 @@ record QuietLog(SampleServers servers) {
 		assertThat(lines(other).after(before.get(other)).ofTheCluster().lines()).hasSizeLessThan(2);
 	}
 
-	/** The leader first. It returns only when the next one has missed it. */
+	/**
+	 * Gracefully restarts each server, starting with the leader. Each server stays down
+	 * until the current leader has logged its absence.
+	 */
 	void restartEachInOrder() {
 		int first = this.servers.leader();
 		for (int turn = 0; turn < 3; turn++) {
@@ -81,7 +88,10 @@ record QuietLog(SampleServers servers) {
 		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
 	}
 
-	/** By its last word on that: its log also has the lines of earlier runs. */
+	/**
+	 * Returns whether the server runs the jobs. Only the last election message counts,
+	 * because the log also contains lines from before a restart.
+	 */
 	private boolean runsTheTasks(int server) {
 		return lines(server).lines()
 			.stream()

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
- * All tests share one cluster, since its start costs more than most of them. Those that
- * count log lines run first, and the one that kills most runs last.
+ * All tests share one cluster, because starting a cluster takes longer than most tests.
+ * The tests that count log lines run first, and the most destructive test runs last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SampleClusterTests {
@@ -30,12 +30,13 @@ class SampleClusterTests {
 		List<String> properties = new ArrayList<>(Interpreters.properties());
 		properties.add(LogLines.PROPERTY);
 		properties.add("management.endpoint.cluster.access=unrestricted");
-		// With this permission a server has a listener, and the meters of one.
+		// This property registers an event listener, so that the listener metrics exist.
 		properties.add("submarine.cluster.events.allow-shutdown=true");
-		// Leadership moves only when a test wants it to, also on a busy machine.
+		// A long timeout prevents unintended elections on a busy machine.
 		properties.add("submarine.cluster.election-timeout=3s");
 		properties.add("submarine.cluster.heartbeat-interval=1s");
-		// Otherwise a server that is far ahead of the others starts without its watches.
+		// Otherwise, a server that starts long before the other servers would start
+		// without its watches.
 		properties.add("submarine.cluster.await-quorum=3m");
 		return properties.toArray(String[]::new);
 	}
@@ -57,19 +58,19 @@ class SampleClusterTests {
 
 	@Test
 	@Order(1)
-	void startLogsAFewLines() {
+	void libraryLogsAtMostTenLinesAtStartup() {
 		new QuietLog(servers).checkStart();
 	}
 
 	@Test
 	@Order(2)
-	void orderlyRestartsLogNothingAboveInfo() {
+	void gracefulRestartsLogNoWarningsOrErrors() {
 		new QuietLog(servers).restartEachInOrder();
 	}
 
 	@Test
 	@Order(3)
-	void deadServerIsLoggedOnce() {
+	void leaderLogsACrashedFollowerOnlyOnce() {
 		new QuietLog(servers).killAFollower();
 	}
 
@@ -77,13 +78,13 @@ class SampleClusterTests {
 	@Order(4)
 	@EnabledIf(value = "io.submarine.cluster.integration.monitoring.Prometheus#isThereOrMustBe",
 			disabledReason = "needs Prometheus, of Debian's package prometheus")
-	void serversAreScrapedRulesAreLoadedAndNoPanelOfTheDashboardIsEmpty() throws IOException {
+	void prometheusScrapesServersLoadsAlertRulesAndHasDataForEveryDashboardPanel() throws IOException {
 		new Scraping(servers).check();
 	}
 
 	@Test
 	@Order(5)
-	void leadershipIsMovedServersAreDrainedAndMembersExpelled() {
+	void actuatorEndpointTransfersLeadershipDrainsAServerAndExpelsAMember() {
 		Operator operator = new Operator(servers);
 		operator.transferLeadership();
 		operator.drainTheLeader();
@@ -94,7 +95,7 @@ class SampleClusterTests {
 
 	@Test
 	@Order(6)
-	void runsContinueWithoutTheServerThatStartedThemAndALostInterpreterIsReplaced() {
+	void runningParagraphSurvivesAServerCrashAndACrashedInterpreterIsReplaced() {
 		new Interpreters(servers).runThroughKills();
 	}
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Servers with the minimum heap that the documentation names. */
+/** Tests servers with the documented minimum heap size. */
 class SmallHeapTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -33,7 +33,8 @@ class SmallHeapTests {
 		int away = (leader + 1) % 3;
 		this.servers.process(away).kill();
 		String value = "\"%s\"".formatted("x".repeat(60_000));
-		// Less than two snapshots' worth, so that the log is not cut.
+		// Write too little to trigger a second snapshot, so that the Raft log is not
+		// compacted.
 		for (int write = 0; write < 2_000; write++) {
 			String path = "/api/metadata/large/" + write % 16;
 			await("a write").pollDelay(Duration.ZERO)

@@ -1,7 +1,7 @@
 /**
- * Three servers of the sample, as operators and users meet them: log, metrics, actuator
- * endpoint and interpreters. Start at {@code SampleClusterTests}.
- * {@code ClientFootprintTests} shows what it costs an application to be a client.
+ * Tests the logs, metrics, Actuator endpoint and interpreters of the sample application
+ * on three servers. Start reading at {@code SampleClusterTests}. {@code
+ * ClientFootprintTests} measures the resources that a client uses.
  */
 @NullMarked
 package io.submarine.cluster.integration.endtoend;

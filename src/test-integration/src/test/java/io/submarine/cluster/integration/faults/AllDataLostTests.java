@@ -19,12 +19,15 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** All servers begin again, empty or from a backup. */
+/**
+ * Tests restarting the cluster after all servers have lost their data, with and without a
+ * backup.
+ */
 @LongFormOnly
 class AllDataLostTests extends ClusterUnderLoad {
 
 	@Test
-	void backupUnderLoadHasOneRevisionAndIsRestoredOnce() throws Exception {
+	void backupTakenUnderLoadIsConsistentAndIsRestoredOnlyAtTheFirstStartup() throws Exception {
 		Workload old = this.load;
 		long acknowledged = old.history().acknowledged();
 		assertThat(this.cluster.ask(this.cluster.follower(), "backup")).endsWith(" bytes");
@@ -40,7 +43,8 @@ class AllDataLostTests extends ClusterUnderLoad {
 		this.cluster.launch(0, 1, 2);
 		startLoad();
 		finishChange(0, 1, 2);
-		// Each revision has raised the version of one of these keys.
+		// Each revision incremented the version of one key, so the versions must add up
+		// to the revision of the backup.
 		long versions = this.client.list(old.prefix(), String.class)
 			.entries()
 			.stream()
@@ -56,7 +60,7 @@ class AllDataLostTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void runningAndPausedProcessesLearnWhatTheyHaveLost() throws Exception {
+	void runningAndPausedClientsAreNotifiedOfLostLeasesLocksAndEvents() throws Exception {
 		Map<String, OwnedProcess> witnesses = Stream.of("running", "paused")
 			.collect(Collectors.toMap((name) -> name,
 					(name) -> this.cluster.startClient(WitnessMain.class, name, name)));
@@ -72,7 +76,8 @@ class AllDataLostTests extends ClusterUnderLoad {
 		this.cluster.launch(0, 1, 2);
 		startLoad();
 		finishChange(0, 1, 2);
-		// No id is used again, so nobody can renew the lease of a stranger.
+		// Lease IDs are not reused, so an old client cannot accidentally renew another
+		// client's lease.
 		assertThat(this.client.leases().grant(Duration.ofSeconds(8))).isGreaterThan(oldLease + 1_000);
 		witnesses.get("paused").resume();
 		witnesses.forEach((name, witness) -> {

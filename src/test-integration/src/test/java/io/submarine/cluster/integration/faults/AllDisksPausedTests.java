@@ -22,7 +22,7 @@ class AllDisksPausedTests extends ClusterUnderLoad {
 	private static final Duration PAUSE = Duration.ofSeconds(FaultForm.choose(1, 60));
 
 	@Test
-	void readsAndLocksSurviveAndWritesResume() throws IOException {
+	void readsAndLocksKeepWorkingWhileAllDisksHangAndWritesResumeAfterward() throws IOException {
 		this.cluster.awaitVoters(0, 1, 2);
 		int leader = this.cluster.leader();
 		ClusterLock lock = LockingProcess

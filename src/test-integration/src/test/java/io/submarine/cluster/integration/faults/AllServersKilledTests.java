@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** All servers die at the same moment, as when the power fails, and come back. */
+/** Kills all servers simultaneously, as in a power failure, and restarts them. */
 @ExtendWith(SharedCluster.class)
 class AllServersKilledTests {
 
@@ -33,7 +33,7 @@ class AllServersKilledTests {
 	}
 
 	@Test
-	void nothingAcknowledgedIsLostSubmissionsAreCommittedAndTimesToLiveGoOn() throws InterruptedException {
+	void restartedClusterKeepsAcknowledgedWritesAndTtlsAndCommitsQueuedWrites() throws InterruptedException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		for (int time = 0; time < TIMES; time++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Servers that are killed while they bootstrap a cluster, at any moment of that. */
+/** Kills servers at arbitrary points while they bootstrap a cluster. */
 @ExtendWith(SharedCluster.class)
 class BootstrapTests {
 
@@ -28,7 +28,7 @@ class BootstrapTests {
 
 	private static final int CALLS = 20;
 
-	/** A server process needs about half of this to start, and then to get its vote. */
+	/** A server needs about half of this time to start and be promoted to voter. */
 	private static final int BOOTSTRAP_MILLIS = 3000;
 
 	private final ClusterProcesses cluster;
@@ -41,7 +41,7 @@ class BootstrapTests {
 	}
 
 	@Test
-	void killedServersAreInOneClusterInTheEnd() throws Exception {
+	void serversKilledAtRandomDuringBootstrapEventuallyFormOneCluster() throws Exception {
 		long seed = ThreadLocalRandom.current().nextLong();
 		System.out.println("Seed of the kills: " + seed);
 		Random random = new Random(seed);
@@ -63,7 +63,7 @@ class BootstrapTests {
 
 	@Test
 	@LongFormOnly
-	void bootstrapEndsWhereverAllServersCrash() throws Exception {
+	void bootstrapCompletesAfterAllServersCrashAtAnyStep() throws Exception {
 		for (CrashPoint point : CrashPoint.ofChangeTo(3).toList()) {
 			for (int server = 0; server < 3; server++) {
 				this.cluster.process(server).kill();

@@ -20,13 +20,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The voters change under load, and servers crash or are cut off in the middle of it. The
- * short form has one crash; the library's own tests change lists within one process.
+ * Tests membership changes under load while servers crash or are partitioned. The short
+ * form tests only one crash, because the library's in-process tests already cover changes
+ * to the server list.
  */
 class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
-	void lastStepToOneServerSurvivesItsCrash() throws IOException {
+	void shrinkingToOneServerCompletesAfterThatServerCrashesDuringTheChange() throws IOException {
 		for (CrashPoint point : FaultForm.choose(List.of(new CrashPoint(1, false, false)),
 				CrashPoint.ofChangeTo(1).toList())) {
 			if (!this.cluster.process(1).isAlive()) {
@@ -42,7 +43,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void clusterShrinksGrowsAndMovesWithoutAFailedCall() {
+	void addingRemovingAndReplacingServersCausesNoFailedRequests() {
 		changeList(0, 1, 2, 3, 4);
 		changeList(0, 1, 2);
 		changeList(0, 1, 2, 3, 4, 5);
@@ -63,7 +64,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void changeEndsByItselfWhereverTheLeaderCrashes() throws IOException {
+	void membershipChangeCompletesAfterTheLeaderCrashesAtAnyStep() throws IOException {
 		changeList(0, 1, 2, 3, 4);
 		for (CrashPoint point : pointsOfALostDisk()) {
 			int leader = this.cluster.leader();
@@ -76,7 +77,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void changeEndsByItselfWhereverTheLeaderIsCutOff() throws IOException {
+	void membershipChangeCompletesAfterTheLeaderIsPartitionedAtAnyStep() throws IOException {
 		changeList(0, 1, 2, 3, 4);
 		for (CrashPoint point : pointsOfALostDisk()) {
 			cutOffLeader(point, false, false);
@@ -119,11 +120,12 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void changeEndsByItselfIfTheLeaderIsLostWhileANewServerCatchesUp() throws IOException {
+	void membershipChangeCompletesIfTheLeaderFailsWhileANewServerCatchesUp() throws IOException {
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(0, 1, 2, 3, 4);
 		finishChange(0, 1, 2, 3, 4);
-		// More than the 1,000 entries that a server may lack when it gets its vote.
+		// Write more than the 1,000 log entries by which a server may lag when it is
+		// promoted.
 		IntStream.range(0, 1_500)
 			.forEach((i) -> this.client.withTimeout(ClusterProcesses.LIMIT).put("filler", "x".repeat(2_000)));
 		for (boolean killed : List.of(true, false)) {
@@ -145,7 +147,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void changeEndsByItselfWhereverTheNewServerCrashes() throws IOException {
+	void membershipChangeCompletesAfterTheNewServerCrashesAtAnyStep() throws IOException {
 		for (CrashPoint point : Stream.concat(Stream.of(CrashPoint.CATCHING_UP), CrashPoint.ofChangeTo(3)).toList()) {
 			int added = this.cluster.follower();
 			this.cluster.faults(added).haltAt(point);
@@ -155,7 +157,10 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 		}
 	}
 
-	/** The old id is removed from five voters, and the new one added. */
+	/**
+	 * Returns the crash points for replacing one of five voters after a disk loss. The
+	 * leader first removes the old server ID and then adds the new ID.
+	 */
 	private static List<CrashPoint> pointsOfALostDisk() {
 		return Stream.concat(CrashPoint.ofChangeTo(4), CrashPoint.ofChangeTo(5)).toList();
 	}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.awaitility.Awaitility.await;
 
-/** A client stands still for longer than its lease lasts, and goes on. */
+/** Pauses a client process until its lease expires, and then resumes the process. */
 @ExtendWith(SharedCluster.class)
 class ClientPausedTests {
 
@@ -27,7 +27,7 @@ class ClientPausedTests {
 	}
 
 	@Test
-	void entryIsRemovedWithItsLeaseAndStoredAgainWithANewOne() {
+	void leasedEntryExpiresDuringThePauseAndIsRecreatedWithANewLeaseAfterward() {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		OwnedProcess holder = this.cluster.startClient(LeaseHolderMain.class, "paused", KEY);
 		await("the entry").atMost(LIMIT).until(() -> isThere(client));

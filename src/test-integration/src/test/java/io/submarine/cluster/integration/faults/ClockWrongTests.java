@@ -22,8 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A client's wall clock is five hours ahead. Skipped without libfaketime, but not in
- * continuous integration.
+ * Tests a client whose system clock is five hours ahead. Without libfaketime, the test is
+ * skipped locally but fails in CI.
  */
 @EnabledIf(value = "libraryIsThereOrMustBe", disabledReason = "needs libfaketime, of Debian's package faketime")
 @ExtendWith(SharedCluster.class)
@@ -45,7 +45,10 @@ class ClockWrongTests {
 		return library().isPresent() || "true".equals(System.getenv("CI"));
 	}
 
-	/** What the command line of a process with a wrong wall clock begins with. */
+	/**
+	 * Returns the command prefix that shifts the system clock of a process by the given
+	 * offset.
+	 */
 	static List<String> withClock(String offset) throws IOException {
 		return List.of("env", "LD_PRELOAD=" + library().orElseThrow(), "FAKETIME=" + offset,
 				"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0");
@@ -64,13 +67,14 @@ class ClockWrongTests {
 	}
 
 	@Test
-	void leaseLastsAndOthersExpireOnTime() throws IOException {
+	void clientWithASkewedClockKeepsItsLeaseWhileAnUnrenewedLeaseExpires() throws IOException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		this.cluster.startClient(withClock("+5h"), LeaseHolderMain.class, "wrong-clock", KEY);
 		await("the entry").atMost(LIMIT).until(() -> leaseOf(client, KEY) != 0);
 		assertThat(clockOfHolder() - System.currentTimeMillis()).isBetween(HOURS - 600_000, HOURS + 600_000);
 		long lease = leaseOf(client, KEY);
-		// An unkept lease that is twice as long ends meanwhile: so much time has passed.
+		// Wait for an unrenewed lease with twice the TTL to expire. That proves that the
+		// client's lease must have been renewed.
 		long unkept = client.leases().grant(LeaseHolderMain.TTL.multipliedBy(2));
 		client.put("unkept", "x", WriteOptions.lease(unkept));
 		await("the end of the other lease").atMost(LIMIT).until(() -> leaseOf(client, "unkept") == 0);

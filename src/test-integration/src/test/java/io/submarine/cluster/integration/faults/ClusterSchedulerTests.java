@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Jobs in real processes that are stopped and killed. */
+/** Tests scheduled jobs in real processes that are shut down or killed. */
 @ExtendWith(SharedCluster.class)
 class ClusterSchedulerTests {
 
@@ -33,7 +33,7 @@ class ClusterSchedulerTests {
 	@Test
 	@EnabledIf(value = "io.submarine.cluster.integration.faults.ClockWrongTests#libraryIsThereOrMustBe",
 			disabledReason = "needs libfaketime, of Debian's package faketime")
-	void jobsMoveThroughAStopAndAKillWithClocksThatAreSecondsApart(ClusterProcesses cluster) throws IOException {
+	void jobsFailOverWithoutOverlapAfterAShutdownAndACrashDespiteClockSkew(ClusterProcesses cluster) throws IOException {
 		TicketLocks observer = LockingProcess.locksHere(cluster, LockingProcess.LEASE);
 		List<LockingProcess> all = new ArrayList<>();
 		for (String offset : List.of("+0", "+3", "-3")) {
@@ -66,7 +66,7 @@ class ClusterSchedulerTests {
 	}
 
 	@Test
-	void noTimeStartsTwiceOrIsLeftOutUnreported(ClusterProcesses cluster) throws IOException {
+	void everyScheduledRunStartsOnceOrIsLoggedAsMissedAcrossFailovers(ClusterProcesses cluster) throws IOException {
 		TicketLocks observer = LockingProcess.locksHere(cluster, LockingProcess.LEASE);
 		List<LockingProcess> all = new ArrayList<>(List.of(startJob(cluster)));
 		int rounds = FaultForm.choose(1, 10);

@@ -38,7 +38,7 @@ abstract class ClusterUnderLoad {
 		awaitProgress();
 	}
 
-	/** Begins a new history. */
+	/** Starts a new workload with an empty operation history. */
 	void startLoad() {
 		this.client = this.cluster.client("client");
 		this.load = new Workload().start(this.client, 2, 2);
@@ -48,7 +48,10 @@ abstract class ClusterUnderLoad {
 		this.load.awaitProgress(CALLS);
 	}
 
-	/** Also called before a test discards all data. */
+	/**
+	 * Stops the workload and verifies its history. This runs after each test, and also
+	 * before a test discards all data.
+	 */
 	@AfterEach
 	void checkHistory() throws Exception {
 		try {
@@ -62,7 +65,8 @@ abstract class ClusterUnderLoad {
 	}
 
 	/**
-	 * Checks the history so far, and ends it with the data of the first three servers.
+	 * Verifies the history recorded so far, and then deletes the data of the first three
+	 * servers.
 	 */
 	void discardCluster() throws Exception {
 		checkHistory();
@@ -70,7 +74,7 @@ abstract class ClusterUnderLoad {
 		this.leaders.check();
 	}
 
-	/** What the first three servers have logged. */
+	/** Returns the combined logs of the first three servers. */
 	String logs() throws IOException {
 		return this.cluster.log(0) + this.cluster.log(1) + this.cluster.log(2);
 	}
@@ -110,7 +114,8 @@ abstract class ClusterUnderLoad {
 		int[] added = IntStream.of(list).filter((server) -> !old.contains(server)).toArray();
 		IntStream.of(added).forEach(this.cluster::restart);
 		if (old.size() == 1) {
-			// Calls wait while the only server restarts. Other starts would prolong that.
+			// Requests block while the only server restarts. Let the new servers finish
+			// starting first, so that they do not slow down that restart.
 			IntStream.of(added).forEach(this.cluster::awaitStarted);
 		}
 		for (int i = 0; i < old.size(); i++) {

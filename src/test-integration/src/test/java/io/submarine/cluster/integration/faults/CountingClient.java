@@ -23,8 +23,8 @@ final class CountingClient {
 	private static final Duration LIMIT = Duration.ofSeconds(60);
 
 	/**
-	 * Without a quorum, a put fails at once. Fifty threads that retried at once would
-	 * take the processors that the servers need for an election.
+	 * Without a quorum, a put fails immediately. If fifty threads retried without a
+	 * delay, they would use up the CPU time that the servers need for an election.
 	 */
 	private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMillis(100);
 
@@ -38,7 +38,7 @@ final class CountingClient {
 
 	private final AtomicLong acknowledged = new AtomicLong();
 
-	/** How many puts since the last that was acknowledged may have been applied. */
+	/** The number of puts with an unknown outcome since the last acknowledged put. */
 	private long unknown;
 
 	private long version;
@@ -96,7 +96,8 @@ final class CountingClient {
 			this.unknown++;
 		}
 		catch (NotAppliedException ex) {
-			// Not applied, as the version of the next one shows.
+			// The version returned by the next put verifies that this put was really not
+			// applied.
 			LockSupport.parkNanos(PAUSE_AFTER_REFUSAL.toNanos());
 		}
 	}

@@ -69,7 +69,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void onlyOneOfTwoPartitionedServersContinues() throws IOException {
+	void exactlyOneOfTwoPartitionedServersBecomesAvailable() throws IOException {
 		this.deployment.useClusterProxies();
 		List<Instance> servers = startCluster(2);
 		servers.forEach((server) -> server.clusterPort().set(State.STALLED));
@@ -96,7 +96,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void rolloutWithoutProbesKeepsEntries() throws IOException {
+	void replacingAllInstancesWithoutWaitingForReadinessKeepsEntries() throws IOException {
 		List<Instance> old = startCluster(3);
 		start(3);
 		stop(old);
@@ -189,7 +189,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void takeoverWaitsForLockHoldersWithLongerHeartbeatTimeouts() throws IOException {
+	void survivorDelaysRecoveryForPartitionedLockHoldersWithLongerHeartbeatTimeouts() throws IOException {
 		this.deployment.useClusterProxies();
 		Instance survivor = startCluster(1).get(0);
 		List<Instance> isolated = new ArrayList<>(start(1, "submarine.cluster.heartbeat-timeout=30s"));

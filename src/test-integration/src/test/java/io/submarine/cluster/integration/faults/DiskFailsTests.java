@@ -29,7 +29,7 @@ class DiskFailsTests {
 	}
 
 	@Test
-	void followerThatCannotWriteItsLogStepsAsideAndComesBack() throws Exception {
+	void followerThatCannotWriteItsLogStopsServingAndRejoinsWhenTheDiskRecovers() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);
@@ -44,7 +44,7 @@ class DiskFailsTests {
 	}
 
 	@Test
-	void leaderThatCannotWriteItsLogIsReplacedAndComesBack() throws Exception {
+	void leaderThatCannotWriteItsLogIsReplacedAndRejoinsWhenTheDiskRecovers() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);
@@ -65,7 +65,10 @@ class DiskFailsTests {
 		}
 	}
 
-	/** The server logs the cause and the remedy; its process still runs. */
+	/**
+	 * Asserts that the server has closed its cluster port and logged the cause and the
+	 * remedy, and that its process is still running.
+	 */
 	private void assertOut(int server) throws IOException {
 		this.cluster.awaitLogged(server, "port because the Raft node stopped");
 		assertThat(this.cluster.process(server).isAlive()).isTrue();

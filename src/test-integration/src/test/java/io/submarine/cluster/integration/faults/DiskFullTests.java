@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The disk of one server fills up: a small file system that shrinks. */
+/** Simulates a full disk on one server by shrinking a tmpfs file system. */
 class DiskFullTests {
 
 	@RegisterExtension
@@ -49,12 +49,12 @@ class DiskFullTests {
 	}
 
 	@Test
-	void followerWithAFullDiskDelaysNoOtherAndRecoversByItself() throws Exception {
+	void followerWithAFullDiskDoesNotBlockWritesAndRecoversWhenSpaceIsFreed() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		client.put("k", "before");
 		assertThat(resize(48)).isTrue();
 		this.cluster.awaitStatus(this.server, "READ_ONLY");
-		// More than the disk holds.
+		// Write more data than fits on the disk.
 		for (int i = 0; i < 1_000; i++) {
 			client.put("large/" + i % 20, new byte[60_000]);
 		}

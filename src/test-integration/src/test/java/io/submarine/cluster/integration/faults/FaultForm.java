@@ -7,8 +7,9 @@ import io.submarine.cluster.integration.processes.ClusterProcesses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The full build runs a short form of a fault. The profile {@code long-faults} repeats it
- * more often, or lets it last longer.
+ * Selects between the short and the long form of a fault test. The full build runs the
+ * short form. The {@code long-faults} profile repeats each fault more often or makes it
+ * last longer.
  */
 final class FaultForm {
 
@@ -21,7 +22,10 @@ final class FaultForm {
 		return LONG ? inLongForm : inShortForm;
 	}
 
-	/** Checks a time in the long form only: other builds run on busy machines. */
+	/**
+	 * Asserts that a duration is within the limit. Only the long form enforces the given
+	 * limit, because other builds run on busy machines.
+	 */
 	static void assertWithin(Duration limit, String what, long from, long to) {
 		Duration taken = Duration.ofNanos(to - from);
 		System.out.println("Measured: " + what + " " + taken.toMillis() + " ms");

@@ -31,7 +31,7 @@ class FiftyClientsTests {
 	}
 
 	@Test
-	void allClientsContinueWithTheNextLeaderAndNothingIsLostOrDoubled() throws InterruptedException {
+	void allClientsFailOverToTheNewLeaderWithoutLostOrDuplicatedWrites() throws InterruptedException {
 		List<CountingClient> clients = IntStream.range(0, CLIENTS)
 			.mapToObj((number) -> new CountingClient(this.cluster.client("client-" + number), "counted/" + number))
 			.toList();

@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A bootstrap is held up or interrupted at each of its steps, while a client already
- * calls.
+ * Delays or interrupts the bootstrap at each of its steps while a client is already
+ * sending requests.
  */
 @LongFormOnly
 class FirstStartTests extends ClusterUnderLoad {
@@ -23,7 +23,7 @@ class FirstStartTests extends ClusterUnderLoad {
 	private static final int FIRST_SERVER = 0;
 
 	@Test
-	void firstStartWaitsForAllServersAndOneList() throws Exception {
+	void bootstrapWaitsUntilAllServersRespondWithTheSameServerList() throws Exception {
 		discardCluster();
 		startLoad();
 		this.cluster.launch(0, 1);
@@ -38,12 +38,12 @@ class FirstStartTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void bootstrapEndsWhereverAServerCrashes() throws Exception {
+	void bootstrapCompletesAfterAServerCrashesAtAnyStep() throws Exception {
 		crashAtEachStep(false);
 	}
 
 	@Test
-	void bootstrapEndsOrSaysWhatToDoWhereverAServerLosesItsDisk() throws Exception {
+	void bootstrapCompletesOrReportsARemedyAfterAServerLosesItsDiskAtAnyStep() throws Exception {
 		crashAtEachStep(true);
 	}
 
@@ -56,7 +56,8 @@ class FirstStartTests extends ClusterUnderLoad {
 				step.arm(this.cluster.faults(server), server == FIRST_SERVER);
 				this.cluster.launch(0, 1, 2);
 				awaitCrash(server, step);
-				// It answers the restarted server late, with what it knew before.
+				// Pause the third server, so that it responds to the restarted server
+				// late and with stale information.
 				this.cluster.process(2).pause();
 				if (wipe) {
 					this.cluster.wipe(server);

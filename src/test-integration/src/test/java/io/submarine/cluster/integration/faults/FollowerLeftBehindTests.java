@@ -25,7 +25,7 @@ class FollowerLeftBehindTests {
 	final ClusterProcesses cluster = ClusterProcesses.listening("--submarine.cluster.feed.max-items=100");
 
 	@Test
-	void catchesUpByASnapshotVotesAgainAndReportsAGapToItsListener() throws InterruptedException, IOException {
+	void followerCatchesUpFromASnapshotVotesAgainAndNotifiesItsListenerOfMissedEvents() throws InterruptedException, IOException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);
@@ -33,7 +33,7 @@ class FollowerLeftBehindTests {
 		this.cluster.awaitLogged(away, ListeningServerMain.LISTENING);
 		this.cluster.process(away).kill();
 		assertThat(snapshots(away)).as("no snapshot of its own").isZero();
-		// JRaft keeps the log entries since the last snapshot but one.
+		// JRaft retains the log entries since the second most recent snapshot.
 		for (int snapshot = 0; snapshot < 3; snapshot++) {
 			load.awaitProgress(CALLS);
 			this.cluster.takeSnapshot(this.cluster.leader());

@@ -21,7 +21,7 @@ class LeaderDiedTests {
 	final ClusterProcesses cluster = ClusterProcesses.withElectionTimeout(ELECTION_TIMEOUT);
 
 	@Test
-	void anotherServerLeadsBeforeTheElectionTimeout() {
+	void newLeaderAcceptsWritesBeforeTheElectionTimeoutElapses() {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		client.put("key", "before");
 		long begin = System.nanoTime();

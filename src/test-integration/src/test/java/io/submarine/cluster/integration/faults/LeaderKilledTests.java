@@ -21,7 +21,7 @@ class LeaderKilledTests {
 	static final LeaderKills kills = new LeaderKills();
 
 	@Test
-	void noWriteIsLostOrDoubledAndNoReadIsStale() {
+	void noWriteIsLostOrDuplicatedAndNoReadIsStale() {
 		kills.load().check(kills.metadata());
 	}
 
@@ -42,11 +42,11 @@ class LeaderKilledTests {
 	}
 
 	/**
-	 * Two other listeners of each server never return or always fail; they must not
-	 * matter.
+	 * Each server also has one listener that never returns and one that always fails.
+	 * Neither may affect the listener under test.
 	 */
 	@Test
-	void listenerOfAKilledServerContinuesAtItsPosition() throws IOException {
+	void listenerOnARestartedServerResumesFromItsSavedPositionWithoutMissingEvents() throws IOException {
 		List<ReceivedEvent> all = kills.listener().received();
 		for (String log : kills.logs()) {
 			List<List<ReceivedEvent>> lives = ReceivedEvent.lives(log);

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Kills the leader several times and starts it again, while clients write, read, watch,
- * publish and listen, and all servers listen. Runs once for a test class, whose tests
- * check the results.
+ * Kills and restarts the leader several times while clients write, read, watch, publish
+ * and listen, and while all servers listen. The scenario runs once per test class, and
+ * the tests check its results.
  */
 final class LeaderKills implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
 
@@ -73,7 +73,8 @@ final class LeaderKills implements BeforeAllCallback, AfterEachCallback, AfterAl
 		awaitProgress(publishing);
 		int killed = this.cluster.leader();
 		this.cluster.process(killed).kill();
-		// The others elect a leader before it has started.
+		// The other servers elect a new leader before the killed server has finished
+		// restarting.
 		this.cluster.restart(killed);
 		awaitProgress(publishing);
 		this.leaders.add(this.cluster.leader());

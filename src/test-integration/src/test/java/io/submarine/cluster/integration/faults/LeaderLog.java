@@ -35,7 +35,11 @@ final class LeaderLog {
 		this.excluded = Set.of(servers);
 	}
 
-	/** Returns the terms since the last call. A new data set counts them from 1 again. */
+	/**
+	 * Checks the log lines written since the last call, and returns the terms that they
+	 * mention. Earlier lines are ignored, because terms restart at 1 when a cluster is
+	 * bootstrapped or recovered.
+	 */
 	Set<String> check() throws IOException {
 		StringBuilder news = new StringBuilder();
 		for (int server = 0; server < this.cluster.size(); server++) {
@@ -48,7 +52,9 @@ final class LeaderLog {
 		return check(news);
 	}
 
-	/** Checks the logs of servers that had a leader. */
+	/**
+	 * Asserts that the given logs mention a leader, and that no term has two leaders.
+	 */
 	static void checkFiles(List<Path> logs) throws IOException {
 		StringBuilder all = new StringBuilder();
 		for (Path log : logs) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The leader is paused for longer than a lease of its leadership could last, as on a
- * suspended machine, and continues without noticing it.
+ * Pauses the leader for longer than any leader lease could last, as on a suspended
+ * machine. When the old leader resumes, it does not know that it has been replaced.
  */
 @ExtendWith(SharedCluster.class)
 class LeaderPausedTests {
@@ -41,7 +41,7 @@ class LeaderPausedTests {
 	}
 
 	@Test
-	void oldLeaderAnswersNoStaleRead() {
+	void resumedOldLeaderDoesNotServeStaleReads() {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		client.put(KEY, "before");
 		int paused = this.cluster.leader();
@@ -60,7 +60,7 @@ class LeaderPausedTests {
 	}
 
 	@Test
-	void nothingIsLostOrDoubledOrReadBackwards() throws InterruptedException {
+	void readsAndWritesStayLinearizableWhenTheLeaderIsPausedAndResumed() throws InterruptedException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 2).start(this.cluster.client("other"), 2, 2);
 		for (int time = 0; time < TIMES; time++) {
@@ -77,11 +77,12 @@ class LeaderPausedTests {
 	}
 
 	/**
-	 * The next leader may already have ended the lease. The request is marked as relayed
-	 * by a server; the old leader would forward a client's request to the new one.
+	 * The old leader must not renew a lease that the new leader may already have expired.
+	 * The request is marked as relayed by a server, because the old leader would forward
+	 * a client's request to the new leader.
 	 */
 	@Test
-	void oldLeaderRenewsNoLease() {
+	void resumedOldLeaderRejectsLeaseRenewals() {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		long lease = client.leases().grant(Duration.ofMinutes(5));
 		int paused = this.cluster.leader();
@@ -98,7 +99,10 @@ class LeaderPausedTests {
 		return ask(server, (request) -> request.setQuery(Query.newBuilder().setGet(Get.newBuilder().setKey(KEY))));
 	}
 
-	/** Sends requests that the paused server finds in its buffers when it continues. */
+	/**
+	 * Sends requests that wait in the paused server's socket buffers until the server
+	 * resumes.
+	 */
 	private List<CompletableFuture<CallReply>> ask(int server, UnaryOperator<CallRequest.Builder> what) {
 		return IntStream.range(0, CALLS_WAITING)
 			.mapToObj((number) -> this.cluster.probe(server)

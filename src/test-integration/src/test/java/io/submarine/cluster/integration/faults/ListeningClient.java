@@ -53,7 +53,10 @@ final class ListeningClient {
 				(event) -> this.received.add(new ReceivedEvent(event.revision(), event.id())));
 	}
 
-	/** Starts listening and returns when the position is known. */
+	/**
+	 * Starts the listener and waits until it has determined its start position in the
+	 * change feed.
+	 */
 	void start() {
 		this.listeners.start();
 		await("the client's position").atMost(LIMIT).until(() -> this.listeners.positioned(this.cluster).isDone());
@@ -71,7 +74,7 @@ final class ListeningClient {
 		return List.copyOf(this.received);
 	}
 
-	/** How many revisions each gap has. */
+	/** Returns the number of missed revisions for each reported gap. */
 	List<Long> gaps() {
 		return List.copyOf(this.gaps);
 	}

@@ -12,13 +12,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The process that holds a lock is paused or killed. {@link PartitionTests} cuts one off.
+ * Pauses or kills the process that holds a lock. {@link PartitionTests} covers a
+ * partitioned lock holder.
  */
 @ExtendWith(SharedCluster.class)
 class LockHolderFailsTests {
 
 	@Test
-	void nextProcessGetsTheLockAndAPausedHolderKnowsItAtOnce(ClusterProcesses cluster) {
+	void lockFailsOverFromAKilledOrPausedHolderAndTheResumedHolderDetectsTheLoss(ClusterProcesses cluster) {
 		LockingProcess killed = LockingProcess.start(cluster, List.of());
 		LockingProcess paused = LockingProcess.start(cluster, List.of());
 		TicketLocks next = LockingProcess.locksHere(cluster, ClusterProcesses.LIMIT);

@@ -15,8 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The scenarios of {@link PartitionMain} with locks. A client shares the host of a
- * server.
+ * Contains the lock scenarios of {@link PartitionMain}. Each client process runs in the
+ * network namespace of one server.
  */
 record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 
@@ -41,7 +41,10 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		this.cluster.closeClients();
 	}
 
-	/** Five clients take four locks, through five minutes of faults. */
+	/**
+	 * Lets five clients compete for four locks during five minutes of faults, and
+	 * verifies that no lock ever has two holders.
+	 */
 	void checkHistory() throws InterruptedException {
 		long seed = System.nanoTime();
 		System.out.println("Seed of the faults: " + seed);
@@ -53,7 +56,8 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		for (; System.nanoTime() < end; faults++) {
 			awaitTurnOfEach(running);
 			int client = random.nextInt(running.size());
-			// The time is the fault: some end before a lease does, some after it.
+			// Vary the duration, so that some faults are shorter than a lease and some
+			// are longer.
 			long millis = random.nextLong(3_000, 15_000);
 			switch (faults % 6) {
 				case 0 -> pause(running.get(client).process(), millis);

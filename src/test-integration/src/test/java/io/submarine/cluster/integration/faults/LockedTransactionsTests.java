@@ -24,7 +24,10 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code @ClusterLocked} around transactions of real processes on one database. */
+/**
+ * Tests transactional {@code @ClusterLocked} methods in real processes that share one
+ * database.
+ */
 @ExtendWith(SharedCluster.class)
 class LockedTransactionsTests {
 
@@ -53,7 +56,8 @@ class LockedTransactionsTests {
 		jdbc.sql("insert into stock values (7, 0)").update();
 		List<LockingProcess> all = Stream.generate(() -> start(cluster)).limit(3).toList();
 
-		// After a first call, none is so slow that the others finish without it.
+		// Warm up each process with one call, so that all three processes compete in the
+		// main run.
 		add(all, 1, 1, 1);
 		add(all, 333, 332, 332);
 

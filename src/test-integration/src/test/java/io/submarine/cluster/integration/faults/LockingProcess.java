@@ -38,7 +38,7 @@ record LockingProcess(OwnedProcess process, Path log) {
 				cluster.clientLog(name));
 	}
 
-	/** Locks in this JVM, with a connection and a lease of their own. */
+	/** Creates a lock client in this JVM, with a dedicated connection and lease. */
 	static TicketLocks locksHere(ClusterProcesses cluster, Duration lease) {
 		String name = "locks-" + UUID.randomUUID();
 		return new TicketLocks(cluster.routedClient(name), () -> name, lease, ClusterProcesses.LIMIT, (event) -> {

@@ -52,7 +52,7 @@ class LocksWhileServersFailTests {
 	}
 
 	@Test
-	void killedRaftLeadersCostNoLockAndNoPlaceInAQueue() {
+	void raftLeaderCrashPreservesHeldLocksAndWaitQueues() {
 		Map<String, List<Ticket>> before = queueUp(FaultForm.choose(LIMIT, LockingProcess.LEASE));
 		for (int kill = 0; kill < FaultForm.choose(1, 10); kill++) {
 			int leader = this.cluster.leader();
@@ -67,7 +67,7 @@ class LocksWhileServersFailTests {
 	/** The lease is longer than usual, because three JVMs take seconds to start. */
 	@Test
 	@LongFormOnly
-	void restartOfAllServersWithinTheLeaseCostsNothing() {
+	void restartingAllServersWithinTheLeaseTtlPreservesHeldLocksAndWaitQueues() {
 		Duration lease = Duration.ofSeconds(24);
 		Map<String, List<Ticket>> before = queueUp(lease);
 		this.cluster.launch(0, 1, 2);
@@ -77,7 +77,7 @@ class LocksWhileServersFailTests {
 
 	@Test
 	@LongFormOnly
-	void afterALongOutageAllHoldersAreToldAndAllWaitersServed() {
+	void afterALongOutageHoldersAreNotifiedOfLockLossAndAllWaitersAcquireTheirLocks() {
 		queueUp(LockingProcess.LEASE);
 		AtomicInteger told = new AtomicInteger();
 		this.held.forEach((lock) -> lock.onLost(told::incrementAndGet));

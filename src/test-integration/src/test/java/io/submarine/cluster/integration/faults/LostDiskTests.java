@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A server's process and its data are lost, and it is started again with an empty
- * directory: as with a new disk, or a container without a volume.
+ * Kills a server and restarts it with an empty data directory, as happens with a new disk
+ * or a container without a volume.
  */
 @ExtendWith(SharedCluster.class)
 class LostDiskTests {
@@ -27,13 +27,14 @@ class LostDiskTests {
 	}
 
 	@Test
-	void nothingAcknowledgedIsLostAndNobodyHasToHelp() throws Exception {
+	void wipedServerRejoinsAutomaticallyAndNoAcknowledgedWriteIsLost() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		int first = this.cluster.leader();
 		for (int loss = 0; loss < LOSSES; loss++) {
 			load.awaitProgress(CALLS);
-			// The leader every second time, and each server in turn in between.
+			// Wipe the leader in even rounds, and cycle through all servers in odd
+			// rounds.
 			int lost = (loss % 2 == 0) ? this.cluster.leader() : (first + loss / 2) % 3;
 			startWithoutData(lost);
 		}

@@ -12,17 +12,23 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Two of three servers are lost for good, and the third continues the cluster. */
+/**
+ * Tests recovering the cluster from the surviving server after two of three servers are
+ * permanently lost.
+ */
 @LongFormOnly
 class MajorityLostTests extends ClusterUnderLoad {
 
 	private static final String RECOVERED = "The cluster continues";
 
-	/** Four files and folders move out of the way, and four take their place. */
+	/**
+	 * A recovery archives four files and directories, and then moves four replacements
+	 * into place.
+	 */
 	private static final int RENAMES = 8;
 
 	@Test
-	void emptyServersBootstrapNothingAndJoinEachSurvivor() throws IOException {
+	void wipedServersDoNotBootstrapAndJoinTheSurvivorAfterManualRecovery() throws IOException {
 		for (int survivor = 0; survivor < 3; survivor++) {
 			int[] lost = others(survivor);
 			assertThat(this.cluster.ask(survivor, recover(survivor)))
@@ -41,7 +47,7 @@ class MajorityLostTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void lostServersThatReturnWithTheirDisksStayOut() throws IOException {
+	void serversWithDataFromBeforeTheRecoveryCannotRejoin() throws IOException {
 		killOthers(0);
 		List<IdentityFile> old = List.of(identity(1), identity(2));
 		this.leaders.check();
@@ -49,7 +55,8 @@ class MajorityLostTests extends ClusterUnderLoad {
 		awaitProgress();
 		this.client.put("recovered", true);
 		this.cluster.launch(1, 2);
-		// This client has never seen the recovered data, and hears most of the old.
+		// This client has never seen the recovered cluster, and two of the three servers
+		// that it contacts hold the old data.
 		ClusterMetadataTemplate late = this.cluster.client("late");
 		this.load.start(late, 1, 1);
 		for (int server : others(0)) {
@@ -64,7 +71,7 @@ class MajorityLostTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void recoveryLeavesOldOrNewDataWhereverItCrashes() throws IOException {
+	void recoveryCanCompleteAfterACrashAtAnyStepOfReplacingTheDataFiles() throws IOException {
 		for (int rename = 0; rename <= RENAMES; rename++) {
 			killOthers(0);
 			this.cluster.wipe(1, 2);
@@ -85,7 +92,10 @@ class MajorityLostTests extends ClusterUnderLoad {
 		}
 	}
 
-	/** One after the other, so that the survivor has every acknowledged write. */
+	/**
+	 * Kills the other servers one at a time, so that the survivor holds every
+	 * acknowledged write.
+	 */
 	private void killOthers(int survivor) {
 		this.cluster.awaitVoters(0, 1, 2);
 		this.cluster.kill(others(survivor)[0]);

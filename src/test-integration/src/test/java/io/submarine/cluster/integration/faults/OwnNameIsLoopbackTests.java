@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** On each of three machines, its own name means 127.0.1.1, as Debian sets it up. */
+/**
+ * Tests three machines that each resolve their own host name to 127.0.1.1, which is the
+ * default on Debian.
+ */
 @LongFormOnly
 @EnabledIf(value = "io.submarine.cluster.integration.processes.NetworkNamespaces#areAllowed",
 		disabledReason = "needs root, the command ip and network namespaces")
@@ -46,7 +49,7 @@ class OwnNameIsLoopbackTests {
 	}
 
 	@Test
-	void serversReachEachOther() throws IOException {
+	void serversFormAClusterAlthoughEachResolvesItsOwnHostNameToLoopback() throws IOException {
 		this.network.make();
 		WorkloadProcess load = WorkloadProcess.start(
 				Stream.concat(this.network.clientPrefix().stream(), WITH_HOSTS_FILE.stream()).toList(),
@@ -62,7 +65,8 @@ class OwnNameIsLoopbackTests {
 	}
 
 	/**
-	 * Makes a folder with a hosts file, in which the name of one server means loopback.
+	 * Creates a directory with a hosts file that maps the given server's name to a
+	 * loopback address.
 	 */
 	private Path machine(String name, int server) throws IOException {
 		Path machine = Files.createDirectory(this.folder.resolve(name));

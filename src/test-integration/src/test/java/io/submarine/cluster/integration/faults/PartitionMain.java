@@ -85,22 +85,22 @@ final class PartitionMain {
 		load.endAndCheck(client);
 	}
 
-	/** Which messages between the hosts of servers are lost. */
+	/** Specifies which network traffic between the servers' hosts is dropped. */
 	enum Scenario {
 
-		/** All between the leader and its followers. */
+		/** Drops all traffic between the leader and its followers. */
 		LEADER_IS_CUT_OFF,
 
-		/** Those from the leader to its followers. */
+		/** Drops the traffic from the leader to its followers. */
 		LEADER_CANNOT_SEND,
 
-		/** Those from the other servers to one follower. */
+		/** Drops the traffic from the other servers to one follower. */
 		FOLLOWER_RECEIVES_NOTHING,
 
-		/** All of a host with a follower and the holder of a lock. */
+		/** Isolates a host that runs a follower and a lock holder. */
 		LOCK_HOLDER_IS_CUT_OFF,
 
-		/** Those of one host after the other, between kills and pauses. */
+		/** Isolates one host at a time, alternating with process kills and pauses. */
 		LOCK_HISTORY
 
 	}

@@ -22,10 +22,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The network loses messages between servers, in both directions or in one, without an
- * error. Clients still reach every server. The servers run in network namespaces; without
- * permission for these the tests are skipped, and only tests of the library with links in
- * one JVM cover partitions.
+ * Silently drops the traffic between servers in one or both directions, while clients can
+ * still reach every server. The servers run in network namespaces. Without permission to
+ * create namespaces, these tests are skipped, and only the library's in-process tests
+ * cover partitions.
  */
 @EnabledIf(value = "namespacesAreAllowed", disabledReason = "needs root, the command ip and network namespaces")
 class PartitionTests {
@@ -37,7 +37,9 @@ class PartitionTests {
 	@TempDir
 	private static Path folder;
 
-	/** Runs one scenario after the other, and ends when one fails. */
+	/**
+	 * The process that runs the scenarios sequentially. It exits when a scenario fails.
+	 */
 	private static @Nullable OwnedProcess runner;
 
 	static boolean namespacesAreAllowed() {
@@ -61,22 +63,22 @@ class PartitionTests {
 	}
 
 	@Test
-	void clusterGoesOnWithoutALeaderThatIsCutOff() throws IOException {
+	void clusterElectsANewLeaderWhenTheLeaderIsPartitioned() throws IOException {
 		run(Scenario.LEADER_IS_CUT_OFF);
 	}
 
 	@Test
-	void clusterGoesOnWithoutALeaderThatCannotSend() throws IOException {
+	void clusterElectsANewLeaderWhenTheLeadersOutgoingTrafficIsDropped() throws IOException {
 		run(Scenario.LEADER_CANNOT_SEND);
 	}
 
 	@Test
-	void followerThatReceivesNothingDisturbsNoOtherServer() throws IOException {
+	void clusterKeepsServingWhenAFollowersIncomingTrafficIsDropped() throws IOException {
 		run(Scenario.FOLLOWER_RECEIVES_NOTHING);
 	}
 
 	@Test
-	void holderThatIsCutOffIsToldBeforeTheNextGetsTheLock() throws IOException {
+	void partitionedHolderIsNotifiedOfLockLossBeforeAnotherClientAcquiresTheLock() throws IOException {
 		run(Scenario.LOCK_HOLDER_IS_CUT_OFF);
 	}
 

@@ -34,8 +34,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Follows {@code docs/statefulset.md} with processes of the sample. They start and stop
- * in the order of the StatefulSet controller, which knows only their readiness.
+ * Follows the steps of {@code docs/statefulset.md} with processes of the sample
+ * application. The test starts and stops the processes as the StatefulSet controller
+ * would, based only on their readiness.
  */
 @LongFormOnly
 class PodOrderTests {
@@ -77,10 +78,11 @@ class PodOrderTests {
 			awaitVoters(client, 3);
 			awaitReady();
 			apply(3, 3);
-			// Two servers are a quorum only if the other two have lost their votes.
+			// The two remaining servers form a quorum only if the two removed servers are
+			// no longer voters.
 			stop(0);
 			this.load.awaitProgress(100);
-			// The same application also runs as a pod of the Deployment.
+			// The same application must also work as a pod of the client Deployment.
 			this.pods.set(0, start(0, 3, "client"));
 			awaitReady();
 			this.load.endAndCheck(metadata);
@@ -89,7 +91,10 @@ class PodOrderTests {
 		}
 	}
 
-	/** Scales first. Then replaces outdated pods, from the last, while all are ready. */
+	/**
+	 * Scales to the given number of replicas, and then replaces outdated pods in
+	 * descending order. Each replacement waits until all pods are ready.
+	 */
 	private void apply(int replicas, int listed) {
 		while (this.pods.size() < replicas) {
 			this.pods.add(start(this.pods.size(), listed, "auto"));
@@ -112,7 +117,8 @@ class PodOrderTests {
 		String list = addresses(listed).stream().map(ServerAddress::toString).collect(Collectors.joining(","));
 		List<String> command = SampleJar.command(List.of("--submarine.server.addr=" + list,
 				"--submarine.cluster.self=" + addresses(MAX_PODS).get(pod), "--submarine.cluster.role=" + role,
-				// Pods that start take the processors from the others.
+				// Use a long timeout, because starting pods take CPU time away from the
+				// running pods.
 				"--submarine.cluster.election-timeout=3s", "--submarine.cluster.data-dir=data-" + pod,
 				"--server.port=" + this.ports.get(MAX_PODS + pod)));
 		return new Pod(OwnedProcess.start(command, this.folder.path(), log(pod)), listed);

@@ -73,7 +73,7 @@ final class PublishingClient {
 			this.unknown.add(event.id());
 		}
 		catch (NotAppliedException ex) {
-			// No listener may receive it.
+			// No listener may receive a rejected event.
 			this.refused.add(ex);
 		}
 	}
@@ -96,7 +96,7 @@ final class PublishingClient {
 		return List.copyOf(this.published);
 	}
 
-	/** Why events were not published. */
+	/** Returns the exceptions of the rejected publish calls. */
 	List<NotAppliedException> refused() {
 		return List.copyOf(this.refused);
 	}

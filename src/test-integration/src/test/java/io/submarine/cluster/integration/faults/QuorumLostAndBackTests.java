@@ -39,7 +39,10 @@ class QuorumLostAndBackTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(90);
 
-	/** Longer than the test, which passes only if calls fail early. */
+	/**
+	 * This timeout exceeds the test's timeout, so the test passes only if calls fail
+	 * fast.
+	 */
 	private static final Duration LONG = Duration.ofMinutes(30);
 
 	/** How long the quorum is lost. */
@@ -58,7 +61,7 @@ class QuorumLostAndBackTests {
 	}
 
 	@Test
-	void lossIsReportedAndSubmissionsAreCommittedOnceAndInOrder() throws InterruptedException {
+	void callsFailFastWithoutAQuorumAndQueuedWritesCommitOnceAndInOrderAfterward() throws InterruptedException {
 		RoutedClusterClient client = this.cluster.routedClient("client");
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		Workload load = new Workload().start(this.cluster.client("load"), 2, 1);

@@ -80,7 +80,7 @@ class RandomDatabaseFaultsTests {
 	}
 
 	@Test
-	void guaranteesHoldWithPostgres() throws Exception {
+	void randomFaultsCauseNoSplitBrainOrUnreportedDataLossOnPostgres() throws Exception {
 		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
 		try (FaultyDatabase database = new FaultyDatabase.Postgres()) {
 			run(database, List.of(Fault.values()), FaultForm.choose("0s", "25m"));
@@ -89,7 +89,7 @@ class RandomDatabaseFaultsTests {
 
 	@Test
 	@LongFormOnly
-	void guaranteesHoldWithMariaDb() throws Exception {
+	void randomFaultsCauseNoSplitBrainOrUnreportedDataLossOnMariaDb() throws Exception {
 		assumeTrue(MySqlServer.Product.MARIADB.isInstalled(), "MariaDB is not installed");
 		try (FaultyDatabase database = new FaultyDatabase.MariaDb()) {
 			run(database, Stream.of(Fault.values()).filter((fault) -> !fault.has(Trait.NEEDS_STANDBY)).toList(), "10m");

@@ -37,7 +37,10 @@ record ReceivedEvent(long revision, String id) {
 		return lives.subList(1, lives.size());
 	}
 
-	/** All events of a server, each once. */
+	/**
+	 * Returns the distinct events that a server received across all restarts, sorted by
+	 * revision.
+	 */
 	static List<ReceivedEvent> all(List<List<ReceivedEvent>> lives) {
 		return lives.stream()
 			.flatMap(List::stream)

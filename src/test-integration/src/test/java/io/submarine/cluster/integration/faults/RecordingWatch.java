@@ -18,7 +18,7 @@ import io.submarine.cluster.metadata.WatchListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Records what a watch shows of a {@link Workload}. */
+/** Records the changes that a watch receives during a {@link Workload}. */
 final class RecordingWatch implements WatchListener<MetadataChange<String>> {
 
 	private final Map<String, Queue<Long>> versions = new ConcurrentHashMap<>();
@@ -46,7 +46,10 @@ final class RecordingWatch implements WatchListener<MetadataChange<String>> {
 		this.gaps.add(gap);
 	}
 
-	/** Requires that the watch has shown every version of every key. */
+	/**
+	 * Waits for the watch to catch up, and asserts that it has received every version of
+	 * every key.
+	 */
 	void awaitAllOf(ClusterMetadataTemplate client) {
 		assertThat(this.versions).isNotEmpty();
 		for (String key : List.copyOf(this.versions.keySet())) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each server is stopped cleanly and started again in turn, as for an upgrade. */
+/** Gracefully restarts each server in turn, as during an upgrade. */
 class RollingRestartTests {
 
 	private static final int CALLS = 100;
@@ -52,7 +52,9 @@ class RollingRestartTests {
 		listener.stop();
 	}
 
-	/** A clean stop saves the listener's position, so no event is received twice. */
+	/**
+	 * A graceful shutdown saves the listener's position, so no event is received twice.
+	 */
 	private void assertReceived(int server, List<ReceivedEvent> published) throws IOException {
 		this.cluster.awaitLogged(server, published.get(published.size() - 1).toLine());
 		List<List<ReceivedEvent>> lives = ReceivedEvent.lives(this.cluster.log(server));

@@ -29,7 +29,10 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A server's name resolves to a new address, late, or to loopback. */
+/**
+ * Tests server host names that change their IP address, become resolvable late, or
+ * resolve to loopback.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 class ServerMovedTests {
 
@@ -54,7 +57,7 @@ class ServerMovedTests {
 	}
 
 	@Test
-	void clientResolvesItsNameAgain() throws IOException {
+	void clientReconnectsWhenTheServerHostNameResolvesToANewAddress() throws IOException {
 		String address = NAME + ":" + FreePorts.next();
 		name("127.0.0.2");
 		OwnedProcess server = start(ServerMain.class, address, address, "data");
@@ -69,7 +72,7 @@ class ServerMovedTests {
 
 	/** The client starts before the server's name is in the DNS. */
 	@Test
-	void clientFindsAServerWhoseNameIsAddedLater() throws IOException {
+	void clientConnectsOnceTheServerHostNameBecomesResolvable() throws IOException {
 		String address = NAME + ":" + FreePorts.next();
 		Files.createFile(this.folder.resolve("hosts"));
 		WorkloadProcess load = startLoad(address);
@@ -82,7 +85,7 @@ class ServerMovedTests {
 	}
 
 	@Test
-	void serverWaitsForItsOwnName() throws IOException {
+	void serverStartupWaitsUntilItsOwnHostNameResolves() throws IOException {
 		Files.createFile(this.folder.resolve("hosts"));
 		String address = NAME + ":" + FreePorts.next();
 		WorkloadProcess load = startLoad(address);
@@ -95,7 +98,7 @@ class ServerMovedTests {
 	}
 
 	@Test
-	void clientWhoseNameTurnsOutToBeListedEndsAndStartsAgainAsThatServer() throws IOException {
+	void clientExitsWhenAListedHostNameResolvesToItsMachineAndRestartsAsAServer() throws IOException {
 		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
 		name("233.252.0.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
@@ -109,9 +112,9 @@ class ServerMovedTests {
 		awaitLogged(PlainMain.class, "only listed address");
 	}
 
-	/** Nothing is bound: the start ends before that. */
+	/** The port is never bound, because startup fails first. */
 	@Test
-	void ownNameThatMeansLoopbackNeedsTheSecurityOfAnOpenPort() throws IOException {
+	void hostNameResolvingToLoopbackSelectsAllInterfacesAndThereforeRequiresSecurity() throws IOException {
 		name("127.0.1.1");
 		start(ListeningServerMain.class, "", NAME + ",233.252.0.1,233.252.0.2", "data");
 		awaitLogged(
@@ -129,7 +132,8 @@ class ServerMovedTests {
 
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */
 	private void name(String address) throws IOException {
-		// The DNS ignores case, but JDK 17 does not in this file.
+		// DNS is case-insensitive, but JDK 17 matches the hosts file case-sensitively, so
+		// list every spelling.
 		Stream<String> spellings = Stream.of("");
 		for (int at = 0; at < NAME.length(); at++) {
 			char letter = NAME.charAt(at);
@@ -156,7 +160,10 @@ class ServerMovedTests {
 		return load;
 	}
 
-	/** An application that may be a server or a client. It ends with the test's JVM. */
+	/**
+	 * An application that can run as a server or a client. It exits when the test JVM
+	 * exits.
+	 */
 	@ImportAutoConfiguration(ClusterAutoConfiguration.class)
 	public static class PlainMain {
 

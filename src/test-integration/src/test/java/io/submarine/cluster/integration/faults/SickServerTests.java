@@ -12,13 +12,16 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A server that is sick but does not die stops nobody else, and recovers by itself. */
+/**
+ * Verifies that a server that is degraded but still running does not block the cluster
+ * and recovers automatically.
+ */
 class SickServerTests extends ClusterUnderLoad {
 
 	private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
 	@Test
-	void leaderWhoseDiskHangsIsReplacedAndComesBack() throws IOException {
+	void leaderWhoseDiskHangsIsReplacedAndRejoinsWhenTheDiskRecovers() throws IOException {
 		int sick = this.cluster.leader();
 		this.cluster.faults(sick).setDiskHangs(true);
 		long begin = System.nanoTime();
@@ -32,7 +35,9 @@ class SickServerTests extends ClusterUnderLoad {
 		this.cluster.awaitCaughtUp(sick);
 	}
 
-	/** Which thread meets the error is chance, so this is repeated. */
+	/**
+	 * The test runs several rounds, because the OutOfMemoryError hits a random thread.
+	 */
 	@Test
 	void leaderThatRunsOutOfHeapForAMomentRecovers() throws IOException {
 		this.cluster.awaitVoters(0, 1, 2);
@@ -49,7 +54,7 @@ class SickServerTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void serverWhoseCallsAreDroppedIsAvoidedAndComesBack() throws IOException {
+	void serverInAOneWayPartitionBecomesReadOnlyWithoutBlockingWritesAndLaterRecovers() throws IOException {
 		for (boolean leads : new boolean[] { false, true }) {
 			this.cluster.awaitVoters(0, 1, 2);
 			int sick = leads ? this.cluster.leader() : this.cluster.follower();
@@ -59,7 +64,8 @@ class SickServerTests extends ClusterUnderLoad {
 			this.client.put("key", leads);
 			FaultForm.assertWithin(MAX_PAUSE, "a write after a one-way cut", begin, System.nanoTime());
 			await().atMost(ClusterProcesses.LIMIT).until(() -> {
-				// Without a caller of its own, a server has nothing to ask its leader.
+				// Send a read, because a server calls the leader only when it has a
+				// request to serve.
 				var unused = this.cluster.probe(sick)
 					.send(CallRequest.newBuilder()
 						.setId(1)

@@ -7,8 +7,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Elections on slow disks. JRaft's node is locked while a vote is written, and no event
- * loop may wait for that. Only the long form has the watchdog that checks it.
+ * Tests elections on slow disks. JRaft holds the node lock while it persists a vote, and
+ * no event loop may block on that lock. The watchdog that detects blocked event loops
+ * runs only in the long form.
  */
 @LongFormOnly
 class SlowVotesTests extends ClusterUnderLoad {
@@ -23,7 +24,7 @@ class SlowVotesTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void leaderThatIsCutOffIsReplaced() throws IOException {
+	void partitionedLeaderIsReplacedAlthoughPersistingVotesIsSlow() throws IOException {
 		for (int election = 0; election < ELECTIONS; election++) {
 			int old = this.cluster.leader();
 			this.cluster.faults(old).isolate();
@@ -35,7 +36,7 @@ class SlowVotesTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void leaderThatIsKilledIsReplaced() {
+	void killedLeaderIsReplacedAlthoughPersistingVotesIsSlow() {
 		for (int election = 0; election < ELECTIONS; election++) {
 			int old = this.cluster.leader();
 			this.cluster.kill(old);

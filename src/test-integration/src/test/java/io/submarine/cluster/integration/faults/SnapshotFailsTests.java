@@ -29,11 +29,12 @@ class SnapshotFailsTests {
 		}
 		int server = this.cluster.follower();
 		this.cluster.awaitCaughtUp(server);
-		// A restart begins a new file of the log.
+		// After a restart, the server writes to a new Raft log file, which stays below
+		// the size limit.
 		assertThat(this.cluster.process(server).terminate(ClusterProcesses.LIMIT)).isTrue();
 		this.cluster.restart(server);
-		// The shutdown may have written a snapshot, and an unchanged state needs no
-		// other.
+		// The shutdown may have written a snapshot, and the server would skip the next
+		// snapshot if the state were unchanged.
 		client.put("snapshot/after-restart", "value");
 		this.cluster.awaitCaughtUp(server);
 		this.cluster.process(server).limitFiles(1 << 20);

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Ten processes with a hundred threads each want one lock. */
+/** Ten processes with a hundred threads each compete for one lock. */
 @LongFormOnly
 @ExtendWith(SharedCluster.class)
 class ThousandWaitersTests {
 
 	@Test
-	void eachThreadGetsItOnceForTwoChangesAndProcessesTakeTurns(ClusterProcesses cluster) {
+	void lockIsGrantedFairlyAcrossProcessesWithTwoWritesPerAcquisition(ClusterProcesses cluster) {
 		List<LockingProcess> processes = Stream.generate(() -> LockingProcess.start(cluster, List.of()))
 			.limit(10)
 			.toList();

@@ -17,8 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A cluster that the last release has bootstrapped is upgraded, with a step back on the
- * way. The property {@code upgrade.from} names the sample's jar of that release.
+ * Upgrades a cluster that was bootstrapped by the last release, and rolls one server back
+ * along the way. The {@code upgrade.from} property specifies the sample application's jar
+ * from that release.
  */
 @LongFormOnly
 @EnabledIfSystemProperty(named = UpgradeTests.RELEASED_JAR, matches = ".+",
@@ -28,7 +29,7 @@ class UpgradeTests extends ClusterUnderLoad {
 	static final String RELEASED_JAR = "upgrade.from";
 
 	@Test
-	void serversKeepTheirFilesInAnUpgradeAndOnTheWayBack() throws Exception {
+	void serversKeepTheirDataDuringARollingUpgradeAndARollback() throws Exception {
 		Path jar = Path.of(System.getProperty(RELEASED_JAR)).toAbsolutePath();
 		assertThat(jar).as(RELEASED_JAR).isRegularFile();
 		List<String> older = Stream.concat(Jvm.java().stream(), Stream.of("-jar", jar.toString(), "--server.port=0"))
@@ -40,8 +41,8 @@ class UpgradeTests extends ClusterUnderLoad {
 			finishChange(0, 1, 2);
 		}
 
-		// The old build reads the log and a snapshot of the new one, and is needed for a
-		// majority.
+		// The old version must read the log and a snapshot that the new version wrote.
+		// Killing a server makes the downgraded server necessary for a quorum.
 		this.cluster.kill(2);
 		this.cluster.takeSnapshot(1);
 		this.cluster.launch(1, older);
@@ -57,7 +58,8 @@ class UpgradeTests extends ClusterUnderLoad {
 		discardCluster();
 		for (int server = 0; server < 3; server++) {
 			this.cluster.launch(server, build);
-			// One at a time: these have no archive of their classes, and start slowly.
+			// Start the servers one at a time, because the released jar has no class data
+			// sharing archive and starts slowly.
 			await().atMost(ClusterProcesses.LIMIT).until(this.cluster.dataDirectory(server).toFile()::exists);
 		}
 		startLoad();

@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Threads that write and read a few keys and record the results. Their short pauses leave
- * processor time to servers that start.
+ * Runs threads that write and read a few keys and record the results. The threads pause
+ * briefly between calls to leave CPU time for servers that are starting.
  */
 final class Workload {
 
@@ -30,10 +30,16 @@ final class Workload {
 
 	private static final long PAUSE = Duration.ofMillis(FaultForm.choose(5, 2)).toNanos();
 
-	/** While the test waits for something else, mostly for a process that starts. */
+	/**
+	 * The pause between calls while the test is waiting for something other than the
+	 * workload, usually a process startup.
+	 */
 	private static final long STABLE_PAUSE = Duration.ofMillis(FaultForm.choose(40, 2)).toNanos();
 
-	/** Tests cause their faults right after some progress. They meet the full load. */
+	/**
+	 * How long the full load continues after a test has waited for progress. Tests inject
+	 * their faults right after that wait, so the faults occur under full load.
+	 */
 	private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
 
 	private static final long PAUSE_AFTER_FAILURE = Duration.ofMillis(10).toNanos();
@@ -98,7 +104,7 @@ final class Workload {
 		});
 	}
 
-	/** Ends all threads and checks the recorded history. */
+	/** Stops all threads and checks the recorded history. */
 	void endAndCheck(ClusterMetadataOperations client) throws InterruptedException {
 		end();
 		check(client);
@@ -113,8 +119,7 @@ final class Workload {
 	}
 
 	/**
-	 * Reads each key once more, and requires that a linearizable store can have given all
-	 * results.
+	 * Reads each key once more, and asserts that the recorded history is linearizable.
 	 */
 	void check(ClusterMetadataOperations client) {
 		IntStream.range(0, KEYS).forEach((key) -> readOnce(client, key(key)));

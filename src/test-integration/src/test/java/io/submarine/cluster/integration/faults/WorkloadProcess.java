@@ -26,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A {@link Workload} in a process of its own, for tests in which the client needs other
- * names or another network than this JVM has.
+ * Runs a {@link Workload} in a separate process, for tests whose client needs a different
+ * hosts file or network than this JVM.
  */
 record WorkloadProcess(OwnedProcess process, Path log) {
 
@@ -52,7 +52,7 @@ record WorkloadProcess(OwnedProcess process, Path log) {
 		ask(Request.PROGRESS);
 	}
 
-	/** Ends the calls, and checks their history. */
+	/** Stops the workload and checks its history. */
 	void endAndCheck() throws IOException {
 		ask(Request.CHECK);
 	}
@@ -69,7 +69,7 @@ record WorkloadProcess(OwnedProcess process, Path log) {
 		return Files.readAllLines(this.log).stream().filter((line) -> line.startsWith(DONE)).toList();
 	}
 
-	/** Ends with the first check that fails, or with the test's JVM. */
+	/** Runs the workload until a check fails or the test JVM exits. */
 	public static void main(String[] arguments) throws IOException, InterruptedException {
 		List<ServerAddress> servers = Stream.of(arguments[0].split(",")).map(ServerAddress::parse).toList();
 		TransportSettings plain = TransportSettings.DEFAULT;

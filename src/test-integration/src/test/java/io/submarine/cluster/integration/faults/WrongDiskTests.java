@@ -16,12 +16,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Servers start with an empty disk, or with an old one, at the worst moment. */
+/**
+ * Starts servers with an empty or outdated data directory at the worst possible moment.
+ */
 @LongFormOnly
 class WrongDiskTests extends ClusterUnderLoad {
 
 	@Test
-	void emptyServerDoesNotElectOneThatLacksAWrite() {
+	void wipedServerDoesNotHelpElectAServerThatLacksAnAcknowledgedWrite() {
 		this.cluster.kill(2);
 		awaitProgress();
 		this.client.put("acknowledged", true);
@@ -39,7 +41,7 @@ class WrongDiskTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void rollingUpdateOverEmptyDisksLosesNothing() {
+	void rollingRestartThatWipesEachDiskLosesNoAcknowledgedWrite() {
 		for (int server = 2; server >= 0; server--) {
 			loseDisk(server);
 			this.cluster.awaitServerOrClient(server);
@@ -48,7 +50,7 @@ class WrongDiskTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void diskThatIsMountedLateGetsItsVoteBack() throws IOException {
+	void serverVotesUnderItsOriginalIdAgainWhenItsOriginalDiskIsRemounted() throws IOException {
 		Path directory = this.cluster.dataDirectory(2);
 		int id = identity(2).id();
 		this.cluster.kill(2);
@@ -60,12 +62,13 @@ class WrongDiskTests extends ClusterUnderLoad {
 		this.cluster.launch(2);
 		this.cluster.awaitAnswer(0, "servers", "id=%s, voter=true".formatted(id));
 		finishChange(0, 1, 2);
-		// With a dead id among the voters, this would cost the quorum.
+		// If the obsolete server ID were still a voter, killing this server would lose
+		// the quorum.
 		this.cluster.kill(0);
 	}
 
 	@Test
-	void olderCopyOfADirectoryIsReportedAndBroughtUpToDate() throws IOException {
+	void followerStartedFromAnOldCopyOfItsDataDirectoryIsLoggedAndCatchesUp() throws IOException {
 		int follower = this.cluster.follower();
 		Path directory = this.cluster.dataDirectory(follower);
 		Path copy = directory.resolveSibling("copy");
@@ -73,7 +76,8 @@ class WrongDiskTests extends ClusterUnderLoad {
 		FileSystemUtils.copyRecursively(directory, copy);
 		this.cluster.launch(follower);
 		finishChange(0, 1, 2);
-		// Lasts for several reports, none of which may take the restart for a copy.
+		// Wait for several status reports to verify that a normal restart is not mistaken
+		// for an older copy.
 		await().during(Duration.ofSeconds(3)).until(() -> !logs().contains("older copy"));
 		this.cluster.wipe(follower);
 		Files.move(copy, directory);

@@ -14,12 +14,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Lists differ, or change while servers are down. */
+/**
+ * Tests server lists that differ between servers or that change while servers are down.
+ */
 @LongFormOnly
 class WrongListTests extends ClusterUnderLoad {
 
 	@Test
-	void voterThatSleptThroughAChangeElectsANewServer() {
+	void voterThatMissedAMembershipChangeHelpsElectANewlyAddedServer() {
 		this.cluster.kill(2);
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(0, 1, 3, 4);
@@ -35,13 +37,14 @@ class WrongListTests extends ClusterUnderLoad {
 	}
 
 	/**
-	 * The leader and one more of five voters die, so the sleeper's vote is needed. It
-	 * wakes up to old messages of the server that bootstrapped, and votes for nobody
-	 * while it trusts that one: longest if that server is alive.
+	 * The leader and one more of the five voters crash, so the vote of the paused server
+	 * is needed. On resuming, that server receives old messages from the server that
+	 * bootstrapped the cluster, and does not vote while it still regards the sender as
+	 * the leader. The delay is longest if the sender is still running.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "0, 1", "3, 0", "3, 1" })
-	void voterThatSleptThroughAChangeHelpsToReplaceTheLeaderInTime(int leader, int other) throws IOException {
+	void voterPausedDuringAMembershipChangeHelpsElectALeaderWithinTwoElectionTimeouts(int leader, int other) throws IOException {
 		this.cluster.process(2).pause();
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(0, 1, 3, 4);
@@ -61,7 +64,7 @@ class WrongListTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void leavingServersKeepTheirCopiesWhileAVoterLags() {
+	void unlistedServersAreNotRemovedWhileARemainingVoterIsDown() {
 		changeList(0, 1, 2, 3, 4);
 		this.cluster.kill(2);
 		this.cluster.list(0, 1, 2);
@@ -72,7 +75,8 @@ class WrongListTests extends ClusterUnderLoad {
 		int leader = this.cluster.leader();
 		this.cluster.wipe(leader);
 		awaitProgress();
-		// A server without data that is not listed would be a client.
+		// Restart the wiped server only if it is still listed, because it would otherwise
+		// start as a client.
 		this.cluster.launch((leader < 2) ? new int[] { leader, 2 } : new int[] { 2 });
 		finishChange(0, 1, 2);
 	}
@@ -93,7 +97,7 @@ class WrongListTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void moveInOneStepBootstrapsAnEmptyClusterAndLeavesTheDataAlone() throws IOException {
+	void replacingTheWholeServerListBootstrapsAnEmptyClusterAndPreservesTheOldData() throws IOException {
 		this.cluster.list(3, 4, 5);
 		this.cluster.launch(2);
 		awaitCrash(2, "its start");
@@ -108,7 +112,7 @@ class WrongListTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void serversThatRanAloneDoNotBeginBesideEachOther() throws Exception {
+	void serversWithDataFromSeparateClustersStayUnavailableUntilAllButOneAreWiped() throws Exception {
 		discardCluster();
 		for (int server = 2; server >= 0; server--) {
 			this.cluster.list(server);
@@ -140,7 +144,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(0);
 		this.cluster.launch(0, 1, 2);
 		finishChange(0);
-		// The file follows the log a moment later.
+		// The identity file is updated shortly after the Raft log.
 		await().atMost(ClusterProcesses.LIMIT).until(() -> identity(0).isOnlyVoter());
 		long dataSet = identity(0).dataSet();
 		this.cluster.kill(0);

@@ -20,7 +20,7 @@ record Call(Kind kind, String key, @Nullable String value, long version, long be
 		return this.kind == Kind.WRITTEN || this.kind == Kind.REFUSED || this.kind == Kind.UNKNOWN;
 	}
 
-	/** Whether the client knows that this version has this value. */
+	/** Returns whether this call proves which value a version had. */
 	boolean isFact() {
 		return this.version > 0;
 	}

@@ -9,7 +9,10 @@ import java.util.Objects;
 import io.submarine.cluster.integration.history.Violation.Rule;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the results of one key agree on versions, values and writes. */
+/**
+ * Checks that the results for one key are consistent. Each version must have one value,
+ * and each value must have one version and come from a write that was not rejected.
+ */
 final class FactCheck {
 
 	private final Map<String, Call> writes = new HashMap<>();

@@ -13,7 +13,7 @@ class HistoryCheckerTests {
 	private final List<Call> calls = new ArrayList<>();
 
 	@Test
-	void writesAndReadsInOrderAreFine() {
+	void sequentialWritesAndReadsAreLinearizable() {
 		written("a", 1, 0, 1);
 		read("a", 1, 2, 3);
 		written("b", 2, 4, 5);
@@ -22,7 +22,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void concurrentCallsMayTakeEitherOrder() {
+	void concurrentWritesMayBeAppliedInEitherOrder() {
 		written("a", 2, 0, 10);
 		written("b", 1, 0, 10);
 		read("b", 1, 5, 9);
@@ -31,7 +31,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void unknownWriteMayBeDoneOrNotAndLate() {
+	void writeWithAnUnknownOutcomeMayBeAppliedLateOrNever() {
 		unknown("never", 0, 1);
 		unknown("late", 0, 1);
 		written("a", 1, 2, 3);
@@ -41,7 +41,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void keysAreCheckedByThemselves() {
+	void eachKeyIsCheckedIndependently() {
 		written("a", 1, 0, 1);
 		read("a", 1, 2, 3);
 		this.calls.add(new Call(Call.Kind.WRITTEN, "other", "b", 1, 4, 5));
@@ -49,7 +49,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void lostWriteIsFound() {
+	void lostWriteIsDetected() {
 		written("a", 1, 0, 1);
 		written("b", 2, 2, 3);
 		read("a", 1, 4, 5);
@@ -57,14 +57,14 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void lossOfAllIsFound() {
+	void missingEntryAfterAnAcknowledgedWriteIsDetectedAsALostWrite() {
 		written("a", 1, 0, 1);
 		this.calls.add(new Call(Call.Kind.READ, "key", null, 0, 2, 3));
 		assertThat(rules()).containsExactly(Rule.LOST_WRITE);
 	}
 
 	@Test
-	void writeUndoneAndItsVersionUsedAgainIsFound() {
+	void twoWritesWithTheSameVersionAreDetected() {
 		written("a", 1, 0, 1);
 		written("b", 1, 2, 3);
 		read("b", 1, 4, 5);
@@ -72,14 +72,14 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void doubledWriteIsFoundByItsTwoVersions() {
+	void duplicatedWriteIsDetectedWhenAReadReturnsItsValueAtAnotherVersion() {
 		written("a", 1, 0, 1);
 		read("a", 2, 2, 3);
 		assertThat(rules()).containsExactly(Rule.DOUBLED_WRITE);
 	}
 
 	@Test
-	void doubledWriteIsFoundByItsTwoChangesInAWatch() {
+	void duplicatedWriteIsDetectedWhenAWatchSeesItsValueAtAnotherVersion() {
 		written("a", 2, 0, 5);
 		watched("a", 1, 3);
 		read("a", 2, 6, 7);
@@ -87,7 +87,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void doubledWriteIsFoundByTheSkippedVersion() {
+	void skippedVersionWithoutAMatchingWriteIsDetected() {
 		written("a", 1, 0, 1);
 		written("b", 3, 2, 3);
 		read("b", 3, 4, 5);
@@ -95,7 +95,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void unknownWriteExplainsNoVersionBeforeItBegan() {
+	void writeWithAnUnknownOutcomeCannotAccountForAVersionSkippedBeforeItStarted() {
 		written("a", 2, 0, 1);
 		unknown("late", 2, 3);
 		read("a", 2, 4, 5);
@@ -103,7 +103,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void unknownWriteExplainsOneVersionOnly() {
+	void writeWithAnUnknownOutcomeAccountsForAtMostOneSkippedVersion() {
 		unknown("u", 0, 1);
 		written("a", 3, 2, 3);
 		read("a", 3, 4, 5);
@@ -111,7 +111,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void staleReadIsFound() {
+	void staleReadIsDetected() {
 		written("a", 1, 0, 1);
 		written("b", 2, 2, 6);
 		read("b", 2, 3, 4);
@@ -121,7 +121,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void readBehindAWatchIsFound() {
+	void readOlderThanAnEarlierWatchEventIsDetectedAsStale() {
 		written("a", 1, 0, 1);
 		written("b", 2, 2, 9);
 		watched("b", 2, 3);
@@ -131,7 +131,7 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void unknownWriteBehindWhatWasKnownBeforeItIsFound() {
+	void writeWithAnUnknownOutcomeAndALowerVersionThanAnEarlierWriteIsDetected() {
 		written("a", 2, 0, 1);
 		unknown("u", 2, 3);
 		watched("u", 1, 4);
@@ -140,13 +140,13 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void valueFromNowhereIsFound() {
+	void readOfAValueThatWasNeverWrittenIsDetected() {
 		read("ghost", 1, 0, 1);
 		assertThat(rules()).containsExactly(Rule.NEVER_WRITTEN);
 	}
 
 	@Test
-	void valueReadBeforeItsWriteBeganIsFound() {
+	void valueReadBeforeItsWriteStartedIsDetected() {
 		read("a", 1, 0, 1);
 		written("a", 1, 2, 3);
 		read("a", 1, 4, 5);
@@ -154,14 +154,14 @@ class HistoryCheckerTests {
 	}
 
 	@Test
-	void refusedWriteThatWasDoneIsFound() {
+	void rejectedWriteThatWasAppliedIsDetected() {
 		this.calls.add(new Call(Call.Kind.REFUSED, "key", "a", 0, 0, 1));
 		read("a", 1, 2, 3);
 		assertThat(rules()).containsExactly(Rule.REFUSED_WRITE_DONE);
 	}
 
 	@Test
-	void historyWithoutALastReadShowsNothing() {
+	void historyWithoutAReadAfterTheLastWriteIsRejected() {
 		read("a", 1, 1, 2);
 		written("a", 1, 0, 3);
 		assertThat(rules()).containsExactly(Rule.NO_LAST_READ);

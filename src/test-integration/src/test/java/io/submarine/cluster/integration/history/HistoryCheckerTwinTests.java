@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Compares the checker with a simple one that tries all orders of the calls. */
+/**
+ * Compares the linearizability checker with a brute-force search over all orderings of
+ * the calls.
+ */
 class HistoryCheckerTwinTests {
 
 	private static final int HISTORIES = 10_000;
@@ -19,7 +22,7 @@ class HistoryCheckerTwinTests {
 	private static final int LONGEST = 6;
 
 	@Test
-	void checkerAgreesWithTryingAllOrders() {
+	void linearizabilityCheckerAgreesWithBruteForceOnRandomHistories() {
 		long seed = System.nanoTime();
 		Random random = new Random(seed);
 		int linearizable = 0;
@@ -38,7 +41,10 @@ class HistoryCheckerTwinTests {
 			.isBetween(HISTORIES / 50, HISTORIES * 49 / 50);
 	}
 
-	/** Writes, and reads of values that they may have left, at random times. */
+	/**
+	 * Generates a history of writes and of reads of the written values, with random start
+	 * and end times.
+	 */
 	private static List<Call> history(Random random) {
 		List<Call> calls = new ArrayList<>();
 		int writes = 1 + random.nextInt(3);
@@ -60,8 +66,8 @@ class HistoryCheckerTwinTests {
 	}
 
 	/**
-	 * Whether the remaining calls can follow this state in an order that agrees with
-	 * time.
+	 * Returns whether the remaining calls can be applied to the given state in a sequence
+	 * that respects their real-time order.
 	 */
 	private static boolean canFollow(List<Call> left, @Nullable String value, long version) {
 		if (left.stream().allMatch((call) -> call.kind() == Call.Kind.UNKNOWN)) {

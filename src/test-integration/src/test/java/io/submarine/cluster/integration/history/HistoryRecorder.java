@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Collects the calls of all clients of one test. Thread-safe. */
 public final class HistoryRecorder {
 
-	/** One fault of a store breaks hundreds of reads. */
+	/**
+	 * The maximum number of reported violations, because a single bug can invalidate
+	 * hundreds of reads.
+	 */
 	private static final int SHOWN = 20;
 
 	private final Queue<Call> calls = new ConcurrentLinkedQueue<>();

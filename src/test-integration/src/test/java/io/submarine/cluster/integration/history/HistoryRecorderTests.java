@@ -10,7 +10,7 @@ class HistoryRecorderTests {
 	private final HistoryRecorder history = new HistoryRecorder();
 
 	@Test
-	void partialCheckIgnoresOnlyLaterResults() {
+	void violationsUntilIgnoresOnlyResultsAfterTheCutoffTime() {
 		this.history.write("key", "first").done(1);
 		long beforeLoss = distinctTime();
 		this.history.read("key").answered(null, 0);
@@ -19,7 +19,7 @@ class HistoryRecorderTests {
 	}
 
 	@Test
-	void partialCheckAcceptsTheValueOfAWriteThatWasInFlight() {
+	void violationsUntilAcceptsAReadOfAWriteThatWasInFlightAtTheCutoffTime() {
 		HistoryRecorder.Write write = this.history.write("key", "first");
 		this.history.read("key").answered("first", 1);
 		long inFlight = distinctTime();

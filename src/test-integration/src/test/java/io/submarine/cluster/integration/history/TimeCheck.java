@@ -9,8 +9,9 @@ import io.submarine.cluster.integration.history.Violation.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the versions of one key agree with time: a call that ended before another began
- * has no newer version, and the last read saw the last write.
+ * Checks that the versions of one key respect real-time order. A call must not return an
+ * older version than a call that finished before it started, and the last read must see
+ * the last write.
  */
 final class TimeCheck {
 

@@ -6,8 +6,9 @@ import java.util.List;
 import io.submarine.cluster.integration.history.Violation.Rule;
 
 /**
- * Whether each write increases the version of one key by one. A version whose value no
- * client knows must belong to a write of unknown outcome that began in time.
+ * Checks that each write increments the version of a key by exactly one. A version that
+ * no client observed must belong to a write with an unknown outcome that started early
+ * enough.
  */
 final class VersionCheck {
 
@@ -31,8 +32,8 @@ final class VersionCheck {
 		int used = 0;
 		for (long version = 1; version < highest; version++) {
 			if (!this.facts.isKnown(version)) {
-				// The versions' deadlines never get earlier: the first free write serves
-				// best.
+				// Deadlines never decrease with the version, so it is always best to
+				// assign the earliest unused write.
 				if (used == begins.size() || begins.get(used) > deadline(version)) {
 					violations.add(new Violation(Rule.VERSION_OF_NO_WRITE,
 							"version %s of '%s'".formatted(version, this.calls.get(0).key())));
@@ -45,7 +46,10 @@ final class VersionCheck {
 		return violations;
 	}
 
-	/** When a newer version was first known, this one had been written. */
+	/**
+	 * Returns the time by which the version must have been written, which is when a newer
+	 * version was first observed.
+	 */
 	private long deadline(long version) {
 		return this.calls.stream().filter((call) -> call.version() > version).mapToLong(Call::end).min().orElseThrow();
 	}

@@ -1,8 +1,9 @@
 /**
- * What clients saw of a cluster under faults, and whether it can have been so. Calls go
- * into a {@link io.submarine.cluster.integration.history.HistoryRecorder} from any
- * threads; {@link io.submarine.cluster.integration.history.HistoryChecker} then names
- * each thing that a linearizable store cannot have answered.
+ * Records the results that clients observe during faults, and checks them for
+ * linearizability. Any thread can record calls in a {@link
+ * io.submarine.cluster.integration.history.HistoryRecorder}. {@link
+ * io.submarine.cluster.integration.history.HistoryChecker} then reports each result that
+ * a linearizable store could not have returned.
  */
 @NullMarked
 package io.submarine.cluster.integration.history;

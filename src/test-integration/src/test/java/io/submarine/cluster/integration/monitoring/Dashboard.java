@@ -6,7 +6,7 @@ import java.util.List;
 
 import com.jayway.jsonpath.JsonPath;
 
-/** The shipped dashboard of Grafana. */
+/** Reads the Grafana dashboard that ships with the documentation. */
 final class Dashboard {
 
 	private Dashboard() {

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * JRaft would take the signal with which the JVM samples threads. That happens once per
- * process, so this test starts its own.
+ * By default, JRaft installs a handler for the signal that the JVM uses to sample
+ * threads. JRaft does so only once per process, so this test starts a separate process.
  */
 class FlightRecorderTests {
 
 	private static final Duration LIMIT = Duration.ofMinutes(3);
 
 	@Test
-	void recordingOfAServerHasSamples(@TempDir Path folder) throws IOException {
+	void jfrCollectsExecutionSamplesWhileAServerIsRunning(@TempDir Path folder) throws IOException {
 		Path log = folder.resolve("log");
 		var exit = OwnedProcess.start(Jvm.command(RecordedMain.class, folder.toString()), folder, log).awaitEnd(LIMIT);
 		assertThat(Files.readString(log)).contains(RecordedMain.SAMPLED);

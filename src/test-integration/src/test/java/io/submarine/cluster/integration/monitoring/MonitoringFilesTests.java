@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The rules and the dashboard that are shipped. */
+/** Tests the alert rules and the dashboard that ship with the documentation. */
 class MonitoringFilesTests {
 
 	private static final Path DOCS = Prometheus.FILES.resolveSibling("");
@@ -23,7 +23,7 @@ class MonitoringFilesTests {
 	@Test
 	@EnabledIf(value = "io.submarine.cluster.integration.monitoring.Prometheus#isThereOrMustBe",
 			disabledReason = "needs promtool, of Debian's package prometheus")
-	void alertsFireWhenTheyShouldAndOnlyThen() throws Exception {
+	void alertRuleTestsAndConfigCheckPassInPromtool() throws Exception {
 		for (List<String> command : List.of(List.of("promtool", "test", "rules", "alerts-test.yml"),
 				List.of("promtool", "check", "config", "prometheus.yml"))) {
 			Process promtool = new ProcessBuilder(command).directory(Prometheus.FILES.toFile())
@@ -35,7 +35,7 @@ class MonitoringFilesTests {
 	}
 
 	@Test
-	void eachAlertIsTestedAndExplained() throws IOException {
+	void everyAlertHasARuleTestAndIsDocumented() throws IOException {
 		Set<String> alerts = found("monitoring/alerts.yml", "alert: (\\w+)");
 		assertThat(alerts).hasSizeGreaterThan(10);
 		assertThat(found("monitoring/alerts-test.yml", "alertname: (\\w+)")).isEqualTo(alerts);
@@ -43,7 +43,7 @@ class MonitoringFilesTests {
 	}
 
 	@Test
-	void queriedMetersAreDocumented() throws IOException {
+	void metricsUsedByAlertsAndTheDashboardAreDocumented() throws IOException {
 		Set<String> documented = new TreeSet<>();
 		found("metrics.md", "(?m)^\\| `(submarine\\.cluster\\.[a-z.]+)`")
 			.forEach((meter) -> documented.add(meter.replace('.', '_')));

@@ -1,4 +1,4 @@
-/** What monitoring systems make of a cluster: real ones, started here. */
+/** Tests the cluster with real monitoring tools, which the tests start locally. */
 @NullMarked
 package io.submarine.cluster.integration.monitoring;
 

@@ -23,9 +23,10 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * A Boot application that is a client and adds 1 to a row of a database, as often as each
- * line on its standard input says. It reports each sum as {@link LockingMain} does.
- * Arguments: servers, {@code --database=URL}. It ends with the test's JVM.
+ * A Spring Boot client that increments a database row. Each line on standard input
+ * specifies a number of increments, and each new value is reported in the format of
+ * {@link LockingMain}. The arguments are the server list and {@code --database=URL}. The
+ * process exits when the test JVM exits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration

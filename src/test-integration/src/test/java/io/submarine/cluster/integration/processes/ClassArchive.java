@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Archives of loaded classes, which halve the start of a JVM. Each archive is made once,
- * also when several JVMs run tests side by side.
+ * Manages class data sharing archives, which halve the startup time of a JVM. Each
+ * archive is created only once, even if several JVMs run tests in parallel.
  */
 final class ClassArchive {
 

@@ -33,12 +33,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Three server processes, numbered from 0, and clients of them in this JVM. As a
- * registered extension, each test has its own; {@link SharedCluster} starts fewer.
+ * Manages three server processes, numbered from 0, and their clients in this JVM. When
+ * registered as an extension, it starts a new cluster for each test. Use {@link
+ * SharedCluster} to reuse a cluster across tests.
  */
 public final class ClusterProcesses implements BeforeEachCallback, AfterEachCallback {
 
-	/** The name that {@code submarine.server.addr} gives. */
+	/** The name of the cluster that {@code submarine.server.addr} configures. */
 	public static final String CLUSTER = "submarine-server";
 
 	private static final int SERVERS = 3;
@@ -52,7 +53,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 
 	private final List<ServerProbe> probes = new ArrayList<>();
 
-	/** Closes each client, the last one first. */
+	/** The actions that close the clients, in reverse order of creation. */
 	private final Deque<Runnable> clients = new ArrayDeque<>();
 
 	private final GrpcConnector probing = new GrpcConnector(CLUSTER, "probe", TransportSettings.DEFAULT);
@@ -201,7 +202,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		stop(context.getExecutionException().isPresent());
 	}
 
-	/** Ends all clients and empties the servers' logs, for the next test. */
+	/** Stops all clients and truncates the server logs before the next test. */
 	void reset() throws IOException {
 		closeClients();
 		String blocked = EventLoopWatchdog.reported(this.folder.path());
@@ -231,7 +232,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		assertThat(blocked).as("event loops that were blocked").isEmpty();
 	}
 
-	/** Ends the clients that have been started so far. */
+	/** Stops the clients that have been started so far. */
 	public void closeClients() {
 		this.clientProcesses.forEach(OwnedProcess::kill);
 		this.clientProcesses.clear();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public record CrashPoint(int voters, boolean joint, boolean written) {
 
-	/** A new server has written its first entries. */
+	/** The point at which a new server has written its first log entries. */
 	public static final CrashPoint CATCHING_UP = new CrashPoint(0, false, true);
 
 	/**

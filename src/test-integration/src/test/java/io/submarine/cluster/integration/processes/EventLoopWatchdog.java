@@ -16,24 +16,28 @@ import java.util.stream.Collectors;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 
 /**
- * Reports an event loop of this process that waits for 50 ms, for a lock or for a file.
- * All connections of a server wait with it. A loop that computes, loads classes or gets
- * no processor is not reported: on a busy machine, that happens to every thread.
- * <p>
- * Each sample pauses the whole JVM. That adds up to seconds if many JVMs share few cores,
- * so the instances of a {@link Deployment} are not watched.
+ * Reports any event loop of this process that blocks on a lock or a file for 50 ms, which
+ * stalls all connections of a server. A loop that is computing, loading classes or
+ * starved of CPU is not reported, because that happens to every thread on a busy machine.
+ * <p> Each sample pauses the whole JVM. These pauses add up to seconds if many JVMs share
+ * few cores, so the instances of a {@link Deployment} are not watched.
  */
 final class EventLoopWatchdog {
 
-	/** The system property that switches it on. */
+	/** The system property that enables the watchdog. */
 	static final String ENABLED = "faults.watchdog";
 
-	/** The file with the stacks of blocked loops, in the folder of the test. */
+	/**
+	 * The file in the test directory that contains the stack traces of blocked loops.
+	 */
 	static final String REPORT = "blocked-event-loops.log";
 
 	private static final Duration INTERVAL = Duration.ofMillis(10);
 
-	/** Samples are counted, so that a pause of the whole process is one interval. */
+	/**
+	 * The watchdog counts samples instead of elapsed time, so that a pause of the whole
+	 * process is treated as a single interval.
+	 */
 	private static final int INTERVALS = 5;
 
 	private static final List<String> FILE_ACCESS = List.of("java.io.RandomAccessFile", "java.io.FileDescriptor",
@@ -47,7 +51,10 @@ final class EventLoopWatchdog {
 		this.report = folder.resolve(REPORT);
 	}
 
-	/** Watches until the process ends, which runs in the folder of its test. */
+	/**
+	 * If the watchdog is enabled, samples the event loops until the process exits. The
+	 * report is written to the working directory, which is the test directory.
+	 */
 	static void startIfEnabled() {
 		if (Boolean.getBoolean(ENABLED)) {
 			EventLoopWatchdog watchdog = new EventLoopWatchdog(Path.of(""));
@@ -100,7 +107,10 @@ final class EventLoopWatchdog {
 		}
 	}
 
-	/** The stacks that the processes of a test have reported; empty if none has. */
+	/**
+	 * Returns the stack traces that the processes of a test have reported, or an empty
+	 * string if there are none.
+	 */
 	static String reported(Path folder) {
 		try {
 			return Files.exists(folder.resolve(REPORT)) ? Files.readString(folder.resolve(REPORT)) : "";

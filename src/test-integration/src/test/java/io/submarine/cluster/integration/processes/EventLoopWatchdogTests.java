@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class EventLoopWatchdogTests {
 
 	@Test
-	void loopIsReportedAfterFiveIntervalsOfWaiting(@TempDir Path folder) throws InterruptedException {
+	void blockedEventLoopIsReportedAfterFiveSamplingIntervals(@TempDir Path folder) throws InterruptedException {
 		EventLoopWatchdog watchdog = new EventLoopWatchdog(folder);
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		Thread loop = new Thread(done::join, PortGuard.THREADS + "-blocked");

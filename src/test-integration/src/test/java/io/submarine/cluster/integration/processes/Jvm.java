@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Command lines of JVMs that start quickly and stay small. */
+/** Builds command lines for JVMs that start quickly and use little memory. */
 public final class Jvm {
 
 	private static final String JARS = "class-path";
@@ -70,8 +70,8 @@ public final class Jvm {
 	}
 
 	/**
-	 * Packs each folder of the class path into a jar, since an archive cannot contain
-	 * classes of folders.
+	 * Creates the class data sharing archive. Each directory on the class path is first
+	 * packed into a jar, because the archive can only contain classes from jars.
 	 */
 	private static void makeArchive(Path folder, List<Path> sources) {
 		List<String> jars = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class Jvm {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		// With a second server, the archive also gets the classes for connections.
+		// Start a second server, so that the archive includes the networking classes.
 		List<String> addresses = FreePorts.next(2).stream().sorted().map((port) -> "127.0.0.1:" + port).toList();
 		String list = String.join(",", addresses);
 		OwnedProcess peer = OwnedProcess.start(
@@ -126,14 +126,14 @@ public final class Jvm {
 	}
 
 	/**
-	 * Adds the JDBC drivers, HikariCP, and Spring's JDBC and transactions to a command.
-	 * No other has them, because the library configures itself differently if it finds
-	 * transactions.
+	 * Adds the JDBC drivers, HikariCP, spring-jdbc and spring-tx to the class path of a
+	 * command. They are excluded by default, because the library configures itself
+	 * differently if transaction support is present.
 	 */
 	static List<String> withDatabase(List<String> command) {
 		List<String> longer = new ArrayList<>(command);
 		int index = command.indexOf("-cp") + 1;
-		// At the end, where they leave an archive of classes valid.
+		// Append the jars at the end, so that the class data sharing archive stays valid.
 		longer.set(index, command.get(index) + File.pathSeparator + classPath(Jvm::isForDatabase));
 		return longer;
 	}

@@ -16,7 +16,8 @@ import io.submarine.cluster.metadata.WriteOptions;
 
 /**
  * A client that binds an entry to its lease, and stores the entry again with a new lease
- * after the first is lost. Arguments: servers, key. Runs until it is killed.
+ * whenever the lease is lost. The arguments are the server list and the key. The process
+ * runs until it is killed.
  */
 public final class LeaseHolderMain {
 
@@ -26,7 +27,7 @@ public final class LeaseHolderMain {
 	/** On a busy machine the servers may be without a leader for a while. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	/** Printed first, followed by its wall clock. */
+	/** Printed at startup, followed by the system time of the process. */
 	public static final String CLOCK = "clock ";
 
 	private final ClusterMetadataTemplate metadata;

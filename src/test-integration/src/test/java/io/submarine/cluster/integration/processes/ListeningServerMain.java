@@ -24,15 +24,15 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
 /**
- * A Boot application with a server and three listeners to events of the type
- * {@value #TYPE}: one prints them, one never returns, and one always throws. It ends with
- * the test's JVM.
+ * A Spring Boot application with a server and three listeners for events of type {@value
+ * #TYPE}. One listener prints the events, one never returns, and one always throws. The
+ * process exits when the test's JVM exits.
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration(ClusterAutoConfiguration.class)
 public class ListeningServerMain {
 
-	/** The type of the events, whose payloads are texts. */
+	/** The type name of the published events. */
 	public static final String TYPE = "numbered";
 
 	/**
@@ -45,10 +45,10 @@ public class ListeningServerMain {
 
 	}
 
-	/** Printed first. */
+	/** Printed as soon as the process starts. */
 	public static final String BEGUN = "process begun";
 
-	/** Printed when the listeners know their position. */
+	/** Printed when the listeners have determined their position in the change feed. */
 	public static final String LISTENING = "listening";
 
 	/** Printed for each event, with its revision and id. */

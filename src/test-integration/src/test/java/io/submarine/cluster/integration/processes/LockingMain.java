@@ -24,16 +24,18 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * A Boot application that is a client and takes locks as the lines on its standard input
- * say. It reports what happens with the monotonic clock, which all processes of a machine
- * share. Arguments: servers, then properties. It ends with the test's JVM.
+ * A Spring Boot client that acquires locks according to the commands on its standard
+ * input. Its reports carry timestamps from the monotonic clock, which all processes on a
+ * machine share. The arguments are the server list, followed by properties. The process
+ * exits when the test's JVM exits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class LockingMain {
 
 	/**
-	 * Begins a report, which goes on with what happened, a name, a token and the time.
+	 * The prefix of a report line, which is followed by the event, a name, a token and a
+	 * timestamp.
 	 */
 	public static final String REPORT = "report: ";
 
@@ -89,14 +91,20 @@ public class LockingMain {
 		report("finished", name, 0);
 	}
 
-	/** Counts samples instead of time, so that a holder looks again after a pause. */
+	/**
+	 * Holds the lock for a number of samples instead of a fixed time, so that the holder
+	 * checks the lock again after a process pause.
+	 */
 	private static void holdFor(Cluster cluster, String name, long millis) {
 		try (ClusterLock lock = cluster.locks().acquire(name)) {
 			watch(lock, name, millis / 20);
 		}
 	}
 
-	/** The time is read first: the lock was certainly held then. */
+	/**
+	 * Reports while the lock is held. The timestamp is read before each check, so the
+	 * lock was certainly held at the reported time.
+	 */
 	private static void watch(ClusterLock lock, String name, long moreSamples) {
 		for (long at = System.nanoTime(), left = moreSamples; lock.isHeld(); at = System.nanoTime()) {
 			System.out.println(REPORT + "held " + name + " " + lock.token() + " " + at + " .");
@@ -111,7 +119,10 @@ public class LockingMain {
 		System.out.println(REPORT + what + " " + name + " " + token + " " + System.nanoTime() + " .");
 	}
 
-	/** Stands for work, and paces samples and retries. Tests wait for reports. */
+	/**
+	 * Simulates work, and paces samples and retries. Tests wait for reports instead of
+	 * relying on these delays.
+	 */
 	private static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);
@@ -153,7 +164,10 @@ public class LockingMain {
 			this.cluster = cluster;
 		}
 
-		/** Reports its planned time in seconds, which only its record has. */
+		/**
+		 * Reports the scheduled time of this run in seconds, which is only available from
+		 * the job record.
+		 */
 		@Scheduled(cron = "*/2 * * * * *", scheduler = "clusterScheduler")
 		void run() {
 			JobRecord record = JobRecord

@@ -59,7 +59,7 @@ public record NetworkNamespaces(String name) implements ServerNetwork {
 		}
 	}
 
-	/** Removes the namespaces. Their processes must have ended. */
+	/** Removes the namespaces. All processes in them must have exited. */
 	public void remove() {
 		IntStream.range(0, SERVERS).forEach((server) -> run(List.of("ip", "netns", "del", namespace(server))));
 		run(List.of("ip", "netns", "del", clients()));
@@ -94,7 +94,7 @@ public record NetworkNamespaces(String name) implements ServerNetwork {
 		in(from, "neigh replace " + host(to) + " lladdr " + UNKNOWN_ADDRESS + " nud permanent dev eth0");
 	}
 
-	/** Ends all losses. */
+	/** Heals all network partitions. */
 	public void heal() {
 		IntStream.range(0, SERVERS).forEach((server) -> in(server, "neigh flush all nud permanent"));
 	}

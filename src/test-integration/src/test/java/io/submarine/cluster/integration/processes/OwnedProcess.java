@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A process of a test, and signals to it. It ends with this JVM at the latest, together
- * with the processes that it started.
+ * A process that a test has started and can send signals to. The process and its
+ * descendants are killed when this JVM exits, at the latest.
  */
 public final class OwnedProcess {
 
@@ -26,7 +26,7 @@ public final class OwnedProcess {
 
 	private final Process process;
 
-	/** Processes that it had started when it was killed. */
+	/** The descendants that were running when the process was killed. */
 	private final Set<ProcessHandle> orphans = ConcurrentHashMap.newKeySet();
 
 	private OwnedProcess(Process process) {
@@ -54,7 +54,7 @@ public final class OwnedProcess {
 		}
 	}
 
-	/** Kills it and waits for its end. */
+	/** Kills the process and waits for it to exit. */
 	public void kill() {
 		// descendants() and onExit() use the process ID, which is reused after the exit.
 		if (this.process.isAlive()) {
@@ -66,7 +66,7 @@ public final class OwnedProcess {
 		}
 	}
 
-	/** Kills it and all processes that it started, and waits for their end. */
+	/** Kills the process and all its descendants, and waits for them to exit. */
 	public void killAll() {
 		kill();
 		this.orphans.forEach(ProcessHandle::destroyForcibly);
@@ -92,7 +92,8 @@ public final class OwnedProcess {
 	 * @return whether it ended in time
 	 */
 	public boolean terminate(Duration limit) {
-		// Process.destroy() also closes the standard input, which ends a server at once.
+		// Process.destroy() would also close standard input, which makes a server halt
+		// immediately.
 		signal("TERM");
 		try {
 			boolean ended = this.process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -122,17 +123,17 @@ public final class OwnedProcess {
 		}
 	}
 
-	/** Asks it to end, and does not wait. */
+	/** Sends SIGTERM without waiting for the process to exit. */
 	public void beginToTerminate() {
 		signal("TERM");
 	}
 
-	/** Pauses it by SIGSTOP. */
+	/** Pauses the process with SIGSTOP. */
 	public void pause() {
 		signal("STOP");
 	}
 
-	/** Continues it after {@link #pause()}. */
+	/** Resumes the process after {@link #pause()}. */
 	public void resume() {
 		signal("CONT");
 	}

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The sample's jar as the tests run it: unpacked and with an archive of its classes, as
- * Boot recommends for production.
+ * Runs the sample application as Spring Boot recommends for production, from an extracted
+ * jar with a class data sharing archive.
  */
 public final class SampleJar {
 

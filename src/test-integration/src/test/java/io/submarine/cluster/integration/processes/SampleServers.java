@@ -22,12 +22,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Three servers of the sample application, started from its jar, and HTTP requests to
+ * Starts three servers from the jar of the sample application, and sends HTTP requests to
  * them.
  */
 public final class SampleServers {
 
-	/** Status if there was no answer. */
+	/** The status that is reported if the server did not respond. */
 	public static final int NO_ANSWER = 0;
 
 	private static final int SERVERS = 3;

@@ -134,7 +134,7 @@ public record ServerFaults(Path folder, String server) {
 			return isIsolated() && !Files.readAllLines(file(SPARED)).contains(other);
 		}
 		catch (IOException ex) {
-			// Nobody is spared.
+			// Without the file, no connection is exempt from the partition.
 			return isIsolated();
 		}
 	}
@@ -152,7 +152,7 @@ public record ServerFaults(Path folder, String server) {
 		return this.folder.resolve(this.server.replace(':', '-') + "-" + name);
 	}
 
-	/** Has this process look for the message at which it is to halt. */
+	/** Makes this process halt when it logs the message that the test has selected. */
 	void watchMessages() throws IOException {
 		if (!Files.exists(file(HALT))) {
 			return;
@@ -172,7 +172,10 @@ public record ServerFaults(Path folder, String server) {
 		});
 	}
 
-	/** Has the Raft log of the server in this process look for crash points. */
+	/**
+	 * Wraps the Raft storage of this server, so that writes trigger the configured crash
+	 * points and delays.
+	 */
 	void watchLog(NodeOptions options, PeerId self) {
 		JRaftServiceFactory real = options.getServiceFactory();
 		options.setServiceFactory(new DefaultJRaftServiceFactory() {
@@ -229,7 +232,8 @@ public record ServerFaults(Path folder, String server) {
 
 	private void pass(CrashPoint point) throws IOException {
 		if (Files.deleteIfExists(file(HALT + point))) {
-			// A slow disk: what a leader has sent meanwhile reaches its followers.
+			// Simulate a slow disk, so that the log entries that a leader has already
+			// sent reach its followers before the crash.
 			LockSupport.parkNanos(point.written() ? 0 : SLOW_WRITE.toNanos());
 			Runtime.getRuntime().halt(1);
 		}
@@ -239,8 +243,8 @@ public record ServerFaults(Path folder, String server) {
 	}
 
 	/**
-	 * Drops the requests of the server in this process, if it or their receiver is cut
-	 * off.
+	 * Returns an interceptor that drops the outgoing requests of this server if the
+	 * sender or the receiver is partitioned.
 	 */
 	ClientInterceptor links() {
 		return new ClientInterceptor() {

@@ -17,16 +17,19 @@ import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.transport.TransportSettings;
 
-/** A process with a server and nothing else. It ends with the test's JVM. */
+/** A process that runs only a server. The process exits when the test's JVM exits. */
 public final class ServerMain {
 
-	/** Precedes the answer to each request on standard input. */
+	/** The prefix of the response to each request on standard input. */
 	static final String ANSWER = "answer: ";
 
-	/** A backup with this name, next to the data directory, is restored. */
+	/**
+	 * If a backup with this name exists next to the data directory, the server restores
+	 * it.
+	 */
 	static final String BACKUP = "backup";
 
-	/** The answer when a snapshot is on disk. */
+	/** The response after a snapshot has been written to disk. */
 	static final String SNAPSHOT_TAKEN = "snapshot taken";
 
 	/** Printed when the server has started. */
@@ -40,8 +43,8 @@ public final class ServerMain {
 	public static void main(String[] arguments) throws IOException {
 		List<ServerAddress> peers = Arrays.stream(arguments[1].split(",")).map(ServerAddress::parse).toList();
 		Path given = Path.of(arguments[2]).toAbsolutePath();
-		// A Boot application, which may have run here before, has a folder for each
-		// cluster.
+		// A Spring Boot application may have used this directory before, and creates a
+		// subdirectory for each cluster.
 		Path ofApplication = given.resolve(ClusterProcesses.CLUSTER);
 		Path directory = Files.exists(ofApplication) ? ofApplication : given;
 		ServerFaults faults = new ServerFaults(given.getParent(), arguments[0]);
@@ -63,7 +66,7 @@ public final class ServerMain {
 		obey(server);
 	}
 
-	/** Serves requests of the test until its JVM ends. */
+	/** Serves the test's requests from standard input until the test's JVM exits. */
 	static void obey(JRaftClusterServer server) throws IOException {
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -114,7 +117,7 @@ public final class ServerMain {
 		return threads + " busy threads";
 	}
 
-	/** Plays a request of the application that loads too much. */
+	/** Simulates an application request that exhausts the heap. */
 	private static String exhaustHeap() {
 		return keepHeapFull(Duration.ofMillis(300).toNanos()) ? "released" : "nothing was kept";
 	}

@@ -20,7 +20,10 @@ public final class ServerProbe {
 
 	private final Connection connection;
 
-	/** A question that was not answered in time may still be in flight. */
+	/**
+	 * Generates unique request IDs, because a request that timed out may still be in
+	 * flight.
+	 */
 	private final AtomicLong ids = new AtomicLong();
 
 	ServerProbe(Connection connection) {

@@ -9,9 +9,10 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives a test class {@link ClusterProcesses} that all classes of this JVM share, to save
- * starts. The entries of earlier tests are still there, so each test has keys of its own,
- * and leaves all three servers running. A test that fails leaves no cluster to the next.
+ * Provides {@link ClusterProcesses} that all test classes in this JVM share, to save
+ * startup time. The entries of earlier tests remain, so each test must use unique keys
+ * and leave all three servers running. After a test fails, the next test gets a new
+ * cluster.
  */
 public final class SharedCluster implements ParameterResolver, AfterEachCallback {
 
@@ -41,7 +42,7 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
 		return context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SharedCluster.class));
 	}
 
-	/** Ends with the last test of this JVM. */
+	/** The shared cluster, which is stopped after the last test in this JVM. */
 	private record Running(ClusterProcesses cluster) implements AutoCloseable {
 
 		static Running start() {

@@ -75,7 +75,9 @@ public record TestFolder(Path path, Path kept) {
 		}
 	}
 
-	/** The same files, whose logs are kept for another test. */
+	/**
+	 * Returns the same directory, but keeps its logs under the name of the given test.
+	 */
 	TestFolder forTest(ExtensionContext context) {
 		return new TestFolder(this.path, keptFor(name(context)));
 	}

@@ -25,9 +25,9 @@ import org.springframework.context.annotation.Configuration;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A Boot application that is a client and a member. It has a watch, a listener, a lease
- * and a lock, and prints what becomes of them. Arguments: servers, name. It ends with the
- * test's JVM.
+ * A Spring Boot client that registers as a member. It uses a watch, a listener, a lease
+ * and a lock, and prints what happens to each. The arguments are the server list and the
+ * member name. The process exits when the test's JVM exits.
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration(ClusterAutoConfiguration.class)

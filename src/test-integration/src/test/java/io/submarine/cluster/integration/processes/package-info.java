@@ -1,9 +1,9 @@
 /**
- * Clusters of real processes on this machine, and what can befall them: kill, pause,
- * restart. Start at {@link io.submarine.cluster.integration.processes.ClusterProcesses},
- * a JUnit extension. Only processes that were started here are ever ended, and all of
- * them are, at the latest when this JVM ends; a test that fails leaves their logs under
- * {@code target/faults}.
+ * Runs clusters of real processes on this machine, which tests can kill, pause and
+ * restart. The entry point is the JUnit extension {@link
+ * io.submarine.cluster.integration.processes.ClusterProcesses}. This package only kills
+ * processes that it started, and kills all of them when this JVM exits, at the latest. If
+ * a test fails, the process logs are kept under {@code target/faults}.
  */
 @NullMarked
 package io.submarine.cluster.integration.processes;

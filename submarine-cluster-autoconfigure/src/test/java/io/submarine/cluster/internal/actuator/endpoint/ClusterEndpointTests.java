@@ -46,7 +46,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 
-/** The answers of the endpoint over HTTP, as JSON. */
+/** Tests the HTTP status codes and JSON bodies of the endpoint's responses. */
 class ClusterEndpointTests {
 
 	private static final RetryQueueView QUEUE = new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2);
@@ -59,7 +59,9 @@ class ClusterEndpointTests {
 
 	private static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
 
-	/** Configured as Spring Boot configures that of its endpoints. */
+	/**
+	 * Has the same settings as the mapper that Spring Boot uses for Actuator endpoints.
+	 */
 	private final JsonMapper json = JsonMapper.builder()
 		.changeDefaultPropertyInclusion((value) -> value.withValueInclusion(JsonInclude.Include.NON_NULL)
 			.withContentInclusion(JsonInclude.Include.NON_NULL))
@@ -122,7 +124,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void clientHasNoFigures() {
+	void clientOmitsServerStatisticsAndRejectsServerOnlyRequests() {
 		createEndpoint(null);
 		given(this.cluster.view()).willReturn(view(RaftRole.CLIENT, null));
 		assertShown("status", """
@@ -136,7 +138,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void serverShowsHowPeersFollowAndWhatTheClusterWaitsFor() {
+	void serverShowsPeerReachabilityLagAndWhatTheClusterWaitsFor() {
 		given(this.server.voters())
 			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null, false, null),
 					new VotersView.Server(PEER, 12, false, false, 5L, false, null)), "start b:2"));
@@ -148,7 +150,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void serverWithoutAVoteShowsNoEntries() {
+	void nonVotingServerRespondsWith503ToRequestsForEntriesOrChanges() {
 		given(this.server.view()).willReturn(view(RaftRole.CLIENT, null));
 		assertProblem(look("entries"), 503, "Send the request to another server");
 		assertProblem(look("tree"), 503, "Send the request to another server");
@@ -179,7 +181,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void membersAreAllShownOrSearchedInPages() {
+	void memberListIsCompleteByDefaultAndSupportsPagedSearch() {
 		given(this.members.list()).willReturn(IntStream.range(0, 150).mapToObj((i) -> member("Web-" + i)).toList());
 		assertThat(((ClusterDescriptors.Members) look("members").getBody()).members()).hasSize(150);
 		ClusterDescriptors.Members page = (ClusterDescriptors.Members) this.web
@@ -191,7 +193,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void quorumCountsTheVoteOfALostDisk() {
+	void quorumSizeStillIncludesAServerThatLostItsDisk() {
 		given(this.server.voters())
 			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, 0L, false, null),
 					new VotersView.Server(PEER, 12, false, true, null, false, null)), null));
@@ -199,7 +201,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void operationForAnotherProcessIsRefused() {
+	void operationAddressedToAnotherInstanceIsRejected() {
 		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, null, "b:2"), 409,
 				"The request is intended for instance b:2, but was received by a:1");
 		verify(this.cluster, never()).drain(any());
@@ -224,7 +226,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void queueChangesAndLimitsAreShown() {
+	void retryQueueRecentChangesQuotasAndLimitsAreShown() {
 		given(this.replica.feedFirstRevision()).willReturn(5L);
 		given(this.replica.recentChanges(100))
 			.willReturn(List.of(new ReplicaView.Change(42, TIME, "PUT", "notes/7", Map.of())));
@@ -254,7 +256,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void wrongRequestIsAProblem() {
+	void invalidRequestGetsAProblemDetailResponse() {
 		assertProblem(this.web.status("other"), 404, "This instance does not belong to a cluster named 'other'");
 		assertProblem(look("nothing"), 404, "Unknown part 'nothing'");
 		assertProblem(this.web.look(NAME, "changes", 0, null, null, null), 400, "between 1 and 1000");
@@ -306,7 +308,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void interruptedOperationMayStillTakeEffect() {
+	void interruptedOperationRespondsWith503AndAnUnknownOutcome() {
 		given(this.server.takeSnapshot()).willReturn(new CompletableFuture<>());
 		Thread.currentThread().interrupt();
 		assertProblem(operate("snapshot", null), 503, "interrupted", "UNKNOWN");
@@ -314,7 +316,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void memberIsExpelledByItsLease() {
+	void expellingAMemberRevokesItsLease() {
 		given(this.members.find("m")).willReturn(Optional.of(member("m")));
 		ClusterMetadataTemplate metadata = mock(ClusterMetadataTemplate.class);
 		ClusterLeases leases = mock(ClusterLeases.class);
@@ -331,7 +333,7 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void processIsDrained() {
+	void drainAndUndrainOperationsReportTheirOutcome() {
 		assertDone("drain", null,
 				"This instance is drained and has left the cluster directory. It remains the Raft leader until another server can take over.");
 		given(this.cluster.view()).willReturn(view(RaftRole.FOLLOWER, PEER));

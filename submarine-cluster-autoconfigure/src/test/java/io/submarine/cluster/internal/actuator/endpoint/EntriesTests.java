@@ -39,7 +39,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The entries of a real server, through the endpoint. */
+/** Tests reading and editing the entries of a real server through the endpoint. */
 @Tag("server")
 class EntriesTests {
 
@@ -72,11 +72,12 @@ class EntriesTests {
 	}
 
 	/**
-	 * The names sort just before and after the slash, and at the end of all characters.
+	 * The keys contain the characters that sort just before and after the slash, and the
+	 * highest character.
 	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, 100 })
-	void treeHasEachFolderAndEntryOnceInPagesOfAnySize(int limit) {
+	void treeListsEachFolderAndEntryOnceForAnyPageSize(int limit) {
 		List.of("t/a", "t/a.", "t/a/1", "t/a/2/x", "t/a/\uffff\uffffz", "t/a0", "t/b/1", "u")
 			.forEach((key) -> metadata.put(key, 1));
 		List<String> names = new ArrayList<>();
@@ -96,7 +97,7 @@ class EntriesTests {
 	}
 
 	@Test
-	void searchFindsKeysInAnyCaseBeyondThousandsOfOthers() {
+	void searchIgnoresCaseAndFindsMatchesAmongThousandsOfKeys() {
 		for (int hundred = 10; hundred < 35; hundred++) {
 			Transaction transaction = Transaction.create();
 			for (int i = 0; i < 100; i++) {
@@ -133,7 +134,7 @@ class EntriesTests {
 	}
 
 	@Test
-	void entryKeepsItsLeaseAndIsDeleted() {
+	void leasedEntryKeepsItsLeaseWhenEditedAndCanBeDeleted() {
 		try (ClusterLease lease = metadata.leases().hold(Duration.ofMinutes(1))) {
 			long revision = metadata.put("leased", 1, WriteOptions.lease(lease.id())).modRevision();
 			assertThat(put("leased", revision, "2", null).getStatus()).isEqualTo(200);
@@ -145,7 +146,7 @@ class EntriesTests {
 	}
 
 	@Test
-	void entryThatWasCreatedAnewIsNotTheOneShown() {
+	void staleRevisionIsRejectedAfterTheEntryWasDeletedOrRecreated() {
 		long shown = metadata.put("again", 1).modRevision();
 		metadata.delete("again");
 		assertProblem(put("again", shown, "2", null), 409, "'again' was deleted in the meantime");
@@ -172,20 +173,20 @@ class EntriesTests {
 			wrong      | 0  | ""   |      | delete the entry instead
 			wrong      | 0  |      | ?    | not valid Base64
 			""", quoteCharacter = '"')
-	void wrongPutIsRefused(String key, Long modRevision, String value, String base64, String reason) {
+	void putWithInvalidParametersIsRejected(String key, Long modRevision, String value, String base64, String reason) {
 		assertProblem(put(key, modRevision, value, base64), 400, reason);
 		assertThat(metadata.get("wrong", byte[].class)).isEmpty();
 	}
 
 	@Test
-	void valueThatCannotBeStoredWholeIsRefused() {
+	void valueThatIsTooLargeOrContainsAnUnpairedSurrogateIsRejected() {
 		assertProblem(put("wrong", 0L, "\"\ud800\"", null), 400, "unpaired surrogate");
 		assertProblem(put("wrong", 0L, "\"" + "x".repeat(100_000) + "\"", null), 400, "max-value-size");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "put", "delete" })
-	void entriesThatAreNotShownAreNotChanged(String operation) {
+	void putAndDeleteAreForbiddenWhenShowEntriesIsNone(String operation) {
 		long revision = metadata.put("hidden", 1).modRevision();
 		ClusterEndpointWebExtension closed = endpoint(ShowEntries.NONE);
 		assertProblem(closed.operate(NAME, operation, null, null, null, "hidden", revision, "2", null, null, null), 403,
@@ -195,7 +196,7 @@ class EntriesTests {
 	}
 
 	@Test
-	void keysAndLockNamesAreHiddenInAllPartsUnlessEntriesAreShown() {
+	void keysAndLockNamesAreHiddenInAllResponsesWhenShowEntriesIsNone() {
 		List<String> names = List.of("sessions/TOKEN1", "TOKEN2/cart", "TOKEN3");
 		try (ClusterLease lease = metadata.leases().hold(Duration.ofMinutes(5));
 				ClusterLock lock = context.getBean(Cluster.class).locks().acquire("TOKEN4")) {

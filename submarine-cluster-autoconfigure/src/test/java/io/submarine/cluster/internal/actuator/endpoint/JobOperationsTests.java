@@ -49,7 +49,7 @@ class JobOperationsTests {
 	final Instances instances = new Instances(TaskSchedulingAutoConfiguration.class, ScheduledJobsRegistrar.class);
 
 	@Test
-	void jobRunsWithItsLockDecoratorAndErrorHandlerWhileAnotherJobHangs() {
+	void jobHoldsItsLockAndUsesTheTaskDecoratorAndErrorHandlerWhileAnotherJobHangs() {
 		ConfigurableApplicationContext context = this.instances.start(Work.class, NAME);
 		Work work = context.getBean(Work.class);
 		assertThat(ClusterDescriptors.Status.of(parts(context)).application()).isEqualTo("shop");
@@ -72,7 +72,7 @@ class JobOperationsTests {
 	}
 
 	@Test
-	void endpointControlsTheJobOfAnotherInstanceAndShowsMessagesOnlyWithValues() {
+	void endpointControlsARemoteJobAndShowsErrorMessagesOnlyWhenShowEntriesIsValues() {
 		ConfigurableApplicationContext operator = this.instances.start();
 		this.instances.start(Work.class, NAME);
 		ClusterJobs jobs = operator.getBean(ClusterJobs.class);

@@ -45,7 +45,7 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
-	void detailsShowTheCluster() {
+	void detailsIncludeRoleLeaderTermAndRetryQueue() {
 		Health health = health(ClusterStatus.AVAILABLE, ServerAddress.parse("10.0.0.2"), null);
 		assertThat(health.getDetails()).containsEntry("cluster", "submarine-server")
 			.containsEntry("status", "AVAILABLE")
@@ -60,7 +60,7 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
-	void detailsShowTheServer() {
+	void detailsOfAServerIncludeItsStatisticsAndPeers() {
 		MonitoredServer server = mock(MonitoredServer.class);
 		given(server.stats()).willReturn(new ServerStats(12, 10, 7, 0, Map.of(), new ServerStats.Writes(4, 400),
 				new ServerStats.Feed(0, 0), new ServerStats.Store(0, 0, 0, 0, 0, 0), new ServerStats.Members(0, 0),
@@ -82,7 +82,7 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
-	void detailsShowHowManyFailuresAreToleratedAndAZoneWithMostVoters() {
+	void detailsShowToleratedFailuresAndWarnWhenOneZoneHoldsTheMajority() {
 		MonitoredServer server = mock(MonitoredServer.class);
 		given(server.stats()).willReturn(ServerStats.NONE);
 		given(server.voters())
@@ -100,14 +100,14 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
-	void detailsShowTheReason() {
+	void detailsExplainWhyTheClusterIsReadOnly() {
 		Health health = health(ClusterStatus.READ_ONLY, null, "2 of 3 servers are down");
 		assertThat(health.getDetails()).containsEntry("leader", "none")
 			.containsEntry("reason", "2 of 3 servers are down");
 	}
 
 	@Test
-	void checkSendsNoMessage() {
+	void healthCheckReadsOnlyLocalState() {
 		health(ClusterStatus.AVAILABLE, null, null);
 		verify(this.cluster).view();
 		verifyNoMoreInteractions(this.cluster);

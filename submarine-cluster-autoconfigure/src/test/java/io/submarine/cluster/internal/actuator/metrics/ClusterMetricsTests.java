@@ -37,7 +37,7 @@ class ClusterMetricsTests {
 	private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
 	@Test
-	void viewAndRetryQueueOfAClusterAreShown() {
+	void metersReportTheClusterStateAndTheRetryQueue() {
 		Cluster cluster = cluster("a");
 		ClusterView view = new ClusterView("a", "10.0.0.1:6060", RaftRole.LEADER, ClusterStatus.READ_ONLY,
 				new ServerAddress("10.0.0.1", 6060), 3, 42, 0, List.of(new ServerAddress("10.0.0.1", 6060)),

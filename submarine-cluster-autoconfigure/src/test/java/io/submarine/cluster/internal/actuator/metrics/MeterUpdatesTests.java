@@ -23,7 +23,7 @@ class MeterUpdatesTests {
 	private final Runnable measure = this.updates.defer(Runnable.class, this.measured::incrementAndGet);
 
 	@Test
-	void overflowDropsMeasurementsButNoRegistration(CapturedOutput output) {
+	void fullQueueDropsMeasurementsButKeepsMeterRegistrations(CapturedOutput output) {
 		this.updates.start();
 		for (int i = 0; i < MeterUpdates.CAPACITY + 2; i++) {
 			this.measure.run();

@@ -115,7 +115,7 @@ class MetricsDocumentationTests {
 	}
 
 	@Test
-	void numberOfMetersIsLimited() {
+	void serverWithOneListenerRegistersBetween40And90Meters() {
 		bind(Optional.of(this.server));
 		bindListener();
 		assertThat(this.registry.getMeters()).hasSizeBetween(40, 90);

@@ -71,7 +71,7 @@ class ServerMetersTests {
 	}
 
 	@Test
-	void statisticsAreShown() {
+	void gaugesAndCountersReportTheServerStatistics() {
 		Map<String, Double> shown = new TreeMap<>();
 		this.registry.getMeters().forEach((meter) -> {
 			String tags = meter.getId().getTags().isEmpty() ? "" : " " + meter.getId().getTags().get(0).getValue();
@@ -96,7 +96,7 @@ class ServerMetersTests {
 	}
 
 	@Test
-	void replicationLagFollowsTheVoters() {
+	void replicationLagGaugesAreAddedAndRemovedWhenTheVotersChange() {
 		ArgumentCaptor<BiConsumer<ClusterView, ClusterView>> listener = ArgumentCaptor.captor();
 		verify(this.server).addListener(listener.capture());
 		ClusterView before = viewWith(PEER);
@@ -153,7 +153,7 @@ class ServerMetersTests {
 	}
 
 	@Test
-	void whatTheServerReportsIsCountedAndTimed() {
+	void serverActivityIsRecordedInCountersAndTimers() {
 		this.meters.changed(ChangeOutcome.REJECTED, 2_000_000);
 		this.meters.read(Consistency.LOCAL, true, 3_000_000);
 		this.meters.read(Consistency.LOCAL, false, 4_000_000);

@@ -58,12 +58,17 @@ class SharedCacheTests {
 					.toArray(String[]::new)));
 	}
 
-	/** Waits until the evictions of one instance so far have reached the other. */
+	/**
+	 * Waits until all earlier evictions of one instance have reached the other instance.
+	 */
 	private static void sync(Instance from, Instance to) {
 		sync(from, to, "prices");
 	}
 
-	/** Only the evictions of one cache keep their order. */
+	/**
+	 * Waits for the evictions of the given cache, because evictions are ordered only
+	 * within a cache.
+	 */
 	private static void sync(Instance from, Instance to, String cache) {
 		String mark = UUID.randomUUID().toString();
 		to.cache(cache).putIfAbsent(mark, "");
@@ -72,7 +77,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void updatesAndEvictionsReachOthersButLoadsDoNot() {
+	void updatesAndEvictionsInvalidateOtherInstancesButCacheLoadsDoNot() {
 		Instance a = start(Prices.class);
 		Instance b = start(Prices.class);
 		for (Instance each : List.of(b, a)) {
@@ -102,7 +107,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void simpleKeysAreEvictedOneByOneAndOthersClearTheCache() {
+	void simpleKeysAreEvictedIndividuallyAndUnsupportedKeysClearTheRemoteCache() {
 		Instance a = start(Prices.class);
 		Instance b = start(Prices.class);
 		List<Object> keys = List.of(7, 7L, true, "long:8", UUID.randomUUID(), new SimpleKey("a", 7L), SimpleKey.EMPTY);
@@ -118,7 +123,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void valueThatChangesWhileItIsLoadedIsNotKept() {
+	void valueIsNotCachedIfAnotherInstanceUpdatesItDuringTheLoad() {
 		Instance a = start(Prices.class);
 		Instance b = start(Prices.class);
 		b.prices().find("tea", () -> {
@@ -131,7 +136,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void evictionIsRepeatedAfterTheTransaction() {
+	void evictionIsBroadcastAgainAfterTheTransactionCommits() {
 		Instance a = start(Prices.class);
 		Instance b = start(Prices.class);
 		TransactionSynchronizationManager.initSynchronization();
@@ -148,7 +153,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void writerKeepsNoValueThatWasLoadedBeforeItsCommitOrPutBeforeItsRollback() {
+	void commitEvictsConcurrentlyLoadedValuesAndRollbackEvictsUncommittedUpdates() {
 		Instance writer = start(Prices.class);
 		inTransaction(TransactionSynchronization.STATUS_COMMITTED, () -> {
 			writer.prices().remove("tea");
@@ -176,7 +181,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void evictionPrecedesOtherCompletionCallbacksSuchAsTheReleaseOfALock() {
+	void evictionRunsBeforeOtherTransactionCompletionCallbacks() {
 		Instance writer = start(Prices.class);
 		CompletableFuture<Boolean> evicted = new CompletableFuture<>();
 		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> {
@@ -205,7 +210,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void valueThatThisInstanceChangesWhileItIsLoadedIsNotKept() {
+	void valueIsNotCachedIfTheSameInstanceEvictsItDuringTheLoad() {
 		Instance writer = start(Prices.class);
 		writer.prices().find("tea", () -> {
 			writer.prices().remove("tea");
@@ -227,7 +232,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void valueThatIsStoredAtTheCommitIsNotKeptIfItHasChangedSince() {
+	void transactionAwareCacheDropsAValueThatWasEvictedRemotelyBeforeTheCommit() {
 		Instance a = start(Prices.class);
 		Instance b = start(Transactional.class);
 		TransactionSynchronizationManager.initSynchronization();
@@ -245,7 +250,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void evictionsOutlastALostQuorumAndTheStopOfTheirInstance() {
+	void pendingEvictionsAreDeliveredAfterAQuorumLossAndDuringShutdown() {
 		Instance server = start(Prices.class);
 		Instance client = start(Prices.class, "submarine.cluster.operation-timeout=1s");
 		server.prices().find("tea", () -> 1);
@@ -261,7 +266,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void gapClearsTheListedCaches() {
+	void changeFeedGapClearsOnlyTheSharedCaches() {
 		Instance server = start(Prices.class, "submarine.cluster.feed.max-items=1000");
 		Instance away = start(Prices.class);
 		away.prices().find("tea", () -> 1);
@@ -276,7 +281,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void managerThatWrapsAnotherSendsNoEvictionBack() {
+	void nestedCacheManagersDoNotEchoAnEvictionToItsSender() {
 		Instance a = start(TwoManagers.class);
 		Instance b = start(TwoManagers.class);
 		a.prices().update("tea", 2);
@@ -287,7 +292,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void managerThatFailsKeepsNoEvictionFromAnother() {
+	void failingCacheManagerDoesNotPreventEvictionInOtherCacheManagers() {
 		Instance a = start(Prices.class);
 		Instance b = start(BrokenManager.class);
 		b.prices().find("tea", () -> 1);
@@ -296,7 +301,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void outboxGoesOnAfterAnyFailureAndKeepsTheOrder() {
+	void evictionQueueRetriesAFailedBatchAndPreservesTheOrder() {
 		List<Eviction> sent = IntStream.range(0, 1000).mapToObj((i) -> Eviction.of("prices", i)).toList();
 		List<Eviction> published = new CopyOnWriteArrayList<>();
 		AtomicInteger attempts = new AtomicInteger();

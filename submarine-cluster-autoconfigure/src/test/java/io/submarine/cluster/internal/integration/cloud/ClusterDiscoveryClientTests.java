@@ -35,7 +35,7 @@ class ClusterDiscoveryClientTests {
 			UtilAutoConfiguration.class);
 
 	@Test
-	void membersWithAWebServerAreInstancesOfTheirApplication() {
+	void memberWithAWebServerIsDiscoverableByItsApplicationName() {
 		ConfigurableApplicationContext gateway = this.instances.start(Gateway.class);
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
 				"local.server.port=8443", "server.ssl.enabled=true", "submarine.cluster.spring-cloud.shutdown-delay=0");
@@ -57,7 +57,7 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@Test
-	void instanceIsOfferedOnlyWhileItAcceptsTraffic() {
+	void instanceIsDiscoverableOnlyWhileItAcceptsTraffic() {
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
 				"local.server.port=8080");
 		DiscoveryClient discovery = notes.getBean(DiscoveryClient.class);
@@ -70,7 +70,7 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@Test
-	void processThatDoesNotRegisterItselfIsNotOffered() {
+	void instanceIsNotDiscoverableWhenAutoRegistrationIsDisabled() {
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
 				"local.server.port=8080", "spring.cloud.service-registry.auto-registration.enabled=false");
 		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
@@ -80,7 +80,7 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@Test
-	void negativeShutdownDelayIsRefused() {
+	void negativeShutdownDelayIsRejected() {
 		assertThatException()
 			.isThrownBy(() -> this.instances.start(Object.class, "submarine.cluster.spring-cloud.shutdown-delay=-1s"))
 			.havingRootCause()
@@ -88,7 +88,7 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@Test
-	void anotherRegistryKeepsItsAnswer() {
+	void otherDiscoveryClientTakesPrecedenceForTheSameService() {
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
 				"local.server.port=8080",
 				"spring.cloud.discovery.client.simple.instances.notes[0].uri=http://notes.example:8080");
@@ -100,7 +100,7 @@ class ClusterDiscoveryClientTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.cloud.discovery.enabled=false", "submarine.cluster.spring-cloud.enabled=false" })
-	void propertySwitchesItOff(String property) {
+	void discoveryClientAndRegistrationCanBeDisabledByProperty(String property) {
 		ConfigurableApplicationContext context = this.instances.start(Object.class, property);
 		assertThat(context.getBeansOfType(ClusterDiscoveryClient.class)).isEmpty();
 		assertThat(context.getBeansOfType(ServiceRegistration.class)).isEmpty();

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The compatibility tests use a real session factory, but no region prefix. */
+/**
+ * Tests the region prefix with a fake session factory. The compatibility tests use a real
+ * session factory, but do not set a prefix.
+ */
 class HibernateRegionsTests {
 
 	@Test

@@ -113,7 +113,7 @@ class LocalStateReportTests {
 	}
 
 	@Test
-	void guideListsEveryCheck() throws IOException {
+	void documentationListsEveryLocalStateCheck() throws IOException {
 		assertThat(Files.readString(Path.of("../docs/local-state.md")))
 			.contains(Checks.all(Set.of()).stream().map((check) -> "**`" + check.id()).toList());
 	}

@@ -91,7 +91,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void methodRunsUnderTheLockOfItsKey() {
+	void methodHoldsTheLockSelectedByItsKeyExpressionWhileItRuns() {
 		UUID id = UUID.randomUUID();
 		assertThat(this.orders.locked(7, () -> isHeld("orders/7") && !isHeld("orders"))).isTrue();
 		assertThat(this.orders.locked(id, () -> isHeld("orders/" + id))).isTrue();
@@ -105,7 +105,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void keyWhoseTextMayDifferIsRefused() {
+	void keyThatIsNullOrHasNoStableStringFormIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.orders.locked(null, () -> 1))
 			.withMessageContainingAll("Orders.locked", "key '#id' evaluated to null");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.orders.locked(new Object(), () -> 1))
@@ -113,14 +113,14 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void callFailsAfterItsTimeoutAndNamesTheHolder() {
+	void acquireTimeoutThrowsAnExceptionThatNamesTheLockHolder() {
 		this.instances.start().getBean(ClusterLocks.class).acquire("orders/7");
 		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.locked(7, () -> 1))
 			.withMessage("Could not acquire lock 'orders/7' within 0 ms because it is held by client-1");
 	}
 
 	@Test
-	void lockIsReentrantAndTheInnermostIsCurrent() {
+	void lockIsReentrantAndClusterLockCurrentReturnsTheInnermostLock() {
 		this.orders.locked(7, () -> {
 			ClusterLock outer = ClusterLock.current().orElseThrow();
 			assertThat(this.orders.locked(7, ClusterLock::current)).containsSame(outer);
@@ -134,7 +134,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void lockOutlastsTheCommitOfItsMethod(CapturedOutput output) {
+	void lockIsHeldUntilTheMethodsTransactionHasCommitted(CapturedOutput output) {
 		this.orders.inTransaction(() -> 1);
 		assertThat(this.transactions.ends).containsExactly("commit under the lock");
 		assertThat(isHeld("orders/7")).isFalse();
@@ -142,7 +142,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void lockOutlastsTheCommitOfItsCaller(CapturedOutput output) {
+	void lockIsHeldUntilTheCallersTransactionHasCommitted(CapturedOutput output) {
 		new TransactionTemplate(this.transactions).executeWithoutResult((status) -> {
 			long token = this.orders.locked(7, ClusterLock::current).orElseThrow().token();
 			assertThat(this.orders.locked(7, ClusterLock::current).orElseThrow().token()).isEqualTo(token);
@@ -153,7 +153,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void methodThatAListenerCallsAfterTheCommitReleasesItsLock() {
+	void methodCalledFromAnAfterCommitListenerReleasesItsLock() {
 		List<Boolean> held = new ArrayList<>();
 		Placed event = new Placed(() -> held.add(this.orders.locked(7, () -> isHeld("orders/7"))));
 		new TransactionTemplate(this.transactions).executeWithoutResult((status) -> this.events.publishEvent(event));
@@ -163,7 +163,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void transactionOfALostLockIsRolledBack() {
+	void transactionIsRolledBackWhenTheLockIsLost() {
 		assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> this.orders.inTransaction(() -> {
 			ClusterLock lock = ClusterLock.current().orElseThrow();
 			this.instances.endLeaseOf("orders/7");
@@ -174,7 +174,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void closingAPlainLockInATransactionIsWarnedOf(CapturedOutput output) {
+	void closingAManuallyAcquiredLockInsideATransactionLogsAWarning(CapturedOutput output) {
 		new TransactionTemplate(this.transactions)
 			.executeWithoutResult((status) -> this.locks.acquire("orders/7").close());
 		assertThat(this.transactions.ends).containsExactly("commit");
@@ -182,7 +182,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void futureHoldsTheLockEvenIfItsCallerCancels() {
+	void lockIsHeldUntilTheReturnedFutureCompletesEvenIfTheCallerCancels() {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		this.orders.locked(7, () -> work).cancel(true);
 		assertThat(work).isNotDone();
@@ -195,7 +195,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void threadThatWaitsForItsOwnEarlierFutureIsNotWarned(CapturedOutput output) {
+	void noWarningIsLoggedWhenAThreadWaitsForALockHeldByItsEarlierAsyncCall(CapturedOutput output) {
 		CompletableFuture<String> work = new CompletableFuture<>();
 		CompletableFuture<String> first = this.orders.waiting(() -> work);
 		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.waiting(() -> work));
@@ -205,7 +205,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void monoInsideAReactiveTransactionIsWarnedOf(CapturedOutput output) {
+	void lockedMonoInsideAReactiveTransactionLogsAWarning(CapturedOutput output) {
 		Mono<String> locked = this.orders.reactive(() -> Mono.just("done"));
 		locked.block(LONG);
 		assertThat(output).doesNotContain("reactive transaction");
@@ -219,18 +219,18 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void futureThatCannotBeFollowedIsWarnedOf(CapturedOutput output) {
+	void returningAnIncompleteFutureThatIsNotACompletionStageLogsAWarning(CapturedOutput output) {
 		Future<Integer> unused = this.orders.locked(7, () -> new FutureTask<>(() -> 1));
 		assertThat(output).contains("Orders.locked: The method returned a Future that has not completed");
 	}
 
 	@Test
-	void asyncMethodLocksOnItsOwnThread() {
+	void asyncMethodHoldsTheLockOnTheExecutorThread() {
 		assertThat(this.orders.async()).succeedsWithin(LONG).isEqualTo(true);
 	}
 
 	@Test
-	void eachRetryAcquiresTheLockAnew() {
+	void retryableMethodReacquiresTheLockForEachAttempt() {
 		List<Long> tokens = new ArrayList<>();
 		assertThatIllegalStateException().isThrownBy(() -> this.orders.retried(() -> {
 			tokens.add(ClusterLock.current().orElseThrow().token());
@@ -240,7 +240,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void cacheIsReadUnderTheLock() {
+	void cacheableMethodAcquiresTheLockEvenOnACacheHit() {
 		assertThat(this.orders.cached(() -> "first")).isEqualTo("first");
 		assertThat(this.orders.cached(() -> "second")).isEqualTo("first");
 		this.instances.start().getBean(ClusterLocks.class).acquire("orders/7");
@@ -248,7 +248,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void monoLocksForEachSubscriptionWithItsContext() {
+	void monoAcquiresTheLockPerSubscriptionAndPropagatesTheReactorContext() {
 		AtomicInteger calls = new AtomicInteger();
 		Mono<String> mono = this.orders.reactive(() -> {
 			String called = calls.incrementAndGet() + " " + isHeld("orders/7");
@@ -264,7 +264,7 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void monoThatIsCancelledRunsToItsEndUnderTheLock() {
+	void cancelledMonoKeepsRunningAndHoldsTheLockUntilItCompletes() {
 		Sinks.One<String> work = Sinks.one();
 		Disposable subscription = this.orders.reactive(work::asMono).subscribe();
 		await().until(() -> work.currentSubscriberCount() == 1);
@@ -372,7 +372,7 @@ class ClusterLockedTests {
 
 		@Override
 		protected void doBegin(Object transaction, TransactionDefinition definition) {
-			// There is no resource.
+			// This fake transaction manager has no resource to open.
 		}
 
 		@Override

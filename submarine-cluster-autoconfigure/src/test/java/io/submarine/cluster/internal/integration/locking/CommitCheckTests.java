@@ -31,12 +31,12 @@ class CommitCheckTests extends LockingTestSupport {
 	}
 
 	@Test
-	void commitAfterAPauseFailsBeforeTheHolderIsNotified() {
+	void commitFailsAfterLockLossEvenIfTheHolderHasNotBeenNotified() {
 		this.service.locked(() -> this.cluster.withoutNotifications(() -> assertRolledBack(this.cluster::loseLocks)));
 	}
 
 	@Test
-	void callersTransactionIsCheckedAfterTheLockedMethodHasReturned() {
+	void callersTransactionRollsBackIfTheLockIsLostAfterTheLockedMethodReturns() {
 		assertRolledBack(() -> {
 			this.service.locked(this::write);
 			loseLocksInALateSynchronization();
@@ -44,24 +44,24 @@ class CommitCheckTests extends LockingTestSupport {
 	}
 
 	@Test
-	void acquiredLockIsCheckedAfterAllSynchronizations() {
+	void transactionRollsBackIfTheLockIsLostInABeforeCommitCallback() {
 		withAcquiredLock(() -> assertRolledBack(this::loseLocksInALateSynchronization));
 	}
 
 	@Test
-	void acquiredLockIsCheckedWithoutSynchronizations() {
+	void lockLossCausesARollbackEvenWhenTransactionSynchronizationIsDisabled() {
 		this.manager.setTransactionSynchronization(JdbcTransactionManager.SYNCHRONIZATION_NEVER);
 		withAcquiredLock(() -> assertRolledBack(this.cluster::loseLocks));
 	}
 
 	@Test
-	void closingALostLockDoesNotAllowTheCommit() {
+	void transactionRollsBackEvenIfTheLostLockIsClosedBeforeTheCommit() {
 		assertRolledBack(() -> withAcquiredLock(this.cluster::loseLocks));
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { JdbcTransactionManager.SYNCHRONIZATION_ALWAYS, JdbcTransactionManager.SYNCHRONIZATION_NEVER })
-	void acquiredLockDoesNotAffectATransactionThatStartsAfterTheLoss(int synchronization) {
+	void transactionCommitsIfItStartsAfterAManuallyAcquiredLockWasLost(int synchronization) {
 		this.manager.setTransactionSynchronization(synchronization);
 		withAcquiredLock(() -> {
 			this.cluster.loseLocks();

@@ -30,13 +30,13 @@ class ContainerCallbacksTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Injected.class, Initializing.class, Disposable.class, Named.class })
-	void startupFailsForALockedCallback(Class<?> bean) {
+	void clusterLockedOnAnInjectionOrLifecycleCallbackFailsStartup(Class<?> bean) {
 		this.runner.withBean(bean)
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll(bean.getName(), PROBLEM));
 	}
 
 	@Test
-	void startupFailsForACallbackOfTheBeanDefinition() {
+	void clusterLockedOnACustomInitOrDestroyMethodFailsStartup() {
 		withDefinition((bean) -> bean.setInitMethodName("shutdown"))
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("init method", PROBLEM));
 		withDefinition((bean) -> bean.setDestroyMethodName("shutdown"))
@@ -44,7 +44,7 @@ class ContainerCallbacksTests {
 	}
 
 	@Test
-	void inferredDestroyMethodCausesAWarning(CapturedOutput output) {
+	void clusterLockedOnAnInferredDestroyMethodLogsAWarning(CapturedOutput output) {
 		withDefinition((bean) -> bean.setDestroyMethodName(AbstractBeanDefinition.INFER_METHOD))
 			.withBean("closing", Closing.class)
 			.run((context) -> assertThat(context).hasNotFailed());

@@ -33,7 +33,7 @@ class DeferredWorkTests extends LockingTestSupport {
 	private static final String PROBLEM = "after the lock has been released";
 
 	@Test
-	void onlyReturnTypesWithDeferredWorkAreRejected() {
+	void onlyReturnTypesWhoseWorkWouldRunAfterTheLockIsReleasedAreRejected() {
 		assertThat(Accepted.class.getMethods()).allSatisfy(DeferredWorkTests::check);
 		assertThat(Rejected.class.getMethods())
 			.allSatisfy((method) -> assertThatIllegalStateException().isThrownBy(() -> check(method))
@@ -51,7 +51,7 @@ class DeferredWorkTests extends LockingTestSupport {
 
 	@ParameterizedTest
 	@MethodSource("results")
-	void deferredWorkThatTheReturnTypeHidesCausesAWarning(Object result, CapturedOutput output) {
+	void lockedMethodWithAGenericReturnTypeLogsAWarningIfItReturnsDeferredWork(Object result, CapturedOutput output) {
 		this.service.waiting(() -> ResponseEntity.ok(CompletableFuture.completedFuture("done")));
 		assertThat(output).doesNotContain(PROBLEM);
 		this.service.waiting(() -> result);

@@ -21,7 +21,7 @@ class LockedFutureTests extends LockingTestSupport {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "transaction", "locked method" })
-	void callDoesNotOverlapTheFutureOfAnEarlierCall(String caller) {
+	void lockCannotBeReenteredUntilTheFutureOfAnEarlierCallCompletes(String caller) {
 		Consumer<Runnable> scope = caller.equals("transaction") ? this::inTransaction : this.service::locked;
 		AtomicInteger calls = new AtomicInteger();
 		scope.accept(() -> {
@@ -38,7 +38,7 @@ class LockedFutureTests extends LockingTestSupport {
 	}
 
 	@Test
-	void waitingCallStartsWhenTheFutureCompletes() {
+	void callWaitingForTheLockStartsWhenTheEarlierCallsFutureCompletes() {
 		inTransaction(() -> {
 			startWorkThatFinishesDuringTheNextWait(() -> {
 			});

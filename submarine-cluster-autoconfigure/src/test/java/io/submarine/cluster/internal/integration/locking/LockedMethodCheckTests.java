@@ -58,7 +58,7 @@ class LockedMethodCheckTests {
 
 	@ParameterizedTest
 	@MethodSource("mistakes")
-	void startFailsAndNamesTheMethod(Class<?> bean, String problem) {
+	void invalidClusterLockedMethodFailsStartupWithItsNameAndTheReason(Class<?> bean, String problem) {
 		this.runner.withBean(bean)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContainingAll("@ClusterLocked method " + bean.getName() + ".work", problem));
@@ -71,14 +71,14 @@ class LockedMethodCheckTests {
 	}
 
 	@Test
-	void startFailsForABeanThatAPostProcessorHasCreatedEarly() {
+	void startupFailsIfAPostProcessorDependencyIsCreatedTooEarlyToBeProxied() {
 		this.runner.withBean(Valid.class)
 			.withUserConfiguration(EarlyConfiguration.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("Valid.work", "'early'"));
 	}
 
 	@Test
-	void startFailsForAPackagePrivateMethodOfAnotherPackage() {
+	void startupFailsForAPackagePrivateMethodInheritedFromAnotherPackage() {
 		this.runner.withBean(Inherits.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContainingAll("PackagePrivateLock.work", "another package"));
@@ -91,20 +91,20 @@ class LockedMethodCheckTests {
 	}
 
 	@Test
-	void childContextIsCheckedToo() {
+	void invalidLockedMethodInAChildContextFailsStartup() {
 		this.runner.run((parent) -> this.withoutCluster.withParent(parent)
 			.withBean(Private.class)
 			.run((child) -> assertThat(child).getFailure().hasMessageContaining("The method is private")));
 	}
 
 	@Test
-	void mockNeedsNoProxy() {
+	void mockedBeanWithLockedMethodsIsAcceptedWithoutAProxy() {
 		this.runner.withInitializer((context) -> context.getBeanFactory().registerSingleton("mock", mock(Valid.class)))
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
-	void callsOnThisAreWarnedOf(CapturedOutput output) {
+	void selfInvocationThatBypassesTheLockLogsAWarning(CapturedOutput output) {
 		this.runner.withBean(CallsItself.class).run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output.getAll().lines().filter((line) -> line.contains("calls this method on 'this'")))
 			.map((line) -> line.replaceAll(".*CallsItself.work: (\\w+) calls.*", "$1"))

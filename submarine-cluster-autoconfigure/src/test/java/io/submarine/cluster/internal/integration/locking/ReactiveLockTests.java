@@ -81,7 +81,7 @@ class ReactiveLockTests {
 	}
 
 	@Test
-	void contextThatOutlivesItsMethodAcquiresTheLockAgain() {
+	void reactorContextOfACompletedCallCannotBeUsedToReenterTheLock() {
 		ContextView escaped = this.orders.locked(Mono.deferContextual(Mono::just)).block(LIMIT);
 		ClusterLock other = this.context.getBean(ClusterLocks.class).acquire("orders");
 		assertThatExceptionOfType(LockTimeoutException.class)
@@ -104,7 +104,7 @@ class ReactiveLockTests {
 	}
 
 	@Test
-	void publishingInAReactiveTransactionLogsAWarning(CapturedOutput output) {
+	void publishingAnEventInAReactiveTransactionLogsAWarning(CapturedOutput output) {
 		ClusterEventPublisher events = this.context.getBean(ClusterEventPublisher.class);
 		this.orders.transactional(Mono.fromFuture(() -> events.immediately().publishAsync(new Ordered(1))))
 			.block(LIMIT);

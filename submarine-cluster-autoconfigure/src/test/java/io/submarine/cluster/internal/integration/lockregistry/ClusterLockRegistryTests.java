@@ -60,7 +60,7 @@ class ClusterLockRegistryTests {
 	}
 
 	@Test
-	void interruptEndsOnlyAnInterruptibleWait() {
+	void interruptAbortsLockInterruptiblyButNotLock() {
 		ConfigurableApplicationContext context = this.instances.start();
 		ClusterLock taken = context.getBean(ClusterLocks.class).acquire("integration/x");
 		Lock lock = registry().obtain("x");
@@ -84,7 +84,7 @@ class ClusterLockRegistryTests {
 	}
 
 	@Test
-	void leaderInitiatorNoticesALossAndLeadsAgain() {
+	void leaderInitiatorLosesAndRegainsLeadershipWhenItsLockIsLost() {
 		List<String> seen = new CopyOnWriteArrayList<>();
 		LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(registry(),
 				new DefaultCandidate("id", "role") {

@@ -22,7 +22,7 @@ class LocalDeadlockTests {
 	private final SteppedLocks cluster = new SteppedLocks();
 
 	@Test
-	void longWaitForAnotherThreadIsReported(CapturedOutput output) throws InterruptedException {
+	void longWaitForALockHeldByAnotherLocalThreadIsLogged(CapturedOutput output) throws InterruptedException {
 		ClusterLockRegistry registry = new ClusterLockRegistry(this.cluster.newInstance("a"), this.cluster.loop());
 		FutureTask<String> other = new FutureTask<>(
 				() -> registry.executeLocked("y", () -> registry.executeLocked("x", () -> "done")));

@@ -30,12 +30,12 @@ class BucketReaderTests {
 					new RemoteStat(1_000_000), 1_000_000L));
 
 	@Test
-	void readsWhatBucket4jWrites() {
+	void bucketStateSerializedByBucket4jIsReadBackUnchanged() {
 		assertThat(write(BucketReader.read(this.bytes))).isEqualTo(this.bytes);
 	}
 
 	@Test
-	void forgedLengthIsNotAllocated() {
+	void forgedLengthFieldDoesNotCauseAnOutOfMemoryError() {
 		for (int offset = 0; offset <= this.bytes.length - Integer.BYTES; offset++) {
 			byte[] forged = this.bytes.clone();
 			ByteBuffer.wrap(forged).putInt(offset, Integer.MAX_VALUE);

@@ -61,7 +61,7 @@ class ClusterProxyManagerAutoConfigurationTests {
 	}
 
 	@Test
-	void lostServerCausesAFallbackOrAnException() {
+	void serverOutageFallsBackToLocalBucketsOrThrowsIfFallbackIsDisabled() {
 		ConfigurableApplicationContext server = this.instances.start();
 		ConfigurableApplicationContext client = this.instances.start(Object.class,
 				"submarine.cluster.rate-limits.timeout=100ms");
@@ -85,7 +85,7 @@ class ClusterProxyManagerAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOff() {
+	void proxyManagerBacksOffWhenDisabledOrReplacedOrBucket4jIsMissing() {
 		Stream
 			.of(this.mocked.withPropertyValues("submarine.cluster.rate-limits.enabled=false"),
 					this.mocked.withClassLoader(new FilteredClassLoader("io.github.bucket4j")),

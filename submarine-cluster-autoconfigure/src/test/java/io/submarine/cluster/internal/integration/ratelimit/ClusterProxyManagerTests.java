@@ -62,7 +62,7 @@ class ClusterProxyManagerTests {
 	private boolean loseWriteReplies;
 
 	@Test
-	void concurrentCallsAreCombinedAndRejectedCallsWriteNothing() {
+	void concurrentCallsAreBatchedAndRateLimitedCallsWriteNothing() {
 		assertThat(allowed(consume(this.manager, 500, 200))).isEqualTo(200);
 		assertThat(this.writes).isBetween(1, 3);
 		this.writes = 0;
@@ -71,7 +71,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void combinedCallsEachReceiveTheirOwnState() {
+	void eachBatchedCallSeesItsOwnRemainingTokenCount() {
 		take(this.manager, "alice", limit(5), 1);
 		var bucket = this.manager.asAsync().getProxy("alice", () -> CompletableFuture.completedFuture(limit(5)));
 		var calls = Stream.generate(() -> bucket.asVerbose().tryConsume(1)).limit(4).toList();
@@ -109,7 +109,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void outageUsesLocalBucketsAfterOneTimeoutAndThenEnds(CapturedOutput log) {
+	void callsFallBackToLocalBucketsAfterOneTimeoutUntilTheClusterRecovers(CapturedOutput log) {
 		this.loseReads = true;
 		assertThat(allowed(consume(this.manager, 8, 5))).isEqualTo(5);
 		assertThat(this.scheduler.elapsed()).isEqualTo(TIMEOUT);
@@ -121,7 +121,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void writeWithAnUnknownOutcomeIsNotRepeated() {
+	void writeWithAnUnknownOutcomeIsNotRetried() {
 		allowed(consume(this.manager, 1, 5));
 		this.loseWriteReplies = true;
 		assertThat(allowed(consume(this.manager, 1, 5))).isOne();
@@ -131,7 +131,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void limitStillAppliesWhileOnlyReadsSucceed() {
+	void rateLimitIsEnforcedWhileClusterWritesFailButReadsSucceed() {
 		allowed(consume(this.manager, 3, 5));
 		this.loseWrites = true;
 		long allowed = 0;
@@ -164,7 +164,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void fullQuotaNeitherResetsALimitNorLocksOutOtherKeys() {
+	void fullStorageQuotaNeitherRefillsUsedBucketsNorBlocksNewKeys() {
 		for (DefaultClusterProxyManager buckets : List.of(this.manager, this.manager.withoutFallback())) {
 			useQuota(20_000);
 			take(buckets, "drained", limit(5), 5);
@@ -179,7 +179,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void evictionKeepsADebtButALoweredLimitDoesNotCreateOne() {
+	void evictedBucketStaysOverdrawnButLoweringItsCapacityDoesNotOverdrawIt() {
 		useQuota(20_000);
 		take(this.manager, "lowered", limit(1_000), 500);
 		allowed(List.of(this.manager.asAsync()
@@ -212,7 +212,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void overflowWithoutFallbackDeniesOnlyTheFloodedLimitUntilItsRefill(CapturedOutput log) {
+	void keyFloodWithoutFallbackBlocksOnlyTheFloodedBucketConfigurationUntilRefill(CapturedOutput log) {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		take(strict, "victim", limit(5), 5);
@@ -228,7 +228,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void lightlyUsedKeysDoNotRenewTheConsumptionOfADiscardedKey() {
+	void floodOfLightlyUsedKeysDoesNotBlockNewKeysAfterAnEmptyBucketIsEvicted() {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		BucketConfiguration limit = BucketConfiguration.builder()
@@ -244,7 +244,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void deniedRequestsDoNotPostponeTheRefillOfUnknownKeys() {
+	void deniedRequestsDoNotDelayTheRefillForNewKeysAfterAQuotaOverflow() {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		flood(strict, limit(5), 150);
@@ -255,7 +255,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void eachLimitOfAnUnknownKeyGetsItsStrictestBound() {
+	void newKeyInheritsTheHighestEvictedConsumptionPerBandwidthAfterAQuotaOverflow() {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		BucketConfiguration limits = BucketConfiguration.builder()
@@ -273,7 +273,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void overflowWithFallbackIsReportedAndLocksNobodyOut(CapturedOutput log) {
+	void keyFloodWithFallbackIsLoggedOnceAndDoesNotBlockNewKeys(CapturedOutput log) {
 		useQuota(8_000);
 		flood(this.manager, limit(5), 150);
 		assertThat(IntStream.range(0, 40).mapToLong((i) -> take(this.manager, "new" + i % 2, limit(5), 1)).sum())

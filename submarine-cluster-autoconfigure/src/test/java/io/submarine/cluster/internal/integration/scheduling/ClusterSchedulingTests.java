@@ -78,7 +78,7 @@ class ClusterSchedulingTests {
 			TaskSchedulingAutoConfiguration.class);
 
 	@Test
-	void everyKindOfTaskRunsOnTheLeaderOnlyAndMovesWithIt() {
+	void jobsOfEveryScheduleTypeRunOnOneInstanceAndFailOverWhenItIsDrained() {
 		this.instances.start(NoClusterTasks.class);
 		ConfigurableApplicationContext leader = this.instances.start(Tasks.class);
 		Map<String, String> ran = leader.getBean(Tasks.class).ran;
@@ -98,7 +98,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void pausedContextLeavesItsJobsToOthersUntilItIsRestarted() {
+	void pausedContextHandsOverItsJobsAndCanRunThemAgainAfterARestart() {
 		ConfigurableApplicationContext paused = this.instances.start(Tasks.class);
 		Map<String, String> ran = paused.getBean(Tasks.class).ran;
 		await().until(() -> ran.keySet().equals(ALL));
@@ -112,7 +112,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void stopWaitsForARunWhichKeepsItsLocksAndItsJob() {
+	void shutdownWaitsForARunningJobBeforeReleasingLocksAndHandingOverTheJob() {
 		this.instances.start();
 		ConfigurableApplicationContext leader = this.instances.start(LongRun.class);
 		LongRun first = leader.getBean(LongRun.class);
@@ -134,7 +134,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void shutdownWaitsForARunOnlyInThePhaseOfTheSchedulers() {
+	void shutdownWaitsForARunningJobOnlyUntilTheSchedulerLifecyclePhaseTimesOut() {
 		ConfigurableApplicationContext context = this.instances.start(LongRun.class);
 		LongRun run = context.getBean(LongRun.class);
 		await().until(() -> run.begun.get() == 1);
@@ -151,7 +151,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void processThatHasLostLeadershipBeginsNoRunBesideItsOldOne() {
+	void instanceThatLostItsJobLockStartsNoNewRunUntilThePreviousRunFinishes() {
 		ConfigurableApplicationContext context = this.instances.start(LongRun.class,
 				"spring.task.scheduling.pool.size=2");
 		LongRun task = context.getBean(LongRun.class);
@@ -168,7 +168,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void fencedWriteOfARunThatHasLostItsLockIsRefused() {
+	void fencedWriteIsRejectedAfterTheJobHasLostItsLock() {
 		ConfigurableApplicationContext context = this.instances.start(LongRun.class, "spring.application.name=shop");
 		ClusterMetadataTemplate metadata = context.getBean(Cluster.class).metadata();
 		LongRun first = context.getBean(LongRun.class);
@@ -190,7 +190,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void instanceThatDoesNotLeadKeepsItsJvmAliveUntilItIsClosed() {
+	void instanceThatRunsNoJobsKeepsANonDaemonSchedulerThreadUntilShutdown() {
 		Report leader = this.instances.start(Reports.class).getBean("daily", Report.class);
 		await().until(() -> !leader.locks.isEmpty());
 		ConfigurableApplicationContext worker = this.instances.start(Reports.class,
@@ -216,7 +216,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void timeComesNeverOrTwiceWhenDaylightSavingTimeChanges() {
+	void cronJobIsSkippedInADaylightSavingGapAndRunsTwiceInAnOverlap() {
 		this.instances.start();
 		// Berlin changes its clocks on 31 March and on 27 October.
 		assertThat(nightlyRuns("2030-03-30T12:00+01:00", "2030-04-01T02:30+02:00")).isZero();
@@ -225,7 +225,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void propertySetsHowLateATimeIsMadeUp() {
+	void missedRunIsCaughtUpOnlyWithinTheConfiguredMaxDelay() {
 		this.instances.start();
 		assertThat(nightlyRuns("2030-01-01T00:00+01:00", "2030-01-01T02:30+01:00")).isZero();
 		assertThat(nightlyRuns("2030-01-01T02:46+01:00", "2030-01-02T02:30+01:00")).isZero();
@@ -234,7 +234,10 @@ class ClusterSchedulingTests {
 			.isOne();
 	}
 
-	/** Counts the runs of an instance whose clock stands, until it waits for a time. */
+	/**
+	 * Starts an instance whose clock is fixed at {@code now}, waits until its next run is
+	 * scheduled for {@code next}, and returns how often the job ran.
+	 */
 	private int nightlyRuns(String now, String next, String... properties) {
 		try (ConfigurableApplicationContext context = this.instances.start(Nightly.class,
 				StringUtils.addStringToArray(properties, "now=" + now))) {
@@ -250,7 +253,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void schedulerOfTheApplicationsConfigurerIsUsed() {
+	void jobsRunOnTheSchedulerSetByACustomSchedulingConfigurer() {
 		Tasks tasks = this.instances.start(OwnScheduler.class).getBean(Tasks.class);
 		await().until(() -> tasks.ran.containsKey("rate"));
 		assertThat(tasks.ran.get("rate")).startsWith("own-");
@@ -259,27 +262,27 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void withoutAClusterABeanOfThatNameRunsTheTasks() {
+	void customClusterSchedulerBeanRunsTheJobsWhenTheClusterIsDisabled() {
 		Tasks tasks = this.instances.start(NamedScheduler.class, "submarine.cluster.enabled=false")
 			.getBean(Tasks.class);
 		await().until(() -> tasks.ran.keySet().equals(ALL));
 	}
 
 	@Test
-	void withoutAClusterJobsDoNotRunAndOneWarningSaysSo(CapturedOutput output) {
+	void jobsDoNotRunAndOneWarningIsLoggedWhenTheClusterIsDisabled(CapturedOutput output) {
 		Tasks tasks = this.instances.start(Tasks.class, "submarine.cluster.enabled=false").getBean(Tasks.class);
 		await().during(Duration.ofMillis(200)).until(() -> tasks.ran.keySet().equals(Set.of("plain")));
 		assertThat(output.getAll()).containsOnlyOnce("will not run because this application context has no cluster");
 	}
 
 	@Test
-	void jobsWithoutEnableSchedulingAreWarnedOf(CapturedOutput output) {
+	void warningIsLoggedForJobsWithoutEnableScheduling(CapturedOutput output) {
 		this.instances.start(Report.class, "submarine.cluster.enabled=false");
 		assertThat(output).contains("Add @EnableScheduling");
 	}
 
 	@Test
-	void eachBeanAndScheduleIsAJobWithALockAndARecord() {
+	void eachScheduledAnnotationOfEachBeanIsASeparateJobWithALockAndAStoredStatus() {
 		ConfigurableApplicationContext context = this.instances.start(Reports.class, "spring.application.name=shop");
 		Report lazy = context.getBean("lazy", Report.class);
 		await().untilAsserted(() -> assertThat(lazy.locks).containsExactly("shop/lazy.send"));
@@ -301,7 +304,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void disabledScheduleDoesNotRenameTheNextOne() {
+	void disablingAMethodsFirstScheduleDoesNotChangeTheJobNameOfTheSecond() {
 		Cluster cluster = this.instances.start(PartlyDisabled.class, "spring.application.name=shop")
 			.getBean(Cluster.class);
 		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name")).singleElement()
@@ -310,7 +313,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void beanThatIsCreatedAgainKeepsItsJobs(CapturedOutput output) {
+	void recreatedBeanKeepsItsJobNamesAndADuplicateBeanLogsAWarning(CapturedOutput output) {
 		ConfigurableApplicationContext context = this.instances.start(Refreshed.class, "spring.application.name=shop");
 		context.getBeanFactory().destroyBean("report", context.getBean("report"));
 		context.getBean("report");
@@ -323,7 +326,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void jobIsReportedOnlyIfItsBeanIsNotCreatedAgainInARunningContext(CapturedOutput output) {
+	void jobOfADestroyedBeanIsLoggedAsStoppedUnlessTheBeanIsRecreatedOrTheContextCloses(CapturedOutput output) {
 		ConfigurableApplicationContext kept = this.instances.start(Refreshed.class, "spring.application.name=kept");
 		kept.getBeanFactory().destroyBean("report", kept.getBean("report"));
 		kept.getBean("report");
@@ -351,7 +354,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void missedTimesAreCountedByAMeter() {
+	void missedRunsAreCountedByAMeter() {
 		ClusterInstance instance = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterInstance.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
 		new ClusterMetrics(List.of(ClusterParts.of(instance, List.of(instance))), null)
@@ -371,7 +374,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void configurerOfALaterAutoConfigurationIsWrappedToo() {
+	void schedulingConfigurerOfALaterAutoConfigurationCannotBypassTheClusterScheduler() {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class, Later.class))
 			.withUserConfiguration(Tasks.class)
@@ -380,7 +383,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void startFailsIfTheSchedulerIsReplacedAllTheSame() {
+	void startupFailsIfAReplacedSchedulerWouldRunJobsOnEveryInstance() {
 		try (SimpleAsyncTaskScheduler other = new SimpleAsyncTaskScheduler()) {
 			SchedulingConfigurer last = (registrar) -> registrar.setTaskScheduler(other);
 			new ApplicationContextRunner()
@@ -393,7 +396,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void taskThatIsNoMethodOfABeanIsRefused() {
+	void clusterTaskThatIsNotAScheduledBeanMethodFailsStartup() {
 		SchedulingConfigurer configurer = (registrar) -> registrar
 			.addFixedRateTask(new ScheduledMethodRunnable(new Report(), ClassUtils.getMethod(Object.class, "hashCode"),
 					"clusterScheduler", () -> null), Duration.ofHours(1));
@@ -405,7 +408,7 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void jobsThatCannotWorkAsMeantAreWarnedOf(CapturedOutput output) {
+	void warningsAreLoggedForUnawaitedAsyncOrReactiveJobsAndImpossibleCronDates(CapturedOutput output) {
 		this.instances.start(Doubtful.class, "submarine.cluster.enabled=false");
 		assertThat(output)
 			.contains("Doubtful.async is asynchronous", "Doubtful.reactive is reactive",
@@ -506,7 +509,10 @@ class ClusterSchedulingTests {
 			scheduler.setClock(Clock.fixed(now, ZoneOffset.UTC));
 		}
 
-		/** Spring's default, which looks for the bean, does not pass its clock on. */
+		/**
+		 * Sets the scheduler explicitly, because Spring's default scheduler lookup does
+		 * not expose the clock of the scheduler bean.
+		 */
 		@Override
 		public void configureTasks(ScheduledTaskRegistrar registrar) {
 			registrar.setTaskScheduler(this.scheduler);
@@ -562,7 +568,7 @@ class ClusterSchedulingTests {
 	@EnableScheduling
 	static class Tasks {
 
-		/** The threads by the kinds of tasks. */
+		/** Maps each kind of task to the name of the thread that last ran it. */
 		final Map<String, String> ran = new ConcurrentHashMap<>();
 
 		@Scheduled(fixedDelay = 20)

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SessionTokensTests {
 
 	@Test
-	void stringPreservesAllFields() {
+	void encodedTokensPreserveAllFieldsAndAreDecodedOnlyForTheirOwner() {
 		Instant issued = Instant.ofEpochSecond(1, 2);
 		SessionTokens complete = new SessionTokens("a b+%", "name",
 				new OAuth2AccessToken(TokenType.DPOP, "a/b= c", issued, issued.plusSeconds(1),

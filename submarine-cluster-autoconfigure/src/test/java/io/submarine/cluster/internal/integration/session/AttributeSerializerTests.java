@@ -34,7 +34,7 @@ class AttributeSerializerTests {
 	private final AttributeSerializer serializer = new AttributeSerializer(getClass().getClassLoader());
 
 	@Test
-	void largeAndDeepValuesCanBeReadAgain() {
+	void largeAndDeeplyNestedValuesCanBeSerializedAndDeserialized() {
 		Set<Integer> sparse = new HashSet<>(16, 0.01f);
 		IntStream.range(0, 40_000).forEach(sparse::add);
 		for (Object value : List.of(new byte[1_000_000], new Object[60_000], sparse, nest(390, Link::new),
@@ -45,7 +45,7 @@ class AttributeSerializerTests {
 	}
 
 	@Test
-	void valuesThatCouldNotBeReadAreNotSaved() {
+	void serializationRejectsValuesThatWouldFailToDeserialize() {
 		assertNotSaved(nest(JavaFormat.MAX_DEPTH + 1, Link::new), "nested more than 400 levels");
 		assertNotSaved(nest(100_000, Link::new), "StackOverflowError");
 		assertNotSaved(new ArrayList<>(Collections.nCopies(JavaFormat.MAX_REFERENCES + 1, "same")),
@@ -55,14 +55,14 @@ class AttributeSerializerTests {
 	}
 
 	@Test
-	void forgedArrayIsNotAllocated() {
+	void forgedArrayLengthIsRejectedBeforeAllocation() {
 		byte[] bytes = SerializationUtils.serialize(new long[0]);
 		ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, Integer.MAX_VALUE);
 		assertThatIOException().isThrownBy(() -> this.format.read(bytes)).withMessageContaining("2147483647 elements");
 	}
 
 	@Test
-	void nestedArraysShareOneLimit() {
+	void elementLimitAppliesToTheCombinedLengthOfNestedArrays() {
 		byte[] bytes = SerializationUtils.serialize(new Object[] { new Object[0] });
 		// The inner array consists of six bytes for its class and four for its length.
 		ByteBuffer.wrap(bytes).putInt(bytes.length - 14, 90_000).putInt(bytes.length - 4, 90_000);
@@ -70,13 +70,13 @@ class AttributeSerializerTests {
 	}
 
 	@Test
-	void permissiveFilterDoesNotLiftTheLimits() {
+	void sizeLimitsApplyEvenWithAPermissiveObjectInputFilter() {
 		JavaFormat permissive = new JavaFormat(null, (info) -> ObjectInputFilter.Status.ALLOWED);
 		assertThatIOException().isThrownBy(() -> permissive.write(Collections.nCopies(1_000_000, "same")));
 	}
 
 	@Test
-	void forgedNameCannotAddLinesToTheLog(CapturedOutput output) {
+	void newlineInAnAttributeNameIsSanitizedInTheLog(CapturedOutput output) {
 		assertThat(this.serializer.deserialize("name\nforged", ByteString.EMPTY)).isNull();
 		assertThat(output).contains("'name?forged'");
 	}

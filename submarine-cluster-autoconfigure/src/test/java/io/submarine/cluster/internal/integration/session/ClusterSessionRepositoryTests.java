@@ -94,7 +94,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void nullMatchesNoSession() {
+	void nullIdPrincipalOrIndexNameMatchesNoSession() {
 		Session anonymous = save("name", 1);
 		save(PRINCIPAL, "null");
 		assertThat(this.first.findByPrincipalName(null)).isEmpty();
@@ -143,7 +143,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void scopedBeanIsSavedBeforeSpringPutsItBackAndOnlyIfItHasChanged() {
+	void sessionScopedBeanIsSavedWithoutSetAttributeButOnlyIfModified() {
 		String name = "scopedTarget.cart";
 		Session reader = load(save(name, new ArrayList<>()));
 		Session writer = load(reader);
@@ -155,7 +155,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void unchangedSessionIsWrittenOnlyWhenItsRenewalIsDue() {
+	void unchangedSessionIsWrittenOnlyWhenItsExpiryNeedsRenewing() {
 		// The capacity is serialized, but does not survive deserialization.
 		Map<String, String> map = new HashMap<>(1024);
 		map.put("key", "value");
@@ -187,7 +187,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void applicationCanExpireASession() {
+	void savingASessionWithAnExpiredAccessTimeOrAZeroTimeoutDeletesIt() {
 		Session backdated = save(PRINCIPAL, "alice");
 		backdated.setLastAccessedTime(this.now.minusSeconds(30 * 60));
 		this.first.save(backdated);
@@ -212,7 +212,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void saveDoesNotUndoALogout() {
+	void saveDoesNotRecreateADeletedSession() {
 		Session session = save(PRINCIPAL, "alice");
 		this.second.deleteById(session.getId());
 		session.setAttribute("late", 1);
@@ -223,7 +223,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void lateSaveDoesNotReachASessionThatItsUserHasLeft() {
+	void staleSaveIsIgnoredAfterThePrincipalWasRemovedOrChanged() {
 		for (String next : new String[] { null, "bob" }) {
 			Session slow = save(PRINCIPAL, "alice");
 			Session logout = load(slow);
@@ -239,7 +239,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void bothLoginsOfADoubleClickSucceed() {
+	void twoConcurrentLoginsFromOneAnonymousSessionBothSucceed() {
 		Session anonymous = save("token", 1);
 		for (Session copy : List.of(load(anonymous), load(anonymous))) {
 			copy.changeSessionId();
@@ -255,7 +255,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void loginInSeveralSavesSurvivesTheLossOfTheAnonymousSession() {
+	void loginSpanningSeveralSavesSucceedsAfterTheAnonymousSessionWasDeleted() {
 		Session login = load(save("token", 1));
 		this.first.deleteById(login.getId());
 		login.changeSessionId();
@@ -268,7 +268,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void directUpdateFindsARenamedSessionByItsIndexedNameAndRunsOnACallbackThread() {
+	void attributeUpdateFindsTheSessionByPrincipalAfterAnIdChangeAndRunsOnACallbackThread() {
 		Session renamed = save(PRINCIPAL, "tenant/alice");
 		ClusterSession own = (ClusterSession) load(renamed);
 		own.setLastAccessedTime(this.now);
@@ -286,7 +286,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void indexFollowsTheIdAndThePrincipal() {
+	void principalIndexIsUpdatedWhenTheSessionIdOrPrincipalChanges() {
 		Session session = save(PRINCIPAL, "alice");
 		session.changeSessionId();
 		this.first.save(session);
@@ -301,7 +301,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void reactiveIndexNameIsSupported() {
+	void sessionIsFoundByTheReactivePrincipalIndexName() {
 		Session session = save(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
 		assertThat(
 				new WebFluxSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
@@ -309,7 +309,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void unreadableAttributeIsAbsentButKept(CapturedOutput output) {
+	void attributeThatFailsToDeserializeReadsAsNullButStaysStored(CapturedOutput output) {
 		Session saved = save("profile", new Unreadable());
 		SessionStore store = store(this.client, "shop");
 		Session session = new ServletSessionRepository(store).findById(saved.getId());
@@ -324,7 +324,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void invalidAttributesAreNamed() {
+	void oversizedOrNonSerializableAttributeIsRejectedWithItsName() {
 		for (int size : List.of(100_000, 20_000_000)) {
 			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size]))
 				.withMessageContainingAll("'upload'", "max-value-size");
@@ -335,7 +335,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void oneAccountCannotBlockOrEndTheLoginsOfOthers(CapturedOutput output) {
+	void userWhoFillsTheSessionQuotaCannotBlockOrEvictOtherUsersSessions(CapturedOutput output) {
 		Session existing = save(PRINCIPAL, "alice");
 		String mallory = "x".repeat(10_000);
 		IntStream.range(0, 60).forEach((i) -> save(PRINCIPAL, mallory));
@@ -346,7 +346,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void replacedSessionsDoNotAccumulate() {
+	void sessionsExpiredThroughTheSessionRegistryDoNotAccumulate() {
 		SpringSessionBackedSessionRegistry<?> registry = new SpringSessionBackedSessionRegistry<>(this.second);
 		List<String> ids = new ArrayList<>();
 		for (int i = 0; i < 20; i++) {
@@ -359,7 +359,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void floodEvictsOnlyAnonymousSessionsThatResembleItsOwn() {
+	void floodOfLargeAnonymousSessionsDoesNotEvictSmallOrRevisitedSessions() {
 		Session small = save("token", 1);
 		Session returned = save("request", new byte[50_000]);
 		returned.setAttribute("token", 1);
@@ -372,7 +372,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void sizeLimitOfASessionDoesNotPreventItsRevocation() {
+	void sessionAtTheSizeLimitCanStillBeRevoked() {
 		Session revoked = save(PRINCIPAL, "alice");
 		growUntilRejected(revoked, IllegalArgumentException.class);
 		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
@@ -391,7 +391,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void logoutEndsASessionWhoseIdAParallelRequestHasChanged() {
+	void logoutTakesEffectEvenIfAParallelRequestChangedTheSessionId() {
 		Session otherDevice = save(PRINCIPAL, "alice");
 		this.now = this.now.plusSeconds(1);
 		for (boolean delete : List.of(true, false)) {
@@ -411,7 +411,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void invalidatingAWebSessionEndsItAfterAParallelRequestHasChangedItsId() {
+	void invalidatedWebSessionIsDeletedEvenIfAParallelRequestChangedItsId() {
 		Session renamed = save(PRINCIPAL, "alice");
 		DefaultWebSessionManager manager = new DefaultWebSessionManager();
 		manager.setSessionStore(
@@ -430,7 +430,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void floodOfSessionsDoesNotDisplaceTheEventsOfOtherUsers() {
+	void slowListenerStillReceivesOtherUsersSessionEventsAfterASessionFlood() {
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		List<String> delayed = new CopyOnWriteArrayList<>();
 		new SessionEvents(store(this.server, "shop"), this, (event) -> {
@@ -462,7 +462,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void everyInstanceReceivesEventsWithAttributes() {
+	void everyInstanceReceivesSessionEventsThatIncludeTheSessionAttributes() {
 		List<List<String>> received = List.of(listen(this.server), listen(this.client));
 		this.first.deleteById(save(PRINCIPAL, "alice").getId());
 		Session brief = save(PRINCIPAL, "bob");
@@ -475,7 +475,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void floodEvictsOnlyAnonymousSessions() {
+	void floodOfAnonymousSessionsDoesNotEvictAuthenticatedSessions() {
 		List<String> events = listen(this.client);
 		Session login = save(PRINCIPAL, "alice");
 		IntStream.range(0, 25).forEach((i) -> save("data", new byte[50_000]));

@@ -35,7 +35,7 @@ class ClusterSessionTests {
 	}
 
 	@Test
-	void scopedBeanWithIdentityHashesIsWrittenOnlyIfItHasChanged() {
+	void scopedBeanWithAnUnstableSerializationOrderIsSavedOnlyIfModified() {
 		Set<Object> items = new HashSet<>(
 				Stream.iterate(0, (i) -> i + 1).limit(50).map((i) -> new StringBuilder("item" + i)).toList());
 		ClusterSession session = load(BEAN, this.serializer.serialize(BEAN, items));
@@ -50,7 +50,7 @@ class ClusterSessionTests {
 	}
 
 	@Test
-	void onlyANewAuthorizationIsSavedAfterTheTokensWereRemoved() {
+	void saveDoesNotRestoreRemovedOAuth2TokensButStoresNewTokens() {
 		String name = StoredAttributes.TOKENS + "github";
 		ClusterSession session = load(name, this.serializer.serialize(name, "old"));
 		SessionRecord removed = session.stored().record().withoutAttributes();
@@ -61,7 +61,7 @@ class ClusterSessionTests {
 	}
 
 	@Test
-	void loginFailureThatCannotBeStoredOnlyRemovesThePreviousFailure() {
+	void nonSerializableLoginExceptionClearsItsAttributeInsteadOfFailingTheSave() {
 		String name = "SPRING_SECURITY_LAST_EXCEPTION";
 		ClusterSession session = load("cart", this.serializer.serialize("cart", "book"));
 		session.setAttribute(name, new IllegalStateException("Bad credentials"));

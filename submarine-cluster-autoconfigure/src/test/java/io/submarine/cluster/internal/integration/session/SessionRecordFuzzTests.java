@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SessionRecordFuzzTests {
 
 	@Test
-	void corruptRecordIsRejectedOrUsable() {
+	void corruptRecordEitherThrowsAnIOExceptionOrDecodesToAUsableRecord() {
 		SessionRecord sample = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ofMinutes(30), "alice",
 				Map.of("name", ByteString.copyFromUtf8("value")));
 		Fuzz.run(List.of(sample.encode().toByteArray()), (input) -> {

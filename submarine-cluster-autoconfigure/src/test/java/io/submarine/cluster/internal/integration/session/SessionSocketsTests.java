@@ -31,7 +31,7 @@ import static org.mockito.Mockito.verify;
 class SessionSocketsTests {
 
 	@Test
-	void loginThatOnlyAStaleCopyConfirmsIsCheckedAgain() throws Exception {
+	void webSocketValidatedByAStaleReadIsRecheckedAndClosedIfItsSessionIsGone() throws Exception {
 		SimulatedScheduler time = new SimulatedScheduler();
 		SessionStore store = mock(SessionStore.class);
 		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
@@ -48,7 +48,7 @@ class SessionSocketsTests {
 	}
 
 	@Test
-	void connectionIsClosedIfItsSessionEndsUnderAnotherIdAndUser() throws Exception {
+	void webSocketIsClosedIfItsSessionIsDeletedAfterAnIdAndUserChange() throws Exception {
 		SimulatedScheduler time = new SimulatedScheduler();
 		SessionStore store = mock(SessionStore.class);
 		MockHttpServletRequest handshake = new MockHttpServletRequest();

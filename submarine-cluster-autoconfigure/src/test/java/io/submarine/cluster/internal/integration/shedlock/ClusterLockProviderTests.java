@@ -58,7 +58,7 @@ class ClusterLockProviderTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void lockOutlastsLockAtMostForWithAWarning(CapturedOutput output) {
+	void lockStaysHeldBeyondLockAtMostForAndAWarningIsLogged(CapturedOutput output) {
 		SimpleLock lock = provider().lock(task(Duration.ofMillis(1), Duration.ZERO)).orElseThrow();
 		LockProvider other = provider();
 		assertThat(other.lock(task(HOUR, Duration.ZERO))).isEmpty();
@@ -69,7 +69,7 @@ class ClusterLockProviderTests {
 	}
 
 	@Test
-	void lockAtLeastForHoldsAfterTheReleaseAndAfterACrash() {
+	void lockAtLeastForIsEnforcedAfterUnlockAndAfterTheHolderCrashes() {
 		LockProvider first = provider();
 		LockProvider second = provider();
 		LockConfiguration brief = task(HOUR, Duration.ofMillis(700));
@@ -90,7 +90,7 @@ class ClusterLockProviderTests {
 	}
 
 	@Test
-	void failureOfTheClusterIsALockException() {
+	void lockThrowsALockExceptionWhenTheClusterIsStopped() {
 		ConfigurableApplicationContext context = this.instances.start();
 		context.stop();
 		assertThatExceptionOfType(LockException.class)
@@ -99,7 +99,7 @@ class ClusterLockProviderTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersProvider() {
+	void customLockProviderBeanReplacesTheDefault() {
 		assertThat(this.instances.start(OwnProvider.class).getBean(LockProvider.class)).isInstanceOf(OwnProvider.class);
 	}
 
@@ -116,7 +116,8 @@ class ClusterLockProviderTests {
 	static class Report {
 
 		/**
-		 * On another thread, because ShedLock lets a thread pass a lock that it holds.
+		 * Runs the work on another thread, because ShedLock's locks are reentrant for the
+		 * thread that holds them.
 		 */
 		@SchedulerLock(name = "!any //name")
 		public void write(Runnable work) {

@@ -34,7 +34,10 @@ class StompGapsTests {
 
 	private final List<String> closed = new ArrayList<>();
 
-	/** A number sign stands for so many numbers that only their prefixes are known. */
+	/**
+	 * A {@code #} in the destination is replaced with 3,000 different numbers. That is
+	 * too many destinations to track individually, so only their prefixes are reported.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "/topic/a,/topic/a,true", "/topic/a,/topic/ab,false", "/topic/ab,/topic/a,false",
 			"/topic/*,/topic/a,true", "/topic/*,/topic/a/b,false", "/topic/{a:(},/topic/a,true",
@@ -42,14 +45,14 @@ class StompGapsTests {
 			"/topic/news,/topic/room/#,false", "/topic/news/**,/topic/room/#,false",
 			"/user/queue/a,/user/staff%2Falice/queue/a,true", "/user/queue/a,/user/tab/queue/a,true",
 			"/user/queue/a,/user/staff%2Falice/queue/b,false", "/user/queue/a,/user/bob#/queue/a,false" })
-	void connectionIsClosedOnlyIfItsSubscriptionMatches(String subscription, String destination, boolean matches) {
+	void connectionIsClosedOnlyIfDroppedMessagesMayMatchItsSubscription(String subscription, String destination, boolean matches) {
 		subscribe(subscription);
 		burst(destination);
 		assertThat(this.closed).isEqualTo(matches ? List.of("tab") : List.of());
 	}
 
 	@Test
-	void canceledSubscriptionMissesNothing() {
+	void connectionStaysOpenIfItUnsubscribedBeforeMessagesWereDropped() {
 		subscribe("/topic/a");
 		this.receiver.getClientInboundChannel().send(frame(SimpMessageType.UNSUBSCRIBE, null));
 		burst("/topic/a");

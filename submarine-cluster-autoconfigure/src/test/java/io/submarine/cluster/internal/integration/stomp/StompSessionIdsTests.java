@@ -28,7 +28,7 @@ class StompSessionIdsTests {
 	private final Server b = new Server();
 
 	@Test
-	void copiedIdIsReplacedOnEveryInstanceUntilItsConnectionCloses() throws Exception {
+	void duplicateSessionIdIsReplacedOnEveryInstanceUntilTheOriginalConnectionCloses() throws Exception {
 		WebSocketSession alice = this.a.connect();
 		assertThat(alice.getId()).isEqualTo("chosen");
 		this.cluster.advance(1200);
@@ -47,7 +47,7 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void instancesThatStartInQuickSuccessionLearnTheIdsWithoutAPause() throws Exception {
+	void instancesStartedInQuickSuccessionReceiveTheReservedIdsWithoutDelay() throws Exception {
 		this.a.connect();
 		this.cluster.advance(20);
 		for (int i = 0; i < 3; i++) {
@@ -75,7 +75,7 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void burstOfQueriesIsAnsweredOnceImmediatelyAndOnceAfterAPause() throws Exception {
+	void burstOfReservedIdQueriesGetsOneImmediateAndOneDelayedResponse() throws Exception {
 		this.a.connect();
 		this.cluster.advance(20);
 		String topic = "_cluster/connections/shop";
@@ -92,7 +92,7 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void copyThatWasAcceptedDuringAnOutageIsClosedAfterward() throws Exception {
+	void connectionWithADuplicateIdAcceptedDuringAnOutageIsClosedAfterRecovery() throws Exception {
 		this.cluster.advance(3);
 		this.b.instance.listenTo(-1);
 		this.a.connect();

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class FeedCursorTests {
 
 	@Test
-	void afterARevisionIsFromTheNext() {
+	void cursorAfterARevisionEqualsCursorFromTheNextRevision() {
 		assertThat(FeedCursor.after(6)).isEqualTo(FeedCursor.from(7));
 		assertThat(FeedCursor.after(0)).isEqualTo(FeedCursor.from(1));
 	}

@@ -20,7 +20,7 @@ class FeedDecoderTests {
 	private static final Instant TIME = Instant.ofEpochMilli(1_000);
 
 	@Test
-	void putCarriesTheEntry() {
+	void decodedPutContainsTheStoredEntry() {
 		Entry entry = Entry.newBuilder()
 			.setKey("notes/7")
 			.setValue(ByteString.copyFromUtf8("{}"))
@@ -46,7 +46,7 @@ class FeedDecoderTests {
 	}
 
 	@Test
-	void deletionOfACauseNotKnownYetIsADeletion() {
+	void deletionWithAnUnknownCauseIsDecodedAsUnrecognized() {
 		FeedItem deleted = decode(item(9).setDeletion(Deletion.newBuilder().setKey("a").setCauseValue(99)));
 		assertThat(deleted).isEqualTo(new EntryDeleted(9, TIME, "a", Deletion.Cause.UNRECOGNIZED));
 	}
@@ -61,7 +61,7 @@ class FeedDecoderTests {
 	}
 
 	@Test
-	void eventCarriesAllThatWasPublished() {
+	void decodedEventContainsAllPublishedFields() {
 		EventPublished event = (EventPublished) decode(item(9).setEvent(Event.newBuilder()
 			.setId("e-1")
 			.setType("NEW_NOTE")
@@ -83,7 +83,7 @@ class FeedDecoderTests {
 	}
 
 	@Test
-	void kindsThatOnlyNewerServersKnowAreLeftOut() {
+	void unknownItemKindsFromNewerServersAreSkipped() {
 		List<List<FeedItem>> commands = commands(item(1), item(2).setMember(MemberChange.newBuilder().setKindValue(99)),
 				item(3).setPut(Entry.newBuilder().setKey("a").setModRevision(3)));
 		assertThat(commands).hasSize(1);
@@ -91,7 +91,7 @@ class FeedDecoderTests {
 	}
 
 	@Test
-	void itemsOfOneCommandStayTogether() {
+	void itemsAreGroupedByTheCommandThatProducedThem() {
 		List<List<FeedItem>> commands = commands(deletion(1).setMore(true), deletion(2), deletion(3),
 				deletion(4).setMore(true));
 		assertThat(commands).map((items) -> items.stream().map(FeedItem::revision).toList())

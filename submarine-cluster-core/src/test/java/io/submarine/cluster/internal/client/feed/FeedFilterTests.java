@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FeedFilterTests {
 
 	@Test
-	void selectsNothingAtFirst() {
+	void emptyFilterRequestsNoEntriesEventsOrMemberChanges() {
 		assertThat(FeedFilter.nothing().request(FeedCursor.from(3)))
 			.isEqualTo(FeedRequest.newBuilder().setFromRevision(3).build());
 	}
 
 	@Test
-	void keepsWhatWasSelectedBefore() {
+	void chainedSelectionsAreCombinedInOneRequest() {
 		FeedRequest request = FeedFilter.nothing()
 			.withEntries("a/", "b/")
 			.withEventsFor("a:1", "SERVER")
@@ -32,7 +32,7 @@ class FeedFilterTests {
 	}
 
 	@Test
-	void allEventsIncludeThoseForOtherMembers() {
+	void selectingAllEventsClearsAnEarlierMemberFilter() {
 		FeedRequest request = FeedFilter.nothing()
 			.withEventsFor("a:1", "SERVER")
 			.withEvents()

@@ -51,7 +51,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void givesAllItemsInOrderOnceOnThreadsForUserCode() {
+	void itemsAreDeliveredOnceAndInOrderOnCallbackThreads() {
 		put("a", 10);
 		Recorder recorder = new Recorder();
 		try (FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(1), recorder)) {
@@ -83,7 +83,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void readerCanGoWithoutPuts() {
+	void filterWithoutPutsDeliversOnlyDeletions() {
 		Recorder recorder = new Recorder();
 		this.client.apply(Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build());
 		this.client.apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build());
@@ -92,7 +92,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void endIsBehindAllThatWasCommittedAndBeforeWhatFollows() {
+	void endOfFeedLookupIsLinearizableAndPointsAfterTheLastCommittedRevision() {
 		assertThat(FeedEnd.find(this.client, Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10))
 			.isEqualTo(FeedCursor.from(1));
 		put("a", 3);
@@ -102,7 +102,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void whatIsChainedOnTheEndHoldsUpNoOtherAnswer() {
+	void blockingCallbackOnAnEndOfFeedLookupDoesNotDelayOtherLookups() {
 		CountDownLatch engine = new CountDownLatch(1);
 		this.client.beforeKeepAlive(() -> awaitUninterrupted(engine));
 		var unused = this.client.keepAlive(List.of(1L), Duration.ofSeconds(10));
@@ -115,7 +115,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void asksForNothingWhileTheListenerIsAtWork() {
+	void noFurtherChunkIsRequestedWhileTheListenerIsBusy() {
 		put("a", 12);
 		CountDownLatch release = new CountDownLatch(1);
 		AtomicInteger atWork = new AtomicInteger();
@@ -143,7 +143,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void goesOnFromTheCursorOfAnother() {
+	void newSubscriptionResumesFromTheCursorOfAClosedSubscription() {
 		put("a", 6);
 		Recorder first = new Recorder();
 		FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(1), first);
@@ -160,7 +160,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void tellsWhatWasMissedBeforeWhatFollows() {
+	void gapIsReportedBeforeTheRetainedItemsAreDelivered() {
 		put("a", 50);
 		Recorder recorder = new Recorder();
 		try (FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(5), recorder)) {
@@ -172,7 +172,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void whatAListenerThrowsIsReportedAndReadingGoesOn() {
+	void listenerFailureIsPassedToOnErrorAndDeliveryContinues() {
 		put("a", 3);
 		Recorder recorder = new Recorder() {
 
@@ -194,7 +194,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void errorHandlerThatThrowsDoesNotEndTheReading() {
+	void deliveryContinuesWhenTheErrorHandlerThrows() {
 		put("a", 3);
 		Recorder recorder = new Recorder() {
 
@@ -219,7 +219,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void nothingComesAfterItIsClosed() {
+	void closedSubscriptionDeliversNoFurtherItems() {
 		put("a", 3);
 		List<FeedSubscription> own = new CopyOnWriteArrayList<>();
 		CountDownLatch subscribed = new CountDownLatch(1);
@@ -247,7 +247,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void endOfTheClientIsToldOnceAfterAllElse() {
+	void clientShutdownCallsOnEndOnceWithTheFinalCursor() {
 		put("a", 2);
 		Recorder recorder = new Recorder();
 		FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(1), recorder);
@@ -260,7 +260,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void executorThatRejectsEndsTheReading() {
+	void subscriptionClosesWhenItsExecutorRejectsATask() {
 		put("a", 1);
 		Recorder recorder = new Recorder();
 		AtomicInteger tasks = new AtomicInteger();
@@ -277,7 +277,7 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void changesOfOneCommandComeInOneBatch() {
+	void changesOfOneTransactionAreDeliveredInOneBatch() {
 		Transaction.Builder transaction = Transaction.newBuilder();
 		for (int i = 0; i < 6; i++) {
 			transaction.addSuccess(Operation.newBuilder().setPut(putOf("t/" + i)));
@@ -312,7 +312,7 @@ class FeedSubscriptionTests {
 		}
 	}
 
-	/** Writes down what it is told. */
+	/** Records every callback that it receives. */
 	private static class Recorder implements FeedListener {
 
 		final List<FeedItem> items = new CopyOnWriteArrayList<>();

@@ -4,7 +4,9 @@ import java.util.concurrent.Executor;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 
-/** Opens a subscription by itself, without the follower that would open the next one. */
+/**
+ * Opens standalone subscriptions, which are not reopened automatically after they close.
+ */
 public record Subscriptions(ClusterClient client) {
 
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener) {

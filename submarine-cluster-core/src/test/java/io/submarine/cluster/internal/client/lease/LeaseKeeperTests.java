@@ -28,14 +28,14 @@ class LeaseKeeperTests {
 			this.time.newLoop("leases"), (left) -> renew(), this.losses::add);
 
 	@Test
-	void leaseIsRenewedWithinTheShorterPeriod() {
+	void leaseIsRenewedInTimeAfterItsValidityPeriodIsShortened() {
 		this.keeper.start();
 		this.time.advance(Duration.ofMinutes(1));
 		assertThat(this.keeper.isHeld()).isTrue();
 	}
 
 	@Test
-	void lossIsReportedAtTheEndOfTheShorterPeriod() {
+	void unrenewedLeaseIsReportedLostWhenItsShortenedValidityPeriodExpires() {
 		this.keeper.start();
 		this.time.advance(Duration.ofMillis(10_100));
 		this.reachable = false;

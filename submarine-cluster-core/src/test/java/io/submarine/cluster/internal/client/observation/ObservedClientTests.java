@@ -48,7 +48,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
-/** Observations of the calls of templates. */
+/** Tests the Micrometer observations that the metadata and event templates record. */
 class ObservedClientTests {
 
 	private static final String READ = "submarine.cluster.client.read";
@@ -99,7 +99,7 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void submissionIsObservedUntilItIsCommitted() throws Exception {
+	void queuedWriteIsObservedUntilItIsCommitted() throws Exception {
 		long revision = this.metadata.submit("notes/secret", "a").get(30, TimeUnit.SECONDS);
 		assertWrite("submit", revision);
 	}
@@ -179,7 +179,7 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void failureIsObservedAndReported() {
+	void failureIsRecordedInTheObservationAndThrownToTheCaller() {
 		this.plain
 			.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "put 'notes/7' not applied: no quorum", null));
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> this.metadata.put("notes/7", "a"))
@@ -209,7 +209,7 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void publicationIsObservedWithItsTypeAndEvent() {
+	void publishingAnEventIsObservedWithItsTypeIdAndTarget() {
 		ClusterEventTemplate events = new ClusterEventTemplate(this.plain, List.of(Moved.class), JsonMapper.shared(),
 				() -> "me", ClusterMember.Kind.SERVER, null, new ClusterEventTemplate.Settings(new FixedBackOff(),
 						Duration.ZERO, false, Duration.ofSeconds(30), this.registry));
@@ -234,7 +234,7 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void applicationChangesNamesAndTags() {
+	void conventionsAndFiltersCanCustomizeObservationNamesAndTags() {
 		this.registry.observationConfig().observationConvention(new GlobalObservationConvention<Observation.Context>() {
 
 			@Override
@@ -262,7 +262,7 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void commandWithoutEventsIsNotChanged() {
+	void traceHeadersAreNotAddedToACommandWithoutEvents() {
 		var put = Command.newBuilder().setPut(Put.newBuilder().setKey("notes/7")).build();
 		assertThat(EventHeaders.add(put, Map.of("b3", "1"))).isSameAs(put);
 	}
@@ -274,7 +274,7 @@ class ObservedClientTests {
 
 	@ParameterizedTest
 	@MethodSource("calls")
-	void callsAreNotChangedWithoutAHandler(Method call) throws Exception {
+	void callsAreDelegatedUnchangedWhenNoObservationHandlerIsRegistered(Method call) throws Exception {
 		ClusterClient target = mock(ClusterClient.class);
 		Object[] arguments = Stream.of(call.getParameterTypes())
 			.map((type) -> (type == boolean.class) ? (Object) true : null)

@@ -21,7 +21,10 @@ import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.micrometer.tracing.handler.PropagatingReceiverTracingObservationHandler;
 import io.micrometer.tracing.handler.PropagatingSenderTracingObservationHandler;
 
-/** A real tracer that keeps its spans: one for each process that a test plays. */
+/**
+ * A real tracer that records its spans. Tests create one tracer for each simulated
+ * instance.
+ */
 public final class TestTracer implements AutoCloseable {
 
 	private final Collection<MutableSpan> finished = new ConcurrentLinkedQueue<>();
@@ -56,7 +59,7 @@ public final class TestTracer implements AutoCloseable {
 		return this.registry;
 	}
 
-	/** The spans that have ended and have a name. */
+	/** Returns the finished spans with the given name. */
 	public List<MutableSpan> spans(String name) {
 		return this.finished.stream().filter((span) -> name.equals(span.name())).toList();
 	}

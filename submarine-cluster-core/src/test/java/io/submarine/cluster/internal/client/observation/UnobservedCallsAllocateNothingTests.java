@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Counts the bytes that an observed client allocates, as time is not exact enough. */
+/**
+ * Measures the overhead of an observed client in allocated bytes, because timing is too
+ * imprecise.
+ */
 class UnobservedCallsAllocateNothingTests {
 
 	private static final int CALLS = 20_000;
@@ -36,7 +39,8 @@ class UnobservedCallsAllocateNothingTests {
 		.completedFuture(QueryReply.getDefaultInstance());
 
 	/**
-	 * Keeps the compiler from removing the array, which each call of a proxy allocates.
+	 * Prevents the JIT compiler from eliminating the argument array that each proxy call
+	 * allocates.
 	 */
 	private static volatile Object @Nullable [] lastArguments;
 
@@ -58,12 +62,13 @@ class UnobservedCallsAllocateNothingTests {
 	void callsWithoutAHandlerAllocateNothing() {
 		bytesOfCalls();
 		bytesOfObservedCalls();
-		// A single object in each call would be 16 bytes each.
+		// Allow less than one extra byte per call. Even a single extra object would take
+		// 16 bytes.
 		assertThat(bytesOfObservedCalls()).isLessThan(bytesOfCalls() + CALLS);
 	}
 
 	@Test
-	void allocationsOfAHandlerAreCounted() {
+	void measurementDetectsAllocationsWhenAnObservationHandlerIsRegistered() {
 		this.registry.observationConfig().observationHandler((ObservationHandler<?>) (context) -> true);
 		assertThat(bytesOfObservedCalls()).isGreaterThan(bytesOfCalls() + 16L * CALLS);
 	}
@@ -91,7 +96,8 @@ class UnobservedCallsAllocateNothingTests {
 			.getThreadAllocatedBytes(Thread.currentThread().getId());
 	}
 
-	// AssertJ allocates.
+	// Compares the futures without AssertJ, whose allocations would distort the
+	// measurement.
 	private void assertSame(CompletableFuture<?> actual, CompletableFuture<?> expected) {
 		if (this.registry.isNoop() && actual != expected) {
 			throw new AssertionError("not passed on as it is");

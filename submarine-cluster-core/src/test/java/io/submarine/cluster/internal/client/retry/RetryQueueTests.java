@@ -25,8 +25,11 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A submission is retried until it is applied, in the order of submission. */
-// A future is only checked where the test is about it.
+/**
+ * Verifies that queued writes (submissions) are retried until they are applied, in the
+ * order in which they were submitted.
+ */
+// Each test checks only the futures that are relevant to it.
 @SuppressWarnings("FutureReturnValueIgnored")
 class RetryQueueTests {
 
@@ -69,7 +72,10 @@ class RetryQueueTests {
 		}
 	}
 
-	/** Has the commit thread wait for the answer to a change of another key. */
+	/**
+	 * Blocks the commit thread with a write to the key {@code first}, so that later
+	 * submissions stay in the queue.
+	 */
 	private CompletableFuture<Long> occupy() {
 		CompletableFuture<Long> first = put("first", "1");
 		this.cluster.awaitHeld();
@@ -104,7 +110,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void manyAreCommittedInFewRounds() {
+	void queuedWritesAreCommittedInBatches() {
 		occupy();
 		List<CompletableFuture<Long>> results = new ArrayList<>();
 		IntStream.range(0, 64).forEach((number) -> results.add(put("k" + number, "x")));
@@ -114,7 +120,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void newerSubmissionReplacesOneThatWaitsAndBothCompleteWithItsRevision() {
+	void newerWriteReplacesAQueuedWriteToTheSameKeyAndBothReturnTheSameRevision() {
 		occupy();
 		CompletableFuture<Long> old = put("a", "1");
 		CompletableFuture<Long> between = put("b", "1");
@@ -129,7 +135,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void replacedSubmissionsFailWithTheNewestOne() {
+	void supersededWritesFailWhenTheWriteThatReplacedThemFails() {
 		occupy();
 		List<CompletableFuture<Long>> results = List.of(put("a", "1"), put("a", "2"), put("a", "3"));
 		this.cluster.apply();
@@ -138,10 +144,10 @@ class RetryQueueTests {
 	}
 
 	/**
-	 * So that a caller that submits all the time during an outage takes no more memory.
+	 * This limit bounds the memory usage when a caller keeps submitting during an outage.
 	 */
 	@Test
-	void oldestResultsFailWhenTooManyReplacedSubmissionsWait() {
+	void oldestSupersededWritesFailWithQueueFullWhenTooManyAreWaiting() {
 		this.queue = queue(new RetryQueueSettings(3, 100_000, Duration.ZERO));
 		CompletableFuture<Long> first = occupy();
 		List<CompletableFuture<Long>> results = IntStream.range(0, 10).mapToObj((i) -> put("a", "" + i)).toList();
@@ -203,7 +209,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionBehindADirectWriteReplacesNoneBeforeIt() {
+	void queuedWritesAreNotCoalescedAcrossADirectWriteToTheSameKey() {
 		occupy();
 		CompletableFuture<Long> before = put("a", "1");
 		direct("a", "2", Duration.ofMinutes(1));
@@ -222,7 +228,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void directWritesKeepTheirOrderBehindOneThatWaits() {
+	void directWriteDoesNotOvertakeAnEarlierBlockedDirectWrite() {
 		occupy();
 		direct("first", "2", Duration.ofMinutes(1));
 		direct("b", "1", Duration.ofMinutes(1));
@@ -231,7 +237,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void directWriteThatWaitsTooLongWasNotApplied() {
+	void directWriteThatTimesOutBehindAQueuedWriteIsNeverSent() {
 		occupy();
 		assertThat(failure(direct("first", "2", Duration.ofMillis(20)))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessageContaining("put 'first' timed out after 20 ms and was not applied");
@@ -269,7 +275,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionThatNoServerCanApplyDelaysNoOther() {
+	void writeThatFailsInTheStateMachineDoesNotBlockLaterWrites() {
 		CompletableFuture<Long> bad = occupy();
 		CompletableFuture<Long> next = put("b", "1");
 		this.cluster
@@ -280,7 +286,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionInDoubtIsReportedAndNotSentAgain() {
+	void writeWithAnUnknownOutcomeFailsAndIsNotRetried() {
 		CompletableFuture<Long> result = occupy();
 		this.cluster.fail(new OutcomeUnknownException("its session ended", null, null));
 		assertThat(failure(result)).isInstanceOf(OutcomeUnknownException.class);
@@ -303,7 +309,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void bytesOfTheQueueAreLimitedToo() {
+	void writeThatWouldExceedTheQueuesByteLimitIsRejected() {
 		this.queue = queue(new RetryQueueSettings(100, 5_000, Duration.ZERO));
 		occupy();
 		put("a", "x".repeat(2_000));
@@ -313,7 +319,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void viewHasDepthAndAge() {
+	void queueReportsItsDepthSizeAndTheAgeOfTheOldestWrite() {
 		assertThat(this.queue.view().oldestAge()).isZero();
 		occupy();
 		put("a", "1");
@@ -323,7 +329,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void cleanStopWaitsForWhatIsLeft() {
+	void gracefulShutdownWaitsUntilQueuedWritesAreCommitted() {
 		this.queue = queue(new RetryQueueSettings(100, 100_000, Duration.ofMinutes(1)));
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("a", "1");
@@ -337,7 +343,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionsLeftWhenTheDrainTimeoutEndsWereNotApplied() {
+	void writesStillQueuedWhenTheDrainTimeoutExpiresFailAsNotApplied() {
 		CompletableFuture<Long> underWay = occupy();
 		CompletableFuture<Long> waiting = put("a", "1");
 		CompletableFuture<Reply> direct = direct("a", "2", Duration.ofMinutes(1));

@@ -20,12 +20,15 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import org.awaitility.Awaitility;
 
 /**
- * Holds what is submitted until the test lets it be applied, by the real state machine,
- * or fail.
+ * Holds each submitted command until the test either applies it to the real state machine
+ * or fails it.
  */
 final class ScriptedSubmitter implements RetryQueue.Submitter {
 
-	/** All that ever came, as {@code key=value} and {@code -key}. */
+	/**
+	 * The operations of every submitted command, written as {@code key=value} for a put
+	 * and {@code -key} for a deletion.
+	 */
 	final List<List<String>> seen = new CopyOnWriteArrayList<>();
 
 	private final List<Held> held = new CopyOnWriteArrayList<>();
@@ -63,12 +66,12 @@ final class ScriptedSubmitter implements RetryQueue.Submitter {
 		return applied.replies().get(0);
 	}
 
-	/** Waits until something is submitted, and lets it fail. */
+	/** Waits for the next command, and fails it with the given exception. */
 	void fail(RuntimeException failure) {
 		take().reply.completeExceptionally(failure);
 	}
 
-	/** Waits until something is submitted, and holds it. */
+	/** Waits until a command is pending, without completing it. */
 	void awaitHeld() {
 		Awaitility.await().until(() -> !this.held.isEmpty());
 	}

@@ -86,7 +86,7 @@ class SupervisorTests {
 	}
 
 	@Test
-	void failureWithItsOwnRemedyIsNotBlamedOnTheDiskOrTheThreads() {
+	void failureMessageWithSpecificAdviceOmitsTheGenericAdviceAboutDisksAndThreads() {
 		this.first.failure.report(
 				new ServerStartException(Problem.BACKUP_UNUSABLE, "backup b cannot be read", null).messageWithAction(),
 				null, false);
@@ -107,7 +107,7 @@ class SupervisorTests {
 	}
 
 	@Test
-	void supervisorSurvivesAnError(CapturedOutput output) {
+	void supervisorKeepsWorkingAfterAnOutOfMemoryError(CapturedOutput output) {
 		this.first.heapIsFull = true;
 		run(Duration.ofSeconds(10));
 		assertThat(output).containsOnlyOnce("supervisor encountered an error");

@@ -45,7 +45,7 @@ class EntryExpiryTests {
 	}
 
 	@Test
-	void aHundredThousandEntriesAreDeletedByAHundredCommands() {
+	void expiredEntriesAreDeletedInBatchesOfAThousand() {
 		for (int i = 0; i < 100_000; i++) {
 			put("codes/" + i, 1_000);
 		}
@@ -72,7 +72,7 @@ class EntryExpiryTests {
 	}
 
 	@Test
-	void leaderWhoseClockIsBehindContinuesTheTimeOfTheLog() {
+	void entryExpiresByTheLastLogTimestampIfTheLeadersClockIsBehind() {
 		put("code", 1_000);
 		this.clock.addAndGet(1_000);
 		put("kept", 0);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A server that does not lead relays the heartbeats of its clients to the leader. */
+/** Tests how a follower relays the heartbeats of its clients to the leader. */
 class HeartbeatRelayTests {
 
 	private static final ServerAddress LEADER = new ServerAddress("127.0.0.1", 1);
@@ -68,7 +68,7 @@ class HeartbeatRelayTests {
 	}
 
 	@Test
-	void leaderReceivesOneMessageForAllClients() {
+	void heartbeatsOfAllClientsAreRelayedToTheLeaderInOneMessage() {
 		for (long i = 0; i < 1_000; i++) {
 			ask(i, 2 * i, 2 * i + 1);
 		}
@@ -97,7 +97,7 @@ class HeartbeatRelayTests {
 	}
 
 	@Test
-	void requestIsRefusedIfThereIsNoLeaderInTime() {
+	void requestIsRejectedIfNoLeaderIsElectedBeforeTheTimeout() {
 		this.leader = null;
 		ask(1, 5);
 		this.relay.tick(System.nanoTime() + TimeUnit.SECONDS.toNanos(31));
@@ -105,7 +105,7 @@ class HeartbeatRelayTests {
 	}
 
 	@Test
-	void outcomeIsUnknownIfTheLeaderIsLostAndNoOtherAnswers() {
+	void outcomeOfARelayedRequestIsUnknownIfTheLeaderIsLostAndNotReplaced() {
 		ask(1, 5);
 		tick();
 		this.leader = null;
@@ -116,7 +116,7 @@ class HeartbeatRelayTests {
 	}
 
 	@Test
-	void serverThatHasBecomeLeaderAnswersTheRequest() {
+	void serverThatHasBecomeLeaderHandlesAQueuedRequestLocally() {
 		ask(1, 5);
 		this.leader = SELF;
 		tick();
@@ -161,7 +161,7 @@ class HeartbeatRelayTests {
 
 	}
 
-	/** Records the messages and answers none. */
+	/** Records the messages without responding to them. */
 	private final class RecordingConnection implements Connection {
 
 		private final ServerAddress address;

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A lease is renewed only by a server that certainly leads. */
+/**
+ * Tests that a server renews leases only after a majority has confirmed its leadership.
+ */
 class HeartbeatsTests {
 
 	private static final long TICK = TimeUnit.MILLISECONDS.toNanos(100);
@@ -87,7 +89,7 @@ class HeartbeatsTests {
 	}
 
 	@Test
-	void leaderRenewsALeaseAfterAMajorityHasConfirmedIt() {
+	void leaderRenewsALeaseOnlyAfterAMajorityHasConfirmedItsLeadership() {
 		renew(5);
 		pass(100);
 		assertThat(this.answers).isEmpty();
@@ -97,7 +99,7 @@ class HeartbeatsTests {
 	}
 
 	@Test
-	void requestsOfATickShareOneRound() {
+	void renewalsWithinOneTickShareOneLeadershipConfirmation() {
 		for (long id = 1; id <= 1_000; id++) {
 			renew(id);
 		}
@@ -119,10 +121,10 @@ class HeartbeatsTests {
 	}
 
 	@Test
-	void leaderThatStepsDownBeforeItAnswersRefusesTheRequest() {
+	void pendingRenewalIsRejectedIfTheLeaderStepsDown() {
 		renew(5);
 		pass(TTL_MILLIS + 300);
-		// The next leader may find this in its log.
+		// The next leader may find the proposed expiry in its log and commit it.
 		assertThat(this.expired).containsExactly(this.lease);
 		this.leader = OTHER;
 		this.leases.stopLeading();
@@ -131,7 +133,7 @@ class HeartbeatsTests {
 	}
 
 	@Test
-	void otherServersNameTheLeader() {
+	void followerRejectsARenewalAndReturnsTheLeadersAddress() {
 		this.leader = OTHER;
 		renew(5);
 		Refusal refusal = this.answers.get(0).getRefusal();

@@ -72,7 +72,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void leaseThatIsNotRenewedEndsOnce() {
+	void leaseThatIsNotRenewedExpiresExactlyOnce() {
 		long id = grant();
 		pass(TTL_MILLIS - 100);
 		assertThat(this.expired).isEmpty();
@@ -81,7 +81,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void renewedLeaseLives() {
+	void regularlyRenewedLeaseDoesNotExpire() {
 		long id = grant();
 		for (int i = 0; i < 10; i++) {
 			pass(TTL_MILLIS - 200);
@@ -91,7 +91,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void endingLeaseIsNotRenewed() {
+	void leaseCannotBeRenewedOnceItsExpiryIsProposed() {
 		long id = grant();
 		pass(TTL_MILLIS + 300);
 		assertThat(this.expired).containsExactly(id);
@@ -99,7 +99,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void endingLeaseIsNotRenewedAfterATransferOfLeadershipHasFailed() {
+	void leaseWithAProposedExpiryCannotBeRenewedAfterAFailedLeadershipTransfer() {
 		long id = grant();
 		pass(TTL_MILLIS + 300);
 		this.leases.stopLeading();
@@ -111,12 +111,12 @@ class LeasesTests {
 	}
 
 	@Test
-	void unknownLeaseHasNoTime() {
+	void renewingAnUnknownLeaseReturnsAZeroTtl() {
 		assertThat(this.leases.renew(List.of(99L))).containsExactly(0L);
 	}
 
 	@Test
-	void endInDoubtIsProposedAgainAndTheLeaseIsNotRenewed() {
+	void expiryWithAnUnknownOutcomeIsProposedAgainAndTheLeaseIsNotRenewed() {
 		long id = grant();
 		pass(TTL_MILLIS + 300);
 		this.failed.run();
@@ -126,7 +126,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void newLeaderGivesEveryLeaseAFullTerm() {
+	void newLeaderResetsEveryLeaseToItsFullTtl() {
 		long id = grant();
 		pass(TTL_MILLIS - 100);
 		this.leases.stopLeading();
@@ -139,7 +139,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void rareTicksOfAnIdleServerAreNoPause() {
+	void leaseExpiresOnTimeWhenAnIdleServerTicksLessOften() {
 		long id = grant();
 		this.time.expectTickAfter(6 * TICK);
 		for (int i = 0; i < 2; i++) {
@@ -151,7 +151,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void leaseThatBeginsBetweenRareTicksHasItsFullTime() {
+	void leaseGrantedBetweenInfrequentTicksGetsItsFullTtl() {
 		this.time.expectTickAfter(6 * TICK);
 		this.now += 5 * TICK;
 		this.time.raiseUpperBound(this.now);
@@ -163,7 +163,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void leaseEndsSoonInItsLastSecond() {
+	void endsSoonIsTrueOnlyDuringTheLastSecondOfALease() {
 		grant();
 		tick();
 		assertThat(this.leases.endsSoon()).isFalse();
@@ -174,7 +174,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void pauseOfThisProcessDoesNotCount() {
+	void pauseOfTheLeadersProcessDoesNotCountTowardTheTtl() {
 		grant();
 		pass(500);
 		this.now += TimeUnit.MINUTES.toNanos(1);
@@ -185,7 +185,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void leaseThatWasRevokedIsForgotten() {
+	void noExpiryIsProposedForALeaseThatWasAlreadyRemoved() {
 		long id = grant();
 		apply(Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().addLeaseIds(id)).build());
 		pass(3 * TTL_MILLIS);
@@ -201,7 +201,7 @@ class LeasesTests {
 	}
 
 	@Test
-	void endThatCannotBeProposedIsProposedAgain() {
+	void expiryIsRetriedIfProposingItThrows() {
 		long id = grant();
 		this.expire = (ids) -> {
 			throw new IllegalStateException("the log is full");

@@ -23,7 +23,10 @@ class LogClockTests {
 		this.wall.addAndGet(millis);
 	}
 
-	/** Applies an entry that this server has just made as the leader. */
+	/**
+	 * Applies a log entry that this server has just created as the leader, and returns
+	 * its timestamp.
+	 */
 	private long write() {
 		this.clock.caughtUp();
 		long time = this.clock.getAsLong();
@@ -32,7 +35,7 @@ class LogClockTests {
 	}
 
 	@Test
-	void newLeaderWhoseWallClockDiffersContinuesTheTimeOfTheLog() {
+	void newLeaderContinuesFromTheLastLogTimestampEvenIfItsSystemClockDiffers() {
 		this.clock.caughtUp();
 		this.clock.applied(7 * HOUR, 0);
 		pass(1_000);
@@ -41,7 +44,7 @@ class LogClockTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { -HOUR, HOUR })
-	void changeOfTheWallClockHasNoEffect(long change) {
+	void systemClockJumpDoesNotAffectTheLogClock(long change) {
 		long before = write();
 		this.wall.addAndGet(change);
 		pass(1_000);
@@ -50,7 +53,7 @@ class LogClockTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 0, -HOUR, HOUR })
-	void downtimeOfAllServersCountsWhetherTheLogIsAheadOrBehind(long wallOffset) {
+	void logClockAdvancesByTheClusterDowntimeRegardlessOfItsOffsetFromTheSystemClock(long wallOffset) {
 		long last = 8 * HOUR - wallOffset;
 		this.clock.applied(last, wallOffset);
 		pass(60_000);
@@ -60,7 +63,7 @@ class LogClockTests {
 	}
 
 	@Test
-	void timeGoesOnFromASnapshotThatAFastClockHasWritten() {
+	void logClockKeepsAdvancingFromASnapshotWithAFutureTimestamp() {
 		this.clock.loaded(11 * HOUR, 0);
 		pass(1_000);
 		assertThat(write()).isEqualTo(11 * HOUR + 1_000);
@@ -69,7 +72,7 @@ class LogClockTests {
 	}
 
 	@Test
-	void slowEntryDoesNotDelayTheTime() {
+	void logEntryThatIsAppliedLateDoesNotSetTheLogClockBack() {
 		this.clock.caughtUp();
 		this.clock.applied(7 * HOUR, 0);
 		pass(1_000);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The state of members by their heartbeats, with a simulated clock. */
+/**
+ * Tests how the state of members is derived from their heartbeats, with a simulated
+ * clock.
+ */
 class MemberTrackerTests {
 
 	private static final Duration TICK = Duration.ofMillis(100);
@@ -149,7 +152,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void suspectAndRecoveredMembersAreReportedOnceAndAtOnce() {
+	void suspectAndRecoveredMembersAreReportedImmediatelyAndOnlyOnce() {
 		long lease = join(KEY);
 		heartbeat(KEY, lease, "");
 		pass(HEARTBEAT.multipliedBy(2));
@@ -172,7 +175,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void reportThatWasNotAppliedIsRepeated() {
+	void memberReportThatWasNotAppliedIsRetried() {
 		long lease = join(KEY);
 		heartbeat(KEY, lease, "{}");
 		this.refusing = true;
@@ -191,7 +194,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void lateHeartbeatOfAnOldIncarnationIsIgnored() {
+	void heartbeatWithTheOldLeaseIsIgnoredAfterAMemberRejoins() {
 		long old = join(KEY);
 		heartbeat(KEY, old, "");
 		long present = join(KEY);
@@ -214,7 +217,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void newLeaderGivesEveryMemberItsFullTime() {
+	void newLeaderRestartsTheHeartbeatTimeoutOfEveryMember() {
 		long lease = join(KEY);
 		for (int i = 0; i < 4; i++) {
 			heartbeat(KEY, lease, "{\"before\":1}");
@@ -235,7 +238,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void newLeaderKnowsTheSuspectMembersOfTheLastOne() {
+	void memberStaysSuspectAfterALeaderChangeUntilItsNextHeartbeat() {
 		long lease = join(KEY);
 		pass(INTERVAL);
 		heartbeat(KEY, lease, "");
@@ -271,13 +274,13 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void heartbeatHasNoTimeOfItsSender() {
+	void heartbeatMessageContainsNoSenderTimestamp() {
 		assertThat(Heartbeat.getDescriptor().getFields()).extracting(FieldDescriptor::getName)
 			.containsExactly("key", "lease_id", "interval_millis", "usage");
 	}
 
 	@Test
-	void pauseOfThisProcessMakesNoMemberSuspect() {
+	void pauseOfTheLeadersProcessMakesNoMemberSuspect() {
 		long lease = join(KEY);
 		heartbeat(KEY, lease, "");
 		this.now += Duration.ofMinutes(10).toNanos();
@@ -286,7 +289,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void reportThatCannotBeProposedIsRepeated() {
+	void memberReportIsRetriedIfProposingItThrows() {
 		List<MemberReport> proposed = new ArrayList<>();
 		MemberTracker failing = new MemberTracker(() -> this.state, this.time, INTERVAL.toNanos(), () -> this.wall,
 				(command, applied, failed) -> {
@@ -305,7 +308,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void membersThatDoNotFitOneCommandTakeTurns() {
+	void membersAreReportedInRotationIfTheyDoNotFitInOneCommand() {
 		String usage = "x".repeat(16 * 1024);
 		List<Long> leases = IntStream.range(0, 100).mapToObj((i) -> join(KEY + i)).toList();
 		for (int interval = 1; interval <= 4; interval++) {
@@ -322,7 +325,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void tooLargeUsageIsLeftOut() {
+	void oversizedUsageDataIsOmittedFromTheMemberStatus() {
 		long lease = join(KEY);
 		heartbeat(KEY, lease, "x".repeat(16 * 1024 + 1));
 		pass(INTERVAL);
@@ -330,7 +333,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void heartbeatForAnEntryThatIsNoMemberIsIgnored() {
+	void heartbeatForAKeyThatIsNotAMemberRecordIsIgnored() {
 		assertThat(this.tracker.heartbeat(Heartbeat.newBuilder().setKey("notes/7").setLeaseId(1).build())).isZero();
 	}
 

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A real follower. The test plays its leader, in a new term each time, and the test's
- * thread is its event loop.
+ * Tests the processor with a real follower. Each test acts as the leader of a new term,
+ * and the test thread acts as the follower's event loop.
  */
 @Tag("server")
 class AppendEntriesProcessorTests {
@@ -42,7 +42,7 @@ class AppendEntriesProcessorTests {
 
 	private static long term;
 
-	/** The last entry that was sent. */
+	/** The index of the last log entry that was sent. */
 	private static long lastIndex;
 
 	private static long lastTerm;
@@ -80,7 +80,10 @@ class AppendEntriesProcessorTests {
 		finish();
 	}
 
-	/** A request that overtakes another one would be rejected. */
+	/**
+	 * Runs the queued tasks and asserts that all requests succeeded. A request that was
+	 * processed out of order would have been rejected.
+	 */
 	@AfterEach
 	void finish() {
 		this.inOrder.forEach(Runnable::run);
@@ -93,7 +96,7 @@ class AppendEntriesProcessorTests {
 	}
 
 	@Test
-	void entriesAndHeartbeatsOfTheKnownLeaderNeedNoOtherThread() {
+	void entriesAndHeartbeatsFromTheCurrentLeaderAreHandledOnTheEventLoop() {
 		AppendEntriesRequest heartbeat = request().build();
 		whileFree(this::sendEntry);
 		whileFree(() -> send(heartbeat));
@@ -104,14 +107,14 @@ class AppendEntriesProcessorTests {
 	}
 
 	@Test
-	void heartbeatOfANewTermGoesToTheExecutor() {
+	void heartbeatWithANewTermIsHandledOffTheEventLoop() {
 		term++;
 		send(request().build());
 		assertThat(this.blocking).hasSize(1);
 	}
 
 	@Test
-	void requestsAboutOlderEntriesGoToTheExecutors() {
+	void requestsThatReferToOlderLogEntriesAreHandledOffTheEventLoop() {
 		AppendEntriesRequest heartbeat = request().build();
 		whileFree(() -> {
 			sendEntry();
@@ -163,7 +166,7 @@ class AppendEntriesProcessorTests {
 		assertThat(queued).isBetween(20, 180);
 	}
 
-	/** Keeps the server's own threads from locking the node during a task. */
+	/** Runs a task while preventing the server's own threads from locking the node. */
 	private static void whileFree(Runnable task) {
 		Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> node.tryWriteLocked(task));
 	}

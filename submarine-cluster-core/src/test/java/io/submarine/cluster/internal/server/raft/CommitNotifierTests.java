@@ -32,7 +32,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	private long index;
 
 	@Test
-	void singleEntriesAreFollowedByHeartbeatsAtOnceWithoutATimer() {
+	void commitOfAnIsolatedWriteSendsHeartbeatsImmediatelyWithoutATimer() {
 		for (int i = 0; i < 100; i++) {
 			write(700, FAST, SLOW);
 			assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
@@ -52,7 +52,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	}
 
 	@Test
-	void nextEntryReplacesTheHeartbeatOfASlowFollower() {
+	void heartbeatToASlowFollowerIsSkippedIfAnotherLogEntryWasProposed() {
 		write(700, FAST);
 		this.notifier.proposed();
 		confirm(SLOW);
@@ -60,7 +60,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	}
 
 	@Test
-	void callerInALoopCausesNoHeartbeatsAndFewTimers() {
+	void backToBackWritesScheduleFewTimersAndCauseHeartbeatsOnlyAfterTheLastWrite() {
 		writeInALoop(1000, 500);
 		assertThat(this.heartbeats).isEmpty();
 		assertThat(this.loop.scheduled()).isLessThan(100);
@@ -70,7 +70,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	}
 
 	@Test
-	void callerInALoopCausesNoHeartbeatsOnSlowDisksEither() {
+	void backToBackWritesCauseNoHeartbeatsEvenIfCommitsAreSlow() {
 		writeInALoop(100, 20_000);
 		assertThat(this.heartbeats).isEmpty();
 	}
@@ -87,7 +87,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	}
 
 	@Test
-	void shortSeriesEndsAfterAMillisecondAlsoAfterALongOne() {
+	void heartbeatsFollowAShortWriteBurstWithinAMillisecondEvenAfterALongBurst() {
 		writeInALoop(100, 500);
 		pass(50_000);
 		writeInALoop(1, 500);
@@ -96,7 +96,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	}
 
 	@Test
-	void timerOfASeriesDoesNotRepeatTheHeartbeatsOfALaterEntry() {
+	void timerLeftFromAWriteBurstDoesNotDuplicateTheHeartbeatsOfALaterWrite() {
 		writeInALoop(100, 500);
 		pass(1000);
 		this.heartbeats.clear();
@@ -105,7 +105,10 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 		assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
 	}
 
-	/** The first entry of a series looks like a single one, and is not counted. */
+	/**
+	 * Performs back-to-back writes. The first write of a burst looks like an isolated
+	 * write, so its heartbeats are not counted.
+	 */
 	private void writeInALoop(int entries, long commitMicros) {
 		write(commitMicros, FAST, SLOW);
 		this.heartbeats.clear();

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** These tests also fail if a new version of JRaft lacks the private method. */
+/**
+ * These tests also fail if a new version of JRaft removes the private method that {@code
+ * DirectApply} calls.
+ */
 @Tag("server")
 class DirectApplyTests {
 
@@ -44,7 +47,7 @@ class DirectApplyTests {
 	}
 
 	@Test
-	void entriesAreInTheLogAtOnceAndReachAllFollowers() {
+	void logEntriesAreAppendedSynchronouslyAndReplicatedToAllFollowers() {
 		for (int i = 0; i < 200; i++) {
 			long before = leader.getLastLogIndex();
 			applyDirectly(task());
@@ -57,7 +60,7 @@ class DirectApplyTests {
 	}
 
 	@Test
-	void refusalIsReportedByTheCallerAfterTheNodeIsUnlocked() {
+	void rejectionCallbackRunsOnTheCallingThreadAfterTheNodeIsUnlocked() {
 		Task task = task();
 		task.setExpectedTerm(1000);
 		List<Object> seen = new ArrayList<>();
@@ -68,19 +71,19 @@ class DirectApplyTests {
 	}
 
 	@Test
-	void lockedNodeIsLeftToJRaftsThread() {
+	void tryApplyReturnsFalseWhileTheNodeIsLocked() {
 		JRaftNodes.whileLocked(leader, () -> assertThat(DirectApply.tryApply(leader, task())).isFalse());
 		assertThat(DirectApply.defer(() -> {
 		})).isFalse();
 	}
 
 	@Test
-	void followerIsLeftToJRaftsThread() {
+	void tryApplyReturnsFalseOnAFollower() {
 		assertThat(DirectApply.tryApply(followers.get(0), task())).isFalse();
 	}
 
 	@Test
-	void followerThatIsBehindIsLeftToJRaftsThreadsUntilItHasCaughtUp() {
+	void tryApplyReturnsFalseUntilALaggingFollowerHasCaughtUp() {
 		JRaftNodes.whileLocked(followers.get(0), () -> {
 			long behind = leader.getLastLogIndex() + RaftStorageFactory.ENTRIES_IN_MEMORY;
 			IntStream.range(0, RaftStorageFactory.ENTRIES_IN_MEMORY).forEach((i) -> leader.apply(task()));

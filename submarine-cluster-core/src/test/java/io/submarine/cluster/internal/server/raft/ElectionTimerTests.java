@@ -37,7 +37,7 @@ class ElectionTimerTests {
 			() -> this.now);
 
 	@Test
-	void beginsAnElectionOneTimeoutAfterTheLastMessageOfTheLeader() throws Exception {
+	void electionStartsOneTimeoutAfterTheLeadersLastMessage() throws Exception {
 		Timeout timeout = begin();
 		pass(100);
 		this.lastMessage = this.now;
@@ -52,7 +52,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void waitsAsLongAsTheLeaderSendsMessages() throws Exception {
+	void noElectionStartsWhileTheLeaderKeepsSendingMessages() throws Exception {
 		begin();
 		for (int i = 0; i < 50; i++) {
 			pass(690);
@@ -65,7 +65,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void runningTimeoutFollowsAnExtensionThatGrowsAndShrinks() throws Exception {
+	void pendingElectionTimeoutAdaptsWhenTheTimeoutExtensionGrowsOrShrinks() throws Exception {
 		begin();
 		this.extension = TimeUnit.SECONDS.toNanos(4);
 		pass(710);
@@ -101,7 +101,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void canBeCancelledAfterItWasScheduledAgain() throws Exception {
+	void rescheduledTimeoutCanStillBeCancelled() throws Exception {
 		Timeout timeout = begin();
 		pass(700);
 		this.lastMessage = this.now;
@@ -113,7 +113,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void holdsNoElectionWhenCancelledWhileItExpires() throws Exception {
+	void noElectionStartsIfTheTimeoutIsCancelledJustAsItExpires() throws Exception {
 		Timeout timeout = begin();
 		pass(800);
 		Waiting expiring = this.timer.take();
@@ -124,7 +124,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void canBeginAnElectionEarlyAndOnlyOnce() throws Exception {
+	void expiringTheTimeoutEarlyStartsExactlyOneElection() throws Exception {
 		Timeout timeout = begin();
 		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
 		Waiting scheduled = this.timer.take();
@@ -137,7 +137,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void laterAttemptEndsTheTimeoutThatFollowsAFailedOne() throws Exception {
+	void secondEarlyExpiryStartsAnotherElectionAfterTheFirstElectionFails() throws Exception {
 		begin();
 		this.timer.take();
 		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
@@ -150,7 +150,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void beginsNoEarlyElectionAfterAMessageOfALeader() throws Exception {
+	void earlyElectionIsSkippedIfAMessageFromALeaderArrivesFirst() throws Exception {
 		begin();
 		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
 		this.lastMessage = this.now + 1;
@@ -160,7 +160,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void nodeGetsItsElectionTimerWhileItStarts() {
+	void factoryCreatesTheCustomElectionTimerOnlyWhileANodeOfThisLibraryStarts() {
 		ElectionTimer.Factory timers = new ElectionTimer.Factory();
 		List<Timer> made = new ArrayList<>();
 		JRaftNode node = mock(JRaftNode.class, Answers.CALLS_REAL_METHODS);

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One of three servers. The others are stopped, so there is no leader. */
+/**
+ * Tests one server of a cluster of three. The other servers are stopped, so there is no
+ * leader.
+ */
 @Tag("server")
 class JRaftNodeTests {
 
@@ -48,7 +51,8 @@ class JRaftNodeTests {
 		server.start();
 		this.node = JRaftNodes.of(server.node());
 		this.others = this.node.voters().stream().filter((voter) -> !voter.equals(this.node.getServerId())).toList();
-		// The election timeout does not run before the others are found to be down.
+		// The election timeout only starts to run once the node has detected that the
+		// other servers are down.
 		long started = System.nanoTime();
 		Awaitility.await().until(() -> this.node.timeoutStartNanos() - started < 0);
 	}
@@ -93,7 +97,7 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void letsACandidateGoFirstOnlyOnceInAWhile() {
+	void onlyTheFirstOfTwoConsecutiveGrantedPreVotesResetsTheElectionTimeout() {
 		long start = this.node.timeoutStartNanos();
 		assertThat(preVote(this.others.get(0), 1000)).isTrue();
 		long yielded = this.node.timeoutStartNanos();
@@ -104,7 +108,7 @@ class JRaftNodeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "127.0.0.0, STATE_FOLLOWER", "127.0.0.9, STATE_CANDIDATE" })
-	void ofTwoThatGrantEachOthersPreVotesOnlyTheLowerNameBecomesACandidate(String rival, State expected) {
+	void onlyTheLowerAddressBecomesCandidateWhenTwoNodesGrantEachOtherPreVotes(String rival, State expected) {
 		assertThat(preVote(new PeerId(rival, 1, 5), 1000)).isTrue();
 		long term = server.view().term();
 		this.node.handlePreVoteResponse(this.others.get(0), term,
@@ -113,15 +117,15 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void doesNotWaitForACandidateThatItRejects() {
+	void rejectedPreVoteDoesNotResetTheElectionTimeout() {
 		long start = this.node.timeoutStartNanos();
 		assertThat(preVote(this.others.get(0), 0)).isFalse();
 		assertThat(this.node.timeoutStartNanos()).isEqualTo(start);
 	}
 
-	/** It may have missed the change that added the candidate. */
+	/** The node may have missed the membership change that added the candidate. */
 	@Test
-	void votesForACandidateThatItDoesNotKnowIfTheLogIsAsLong() {
+	void unknownCandidateIsGrantedAPreVoteOnlyIfItsLogIsUpToDate() {
 		PeerId unknown = new PeerId("127.0.0.1", 1, 5);
 		assertThat(preVote(unknown, 0)).isFalse();
 		assertThat(preVote(unknown, 1000)).isTrue();
@@ -136,7 +140,7 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void leaderCountsAsDownWhenACandidateHasEntriesOfALaterOne() {
+	void leaderIsTreatedAsDownWhenACandidateHasLogEntriesFromALaterTerm() {
 		follow(50);
 		preVote(this.others.get(1), 0);
 		assertThat(this.node.isLeaderDown()).isFalse();
@@ -145,14 +149,17 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void onlyAnAddressWithoutAListenerRefusesConnections() {
+	void leaderProbeReportsRefusedConnectionsOnlyForAStoppedServer() {
 		assertThat(LeaderProbe.refusesConnections(server.address(), 5_000)).isFalse();
 		assertThat(LeaderProbe.refusesConnections(PeerIds.address(this.others.get(0)), 5_000)).isTrue();
 	}
 
-	/** A candidate that asks again and again, but cannot win, would delay it for ever. */
+	/**
+	 * Otherwise, a candidate that keeps requesting votes but cannot win would delay this
+	 * node's election forever.
+	 */
 	@Test
-	void candidateDoesNotProlongTheWaitOfANodeThatAvoidsElections() {
+	void grantedPreVoteDoesNotResetTheElectionTimeoutOfANodeThatAvoidsLeadership() {
 		server.avoidLeadership(true);
 		long start = this.node.timeoutStartNanos();
 		assertThat(preVote(this.others.get(0), 1000)).isTrue();
@@ -160,7 +167,7 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void waitsLongerForALeaderWhenItAvoidsElections() {
+	void nodeThatAvoidsLeadershipWaitsLongerBeforeStartingAnElection() {
 		long start = this.node.timeoutStartNanos();
 		server.avoidLeadership(true);
 		assertThat(this.node.timeoutStartNanos()).isGreaterThan(start);

@@ -10,7 +10,10 @@ import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Simulates for a Raft node what it detects itself. */
+/**
+ * Inspects Raft nodes, and simulates conditions that a node would normally detect on its
+ * own.
+ */
 public final class JRaftNodes {
 
 	private JRaftNodes() {
@@ -21,8 +24,9 @@ public final class JRaftNodes {
 	}
 
 	/**
-	 * Whether the newest configuration in the log has so many voters, and is the first
-	 * entry of a change or not. Takes no lock.
+	 * Returns whether the newest configuration in the log has the given number of voters,
+	 * and is a joint configuration exactly if {@code joint} is true. This method does not
+	 * lock the node.
 	 */
 	public static boolean hasConfiguration(@Nullable Node node, int voters, boolean joint) {
 		RaftStorageFactory storage = (node != null) ? ((JRaftNode) node).storage() : null;
@@ -30,7 +34,7 @@ public final class JRaftNodes {
 		return newest != null && newest.getConf().size() == voters && newest.isStable() != joint;
 	}
 
-	/** Runs a task while another thread has the node's lock. */
+	/** Runs a task while another thread holds the node's lock. */
 	static void whileLocked(JRaftNode node, Runnable task) {
 		CompletableFuture<Void> locked = new CompletableFuture<>();
 		CompletableFuture<Void> done = new CompletableFuture<>();
@@ -48,7 +52,10 @@ public final class JRaftNodes {
 		}
 	}
 
-	/** Waits until the leader was silent for a while, and reports its process as down. */
+	/**
+	 * Waits until the node has not heard from the leader for the given time, and then
+	 * reports the leader's process as down.
+	 */
 	public static void loseLeader(Node node, Duration silence) {
 		JRaftNode raftNode = (JRaftNode) node;
 		Awaitility.await()

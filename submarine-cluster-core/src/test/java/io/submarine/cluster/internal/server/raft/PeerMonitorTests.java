@@ -17,7 +17,7 @@ class PeerMonitorTests {
 	private static final ServerAddress C = new ServerAddress("c", 1);
 
 	@Test
-	void leaderKnowsWhichServersAreSilent() {
+	void leaderReportsAnUnresponsiveServerUntilTheServerRespondsAgain() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A, B, C));
 		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), () -> alive, (server) -> false);
 		assertThat(monitor.check()).isEmpty();
@@ -29,7 +29,7 @@ class PeerMonitorTests {
 	}
 
 	@Test
-	void serverThatOneCheckMissesIsNotReported() {
+	void serverThatIsUnresponsiveForOnlyOneCheckIsNotReported() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A));
 		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B), () -> alive, (server) -> false);
 		assertThat(monitor.check()).isEmpty();
@@ -40,14 +40,14 @@ class PeerMonitorTests {
 	}
 
 	@Test
-	void singleServerWithAnotherPortBeforeDoesNotMissItself() {
+	void singleServerWhoseAddressChangedDoesNotReportItselfAsUnresponsive() {
 		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A), () -> List.of(B), (server) -> false);
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();
 	}
 
 	@Test
-	void followerReportsNoSilentServer() {
+	void followerReportsNoServersAsUnresponsive() {
 		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), List::of, (server) -> false);
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();

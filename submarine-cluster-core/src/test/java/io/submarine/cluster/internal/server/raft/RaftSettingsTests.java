@@ -12,7 +12,7 @@ class RaftSettingsTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 128, 256, 1024, 65_536 })
-	void buffersOfReplicationAreInProportionToTheHeap(long megabytes) {
+	void replicationBuffersAreLimitedToAFractionOfTheHeap(long megabytes) {
 		long heap = megabytes << 20;
 		RaftOptions options = RaftSettings.raftOptions(Duration.ofSeconds(1), 512 << 10, heap);
 		assertThat((long) options.getMaxReplicatorInflightMsgs() * options.getMaxBodySize()).isBetween(2L << 20,

@@ -48,7 +48,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void singleReadStartsARoundAtOnce() {
+	void singleReadSendsAReadIndexRequestImmediately() {
 		read("a");
 		assertThat(this.rounds).hasSize(1);
 		answer(0, 100);
@@ -56,7 +56,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void readsThatArriveDuringARoundShareTheNextOne() {
+	void readsThatArriveDuringAReadIndexRequestShareTheNextRequest() {
 		read("a");
 		List.of("b", "c", "d").forEach(this::read);
 		assertThat(this.rounds).hasSize(1);
@@ -69,7 +69,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void manyReadsContinueOnAnotherThread() {
+	void largeBatchOfReadsIsCompletedOnAnotherThread() {
 		List<Runnable> otherThread = new ArrayList<>();
 		ReadIndexBatcher batcher = new ReadIndexBatcher(this.rounds::add, this.waiters, this.retries::add,
 				otherThread::add, TIMEOUT, Clock.SYSTEM);
@@ -97,7 +97,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void failedRoundIsRepeated() {
+	void failedReadIndexRequestIsRetried() {
 		read("a");
 		this.rounds.get(0).run(new Status(RaftError.EAGAIN, "no entry of this term yet"));
 		this.retries.remove().run();
@@ -106,7 +106,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void lateReadsAreRefused() {
+	void readPastItsDeadlineIsRejectedAsTimedOut() {
 		read("a", System.nanoTime() - 1);
 		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
 		this.reads.expire(System.nanoTime());
@@ -114,7 +114,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void lateReadIsRefusedWhileItsRoundIsInFlightAndNotRepeated() {
+	void readTimesOutWhileItsReadIndexRequestIsInFlightAndIsNotRetried() {
 		read("a", System.nanoTime() - 1);
 		this.reads.expire(System.nanoTime());
 		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
@@ -123,7 +123,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void overdueRoundIsRepeatedAndItsLateResponseReleasesOnlyItsOwnReads() {
+	void timedOutReadIndexRequestIsRetriedAndItsLateResponseCompletesOnlyItsOwnReads() {
 		read("a");
 		read("b");
 		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
@@ -135,7 +135,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void lateFailureOfAnOverdueRoundDoesNotEndTheNextRound() {
+	void lateFailureOfATimedOutReadIndexRequestDoesNotAffectTheRetry() {
 		read("a");
 		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
 		this.retries.remove().run();
@@ -146,7 +146,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void waitingAndNewReadsAreRefusedAfterClose() {
+	void pendingAndNewReadsAreRejectedAfterClose() {
 		read("a");
 		read("b");
 		this.reads.close(RequestRefusals.unavailable("stopping"));
@@ -155,7 +155,7 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void roundsThatAnswerWithinTheCallDoNotNest() {
+	void readCallbacksDoNotNestWhenReadIndexRespondsSynchronously() {
 		List<String> order = new ArrayList<>();
 		ReadIndexBatcher single = new ReadIndexBatcher((done) -> {
 			done.setResponse(ReadIndexResponse.newBuilder().setIndex(1).setSuccess(true).build());

@@ -27,9 +27,10 @@ class SharedChunksTests {
 		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2)).encoded()).isSameAs(encoded);
 	}
 
-	// There are more positions and filters than slots.
+	// The test uses more positions and filters than the cache has slots, so some of them
+	// collide.
 	@Test
-	void otherPositionOrFilterGetsItsOwnChunk() {
+	void chunkIsNotSharedBetweenDifferentFeedPositionsOrFilters() {
 		for (int i = 1; i <= 200; i++) {
 			FeedChunk own = chunk(i);
 			assertThat(this.chunks.get(FILTER, i, () -> own).chunk).isSameAs(own);
@@ -41,7 +42,7 @@ class SharedChunksTests {
 	}
 
 	@Test
-	void largeChunkOrFilterIsNotKept() {
+	void chunkIsNotCachedIfTheChunkOrItsFilterIsLarge() {
 		FeedItem item = FeedItem.newBuilder().setPut(Entry.newBuilder().setValue(LARGE)).build();
 		this.chunks.get(FILTER, 1, () -> FeedChunk.newBuilder().addItems(item).build());
 		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2)).chunk).isEqualTo(chunk(2));

@@ -29,13 +29,13 @@ class StateReaderTests {
 			new SimulatedScheduler().clock());
 
 	@Test
-	void queryNamesTheDataSetBeforeTheFirstCommandIsApplied() {
+	void queryReplyContainsTheDataSetIdEvenBeforeTheFirstCommandIsApplied() {
 		Query all = Query.newBuilder().setList(ListQuery.getDefaultInstance()).build();
 		assertThat(this.reader.query(all).getDataSet()).isEqualTo(DATA_SET);
 	}
 
 	@Test
-	void scanNamesTheDataSetBeforeTheFirstCommandIsApplied() {
+	void scanPageContainsTheDataSetIdEvenBeforeTheFirstCommandIsApplied() {
 		List<ScanPage> pages = new ArrayList<>();
 		ScanRequest all = ScanRequest.newBuilder().setConsistency(Query.Consistency.LOCAL).build();
 		this.reader.scan(all, new PageCollector(pages), Long.MAX_VALUE, () -> null).request(1);

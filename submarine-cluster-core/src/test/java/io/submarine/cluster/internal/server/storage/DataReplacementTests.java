@@ -21,7 +21,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.mockito.Mockito.mock;
 
-/** A start finds the old data or the new, whole, wherever a replacement has stopped. */
+/**
+ * Tests that a server starts with either the complete old data or the complete new data,
+ * no matter where a replacement was interrupted.
+ */
 class DataReplacementTests {
 
 	private static final String CLUSTER = "test";
@@ -58,13 +61,13 @@ class DataReplacementTests {
 	}
 
 	@Test
-	void newFilesWithoutAnIdentityAreDeleted() throws IOException {
+	void incompleteReplacementWithoutAnIdentityFileIsDeletedAndTheOldDataIsKept() throws IOException {
 		Files.delete(this.root.resolve(DataReplacement.FOLDER).resolve(IdentityFile.NAME));
 		assertHolds(this.root, this.old);
 	}
 
 	@Test
-	void recoveredDataSetIsYoungerThanOneFromAClockThatWasAhead() {
+	void recoveredDataSetIdExceedsAReplacedIdFromAClockThatWasAhead() {
 		long ahead = 2 * this.old.dataSet();
 		assertThat(this.old.recovered(List.of(ahead)).dataSet()).isGreaterThan(ahead);
 	}
@@ -75,7 +78,7 @@ class DataReplacementTests {
 
 	@ParameterizedTest
 	@MethodSource("moves")
-	void replacementIsCompletedAfterAnyMove(int moves) throws IOException {
+	void replacementInterruptedAfterAnyFileMoveIsCompletedAtStartup(int moves) throws IOException {
 		Path kept = Files.createDirectory(DataReplacement.archiveDirectory(this.root));
 		for (int move = 0; move < moves; move++) {
 			String name = DataReplacement.FILES.get(move / 2);
@@ -91,7 +94,7 @@ class DataReplacementTests {
 	}
 
 	@Test
-	void singleServerThatMovesAtEachStartKeepsOneCopyOfItsFiles() throws IOException {
+	void repeatedAddressChangesOfASingleServerKeepOnlyTheLatestArchive() throws IOException {
 		for (int port = 2; port <= 4; port++) {
 			ServerAddress self = new ServerAddress("a", port);
 			try (DataDirectory directory = DataDirectory.open(this.root, 0)) {
@@ -105,7 +108,7 @@ class DataReplacementTests {
 	}
 
 	@Test
-	void serverThatHasStoppedMeanwhileChangesNoFile() {
+	void closedDataDirectoryRejectsReplacementAndLogAccess() {
 		DataDirectory directory = DataDirectory.open(this.root, 0);
 		directory.close();
 		assertThatIllegalStateException().isThrownBy(() -> directory.replace(this.next, state(this.next)))
@@ -114,7 +117,7 @@ class DataReplacementTests {
 	}
 
 	@Test
-	void failedPreparationFreesItsDiskSpaceAtOnce() {
+	void failedPreparationDeletesItsFilesImmediately() {
 		ClusterState broken = mock(ClusterState.class);
 		assertThatRuntimeException().isThrownBy(() -> DataReplacement.prepare(this.root, this.next, broken));
 		assertThat(this.root.resolve(DataReplacement.FOLDER)).doesNotExist();

@@ -39,7 +39,7 @@ class DiskMonitorTests {
 	}
 
 	@Test
-	void limitsIncludeTheSpaceForASnapshot() {
+	void requiredFreeSpaceIncludesRoomForASnapshot() {
 		look(200);
 		assertThat(this.disk.problem()).isNull();
 		this.snapshot.set(160 << 20);
@@ -49,14 +49,14 @@ class DiskMonitorTests {
 	}
 
 	@Test
-	void stateStaysTheSameIfTheFreeSpaceCannotBeRead() {
+	void noProblemIsReportedIfTheFreeSpaceCannotBeRead() {
 		DiskMonitor monitor = new DiskMonitor(Path.of("no/such/directory"), 1, () -> 0, DiskMonitor::freeSpace);
 		monitor.check();
 		assertThat(monitor.problem()).isNull();
 	}
 
 	@Test
-	void logThatStaysAtItsLimitCountsAsAFullDisk() {
+	void logAtItsSizeLimitForOverFiveSecondsIsTreatedAsAFullDisk() {
 		this.disk.watchLog(() -> true);
 		this.disk.checkLog(0);
 		this.disk.checkLog(5_000_000_000L);
@@ -72,7 +72,7 @@ class DiskMonitorTests {
 	}
 
 	@Test
-	void diskIsNotCheckedWithoutALimit() {
+	void noProblemIsReportedIfTheMinimumFreeSpaceIsZero() {
 		DiskMonitor monitor = new DiskMonitor(Path.of("data"), 0, () -> 0, (directory) -> 0);
 		monitor.check();
 		assertThat(monitor.problem()).isNull();

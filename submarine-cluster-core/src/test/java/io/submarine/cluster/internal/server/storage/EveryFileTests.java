@@ -38,19 +38,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Whatever happens to a file of a data directory, the server refuses to start and names
- * the file, or it has all data. The files are those that a real server has left, so a new
- * kind of file is tested too.
+ * Corrupts each file of a data directory. The server must either fail at startup with a
+ * message that names the file, or start with all of its data. The files come from a real
+ * server, so new kinds of files are tested automatically.
  */
 @Tag("server")
 class EveryFileTests {
 
-	/** Of a longer file, a sample of this many bytes is changed. */
+	/**
+	 * The maximum number of byte positions to corrupt in a file. For longer files, we use
+	 * a random sample.
+	 */
 	private static final int POSITIONS = 256;
 
 	private static final ServerAddress SELF = Addresses.onLoopback(1).get(0);
 
-	/** The files before the server's last runs, by their paths in the directory. */
+	/**
+	 * The files as they were after each of the server's earlier runs, keyed by their
+	 * relative paths.
+	 */
 	private static List<SortedMap<String, byte[]>> older;
 
 	private static SortedMap<String, byte[]> present;
@@ -77,7 +83,10 @@ class EveryFileTests {
 		foreign = run("foreign", 3);
 	}
 
-	/** Leaves a snapshot, and entries before and after it in different log files. */
+	/**
+	 * Runs a server and returns its files. They include a snapshot, and separate log
+	 * files with the log entries before and after the snapshot.
+	 */
 	private static SortedMap<String, byte[]> run(String name, int round) throws IOException {
 		try (TestCluster cluster = new TestCluster(servers.resolve(name), List.of(SELF), (settings) -> {
 		}, TransportSettings.DEFAULT).start()) {
@@ -107,7 +116,7 @@ class EveryFileTests {
 	}
 
 	@Test
-	void directoryHasEveryKindOfFile() {
+	void sampleDataDirectoryContainsEveryKindOfFile() {
 		assertThat(files().map(EveryFileTests::kind)).contains("identity", "meta/raft_meta", "log/control", "log/end",
 				"log/log-", "snapshot/snapshot_/state", "snapshot/snapshot_/manifest",
 				"snapshot/snapshot_/__raft_snapshot_meta");
@@ -119,9 +128,10 @@ class EveryFileTests {
 
 	@ParameterizedTest
 	@MethodSource("files")
-	void flippedBitIsRefusedOrHarmless(String file) {
+	void flippedBitEitherFailsStartupOrLeavesTheDataIntact(String file) {
 		byte[] content = present.get(file);
-		// JRaft's description has no checksum of its own, so each of its bits is tried.
+		// JRaft's snapshot metadata file contains no checksum, so we flip each of its
+		// bits.
 		int bits = file.endsWith(Snapshot.JRAFT_SNAPSHOT_META_FILE) ? Byte.SIZE : 1;
 		positions(content, POSITIONS).forEach((at) -> IntStream.range(at, at + bits).forEach((bit) -> {
 			byte[] damaged = content.clone();
@@ -133,14 +143,17 @@ class EveryFileTests {
 
 	@ParameterizedTest
 	@MethodSource("files")
-	void cutFileIsRefusedOrHarmless(String file) {
+	void truncatedFileEitherFailsStartupOrLeavesTheDataIntact(String file) {
 		byte[] content = present.get(file);
 		IntStream.concat(IntStream.of(0), positions(content, POSITIONS / 8))
 			.forEach((length) -> assertRefusedOrWhole(file, "cut at " + length,
 					(files) -> files.put(file, Arrays.copyOf(content, length))));
 	}
 
-	/** Log files end in zeros, of which only the first are of interest. */
+	/**
+	 * Returns the byte positions to corrupt. Log files are padded with zeros, and only
+	 * the first block of that padding is of interest.
+	 */
 	private static IntStream positions(byte[] content, int count) {
 		int used = content.length;
 		while (used > 0 && content[used - 1] == 0) {
@@ -152,13 +165,13 @@ class EveryFileTests {
 
 	@ParameterizedTest
 	@MethodSource("files")
-	void missingFileIsRefusedOrHarmless(String file) {
+	void missingFileEitherFailsStartupOrLeavesTheDataIntact(String file) {
 		assertRefusedOrWhole(file, "deleted", (files) -> files.remove(file));
 	}
 
 	@ParameterizedTest
 	@MethodSource("files")
-	void olderOrForeignFileIsRefusedOrHarmless(String file) {
+	void fileFromAnEarlierRunOrAnotherClusterEitherFailsStartupOrLeavesTheDataIntact(String file) {
 		Stream.concat(older.stream(), Stream.of(foreign))
 			.flatMap((directory) -> directory.entrySet().stream())
 			.filter((other) -> kind(other.getKey()).equals(kind(file)))
@@ -168,38 +181,38 @@ class EveryFileTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "meta", "log", "snapshot" })
-	void missingOrForeignFolderIsRefused(String folder) {
+	void startupFailsIfASubdirectoryIsMissingOrComesFromAnotherCluster(String folder) {
 		assertRefused(folder, (files) -> replace(files, folder, Map.of()));
 		assertRefused(folder, (files) -> replace(files, folder, foreign));
 	}
 
 	@Test
-	void snapshotThatTheLogDoesNotContinueIsRefused() {
+	void startupFailsIfThereIsAGapBetweenTheSnapshotAndTheLog() {
 		assertRefused("snapshot", (files) -> replace(files, "snapshot", older.get(0)));
 	}
 
 	@Test
-	void snapshotInAFolderOfAnotherIndexIsRefused() {
+	void startupFailsIfASnapshotDirectoryIsNamedAfterTheWrongLogIndex() {
 		assertRefused("snapshot/snapshot_1000", (files) -> present
 			.forEach((file, content) -> files.put(file.replaceFirst("snapshot_\\d+", "snapshot_1000"), content)));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "meta", "log", "snapshot" })
-	void folderThatIsLeftAloneIsNotTakenForAnEmptyDirectory(String folder) {
+	void dataDirectoryWithOnlyOneSubdirectoryLeftIsRejectedInsteadOfTreatedAsEmpty(String folder) {
 		assertRefused(folder, (files) -> files.keySet().removeIf((file) -> !file.startsWith(folder + "/")));
 		assertThat(this.copy.resolve("identity")).doesNotExist();
 	}
 
 	@Test
-	void identityFromBeforeTheServerJoinedIsRefused() {
+	void startupFailsWithAnIdentityFileFromBeforeTheServerJoined() {
 		Map<String, String> identity = CheckedProperties.decode(this.copy, present.get("identity"));
 		identity.putAll(Map.of("data-set", "0", "voters", ""));
 		assertRefused("identity", (files) -> files.put("identity", CheckedProperties.encode(identity)));
 	}
 
 	@Test
-	void firstStartThatWasInterruptedBeforeItsIdentityIsRepeated() throws IOException {
+	void serverGetsANewIdIfItsFirstStartupCrashedBeforeWritingTheIdentityFile() throws IOException {
 		IdentityFile first = open().identity();
 		Files.delete(this.copy.resolve("identity"));
 		IdentityFile second = open().identity();
@@ -208,7 +221,7 @@ class EveryFileTests {
 	}
 
 	@Test
-	void serverThatForgetsItsClusterStartsUnderANewId() throws IOException {
+	void serverThatDiscardsItsDataSetRestartsWithANewIdAndNoArchive() throws IOException {
 		IdentityFile first = open().identity();
 		try (DataDirectory directory = DataDirectory.open(this.copy, 0)) {
 			directory.switchDataSet(0, false);
@@ -262,7 +275,10 @@ class EveryFileTests {
 		}
 	}
 
-	/** Checks the directory as a start does, and reads what JRaft would read then. */
+	/**
+	 * Runs the startup checks on the directory, and reads what JRaft would read at
+	 * startup.
+	 */
 	private Content open() throws IOException {
 		try (DataDirectory directory = DataDirectory.open(this.copy, 0)) {
 			SnapshotFiles snapshots = new SnapshotFiles(TestCluster.NAME);

@@ -34,7 +34,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What JRaft expects of any storage of its log. */
+/** Tests the contract that JRaft expects every log storage to fulfill. */
 @ExtendWith(OutputCaptureExtension.class)
 class JRaftLogStorageTests {
 
@@ -71,7 +71,7 @@ class JRaftLogStorageTests {
 
 	@Test
 	@SuppressWarnings("deprecation")
-	void entriesAreAppendedAloneOrTogetherAndEachAppendIsMeasured() {
+	void singleAndBatchAppendsAreStoredAndTimed() {
 		assertThat(this.log.appendEntry(LogModel.entry(1, 1))).isTrue();
 		append(2, 10, 3);
 		assertRange(1, 10);
@@ -83,7 +83,7 @@ class JRaftLogStorageTests {
 	}
 
 	@Test
-	void logIsCutAtBothEnds() throws IOException {
+	void prefixAndSuffixTruncationSurviveARestart() throws IOException {
 		append(1, 10, 1);
 		assertThat(this.log.truncatePrefix(4)).isTrue();
 		assertThat(this.log.truncateSuffix(7)).isTrue();
@@ -97,7 +97,7 @@ class JRaftLogStorageTests {
 	}
 
 	@Test
-	void emptyLogKnowsWhereItBeginsAfterARestart() throws IOException {
+	void emptyLogKeepsItsFirstIndexAfterARestart() throws IOException {
 		append(1, 10, 1);
 		assertThat(this.log.truncatePrefix(100)).isTrue();
 		restart();
@@ -112,7 +112,7 @@ class JRaftLogStorageTests {
 	}
 
 	@Test
-	void startHandsOverTheConfigurationsThatCount() throws IOException {
+	void restartLoadsOnlyTheConfigurationEntriesThatWereNotTruncated() throws IOException {
 		List<PeerId> peers = List.of(PeerIds.of(ServerAddress.parse("[::1]:6060"), 5), new PeerId("b", 2, 7));
 		List<PeerId> old = List.of(new PeerId("c", 3));
 		List<PeerId> learners = List.of(new PeerId("d", 4));
@@ -137,7 +137,10 @@ class JRaftLogStorageTests {
 		assertThat(last.getOldConf()).isEqualTo(new Configuration(old, oldLearners));
 	}
 
-	/** Through JRaft's own log manager, which decides how a snapshot cuts the log. */
+	/**
+	 * The test uses JRaft's log manager, because that class decides how the log is
+	 * truncated after a snapshot.
+	 */
 	@ParameterizedTest(name = "snapshot up to {0} of term {1}")
 	@CsvSource({ "5, 1", "5, 2", "10, 1", "10, 2", "50, 2" })
 	void logContinuesAfterASnapshotAndARestart(long index, long term) throws Exception {
@@ -185,7 +188,7 @@ class JRaftLogStorageTests {
 	}
 
 	@Test
-	void entryThatWouldLeaveAGapIsRefused(CapturedOutput output) throws IOException {
+	void logEntryThatWouldLeaveAGapIsRejected(CapturedOutput output) throws IOException {
 		append(1, 2, 1);
 		assertThat(this.log.appendEntry(LogModel.entry(4, 1))).isFalse();
 		assertThat(output).contains("log entry 4 cannot be appended after log entry 2");
@@ -205,7 +208,7 @@ class JRaftLogStorageTests {
 	}
 
 	@Test
-	void failedReadIsLoggedWithItsPlace(CapturedOutput output) {
+	void failedReadIsLoggedWithTheFileAndOffset(CapturedOutput output) {
 		append(1, 10, 1);
 		this.folder.decayed = true;
 		assertThat(this.log.getEntry(1)).isNull();

@@ -15,7 +15,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a Raft log contains. */
+/** An in-memory model of the contents of a Raft log. */
 record LogModel(long first, List<LogEntry> entries) {
 
 	static final int SERVER_ID = 7;
@@ -31,7 +31,10 @@ record LogModel(long first, List<LogEntry> entries) {
 		return new LogModel(log.firstIndex(), entries);
 	}
 
-	/** The content of a log that was just opened, whose configurations must match it. */
+	/**
+	 * Reads a log that was just opened, and asserts that the configurations it reports
+	 * match its log entries.
+	 */
 	static LogModel ofOpened(RaftLog log) throws IOException {
 		LogModel model = of(log);
 		assertThat(log.configurations())
@@ -39,7 +42,10 @@ record LogModel(long first, List<LogEntry> entries) {
 		return model;
 	}
 
-	/** Index and term determine an entry, as in Raft. Some entries are only zeros. */
+	/**
+	 * Creates a log entry whose content is determined by its index and term, as in Raft.
+	 * Some log entries contain only zeros.
+	 */
 	static LogEntry entry(long index, long term) {
 		Random random = new Random(index * 1_000_003 + term);
 		int kind = random.nextInt(10);

@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /**
- * Before each write, fsync, rename and delete, the power is lost on copies of the disk:
- * one for each subset of the changes that were not fsynced. Each copy must open, with the
- * log from before or after the change in progress.
+ * Simulates a power loss before each write, fsync, rename and delete. We make one copy of
+ * the disk for each subset of the changes that were not fsynced. Each copy must open and
+ * contain the log from either before or after the operation in progress.
  */
 class RaftLogCrashTests {
 
@@ -43,7 +43,7 @@ class RaftLogCrashTests {
 
 	private LogModel model = LogModel.EMPTY;
 
-	/** What a restart may find now. */
+	/** The log contents that would be valid after a restart at this point. */
 	private Set<LogModel> allowed = new HashSet<>(Set.of(LogModel.EMPTY));
 
 	private long term = 1;
@@ -59,7 +59,7 @@ class RaftLogCrashTests {
 
 	@ParameterizedTest(name = "files of at most {0} bytes")
 	@ValueSource(longs = { 16_000, Long.MAX_VALUE })
-	void nothingConfirmedIsLostAndNothingReplacedReturns(long maxLength) throws IOException {
+	void randomCrashesNeitherLoseAcknowledgedEntriesNorBringBackOverwrittenOnes(long maxLength) throws IOException {
 		System.out.println("-Dlog.seed=" + this.seed);
 		// With the lower limit, there is no room for preallocation.
 		this.folder.maxLength = maxLength;
@@ -91,7 +91,10 @@ class RaftLogCrashTests {
 		}
 	}
 
-	/** The process is killed, or a call fails, or the power is lost. Also in a start. */
+	/**
+	 * Injects a process crash, an I/O error or a power loss while the log is being
+	 * changed or opened.
+	 */
 	private void crashDuringAChange() throws IOException {
 		int kind = this.random.nextInt(3);
 		AtomicInteger steps = new AtomicInteger(this.random.nextInt(this.random.nextBoolean() ? 3 : 12));
@@ -120,7 +123,7 @@ class RaftLogCrashTests {
 
 	@ParameterizedTest(name = "fsync fails: {0}")
 	@ValueSource(booleans = { false, true })
-	void entriesThatAStartFindsSurviveALossOfPower(boolean fsyncFails) throws IOException {
+	void unsyncedEntriesFoundAtStartupSurviveALaterPowerLoss(boolean fsyncFails) throws IOException {
 		open();
 		append(2);
 		this.fault = (step) -> {
@@ -146,8 +149,8 @@ class RaftLogCrashTests {
 	}
 
 	/**
-	 * Sixteen frames end beyond the preallocated space. The next one preallocates behind
-	 * them.
+	 * Sixteen frames extend beyond the preallocated space. The next append preallocates
+	 * new space after them.
 	 */
 	@Test
 	void smallFramesAfterALargeOneSurviveALossOfPower() throws IOException {
@@ -163,7 +166,7 @@ class RaftLogCrashTests {
 	}
 
 	@Test
-	void entriesThatWereReplacedInADeletedFileLeaveNoGap() throws IOException {
+	void logReopensWithoutAGapAfterAFileWithOverwrittenEntriesIsDeleted() throws IOException {
 		open();
 		while (this.folder.names().size() < 4) {
 			append(1);
@@ -179,7 +182,7 @@ class RaftLogCrashTests {
 	@ParameterizedTest(name = "{0} number {1} fails")
 	@CsvSource({ "write, 1", "write, 2", "fsync, 1", "fsync, 2", "fsync, 3", "fsync, 4", "create, 1", "create, 2",
 			"fsync folder, 1", "fsync folder, 2", "rename, 1", "delete, 1" })
-	void noFileIsTouchedAfterAFailureAtTheBeginOfANewFile(String failing, int number) throws IOException {
+	void logRejectsAllChangesAfterAnIoErrorWhileRollingToANewFile(String failing, int number) throws IOException {
 		open();
 		append(40);
 		AtomicInteger left = new AtomicInteger(number);
@@ -205,7 +208,7 @@ class RaftLogCrashTests {
 	}
 
 	@Test
-	void fileThatCannotBeDeletedStopsNothingAndGoesAtTheNextStart() throws IOException {
+	void failedFileDeletionDoesNotBlockAppendsAndIsRetriedAtTheNextStartup() throws IOException {
 		open();
 		append(1);
 		removeBefore(2);
@@ -225,7 +228,7 @@ class RaftLogCrashTests {
 	}
 
 	@Test
-	void fullDiskTakesEveryFrameThatFitsAndLosesNone() throws IOException {
+	void appendsSucceedUntilTheDiskIsCompletelyFullAndNoneIsLost() throws IOException {
 		for (int room = 200; room < 1_300; room += 37) {
 			this.folder = new SimulatedFolder();
 			this.folder.maxLength = room;
@@ -250,7 +253,8 @@ class RaftLogCrashTests {
 
 	private void open() throws IOException {
 		this.folder.before = (step) -> {
-			// To write more zeros changes nothing that matters.
+			// Skip consecutive writes of zeros, because they produce no new crash states
+			// of interest.
 			if (!(step.equals("write zeros") && step.equals(this.lastStep))) {
 				losePower();
 			}
@@ -261,7 +265,8 @@ class RaftLogCrashTests {
 		this.created = true;
 		LogModel found = LogModel.ofOpened(this.log);
 		assertThat(found).as("-Dlog.seed=%s", this.seed).isIn(this.allowed);
-		// JRaft confirms all that it finds.
+		// JRaft acknowledges all log entries that it finds at startup, so they must be
+		// durable from now on.
 		changed(found, Set.of(found));
 	}
 
@@ -329,7 +334,10 @@ class RaftLogCrashTests {
 		}
 	}
 
-	/** No code of the log catches it. */
+	/**
+	 * Simulates a process crash. This class is an Error so that the log does not catch
+	 * it.
+	 */
 	private static final class Killed extends Error {
 
 	}

@@ -15,7 +15,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-/** A damaged log is read as it was written, or refused with the name of the file. */
+/**
+ * Tests that a corrupt log is either read exactly as it was written, or rejected with a
+ * message that names the file.
+ */
 class RaftLogDamageTests {
 
 	private static final List<String> FILES = List.of("control", "log-1", "log-2");
@@ -26,7 +29,7 @@ class RaftLogDamageTests {
 
 	private LogModel written;
 
-	/** Where the last frame of the last file begins. */
+	/** The offset of the last frame in the last file. */
 	private int lastFrame;
 
 	@BeforeEach
@@ -47,7 +50,7 @@ class RaftLogDamageTests {
 
 	@ParameterizedTest(name = "stopped in order: {0}")
 	@ValueSource(booleans = { false, true })
-	void flippedBitIsNamedOrHarmless(boolean closed) throws IOException {
+	void flippedBitIsReportedWithTheFileNameUnlessItIsInUnusedSpace(boolean closed) throws IOException {
 		if (closed) {
 			this.log.close();
 		}
@@ -64,7 +67,7 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void anyDamageOfAClosedLogIsNamedOrHarmless() throws IOException {
+	void randomCorruptionOfAClosedLogIsReportedOrLeavesAllEntriesIntact() throws IOException {
 		this.log.close();
 		for (String name : FILES) {
 			Fuzz.run(List.of(this.folder.content(name)), (input) -> isRefusedOrComplete(name, input));
@@ -72,7 +75,7 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void damagedNoteOfTheEndIsHarmless() throws IOException {
+	void logOpensWithAllEntriesIfItsEndMarkerFileIsCorrupt() throws IOException {
 		this.log.tidy();
 		Fuzz.run(List.of(this.folder.content("end")),
 				(input) -> assertThat(isRefusedOrComplete("end", input)).isFalse());
@@ -80,7 +83,7 @@ class RaftLogDamageTests {
 
 	@ParameterizedTest(name = "stopped in order: {0}")
 	@ValueSource(booleans = { false, true })
-	void logThatHasLostItsEndIsRefused(boolean closed) throws IOException {
+	void fileWithATruncatedOrZeroedTailIsRejected(boolean closed) throws IOException {
 		if (closed) {
 			this.log.close();
 		}
@@ -98,7 +101,7 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void zerosBeforeTheLastFrameAreNoTornEnd() throws IOException {
+	void zeroedBlockBeforeTheLastAppendIsRejectedInsteadOfTreatedAsATornWrite() throws IOException {
 		for (int block = 0; block < this.lastFrame; block += LogFormat.BLOCK) {
 			byte[] damaged = this.folder.content("log-2");
 			Arrays.fill(damaged, block, block + LogFormat.BLOCK, (byte) 0);
@@ -107,12 +110,12 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void fileInThePlaceOfAnotherIsRefused() throws IOException {
+	void logFileOverwrittenWithAnotherLogFileIsRejected() throws IOException {
 		assertThat(isRefusedOrComplete("log-2", this.folder.content("log-1"))).isTrue();
 	}
 
 	@Test
-	void missingFileIsNamedAlsoWhereALogMayBeCreated() throws IOException {
+	void missingFileIsReportedEvenIfCreatingANewLogIsAllowed() throws IOException {
 		for (String name : FILES) {
 			SimulatedFolder damaged = this.folder.copy();
 			damaged.delete(name);
@@ -123,7 +126,7 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void entriesThatNoListedFileHasAreNamed() throws IOException {
+	void missingLogEntriesAreReportedWithTheirIndexes() throws IOException {
 		this.log.reset(20);
 		this.log.append(LogModel.entries(20, 20, 3));
 		Map.of("1:0,3:0", "starts at log entry 20 instead of log entry 2", "1:32,3:0",
@@ -137,7 +140,7 @@ class RaftLogDamageTests {
 	}
 
 	@Test
-	void entryThatIsDamagedWhileTheLogIsOpenIsNotReturnedAndEndsAllWrites() {
+	void corruptEntryInAnOpenLogFailsTheReadAndLaterAppends() {
 		this.folder.decayed = true;
 		assertThatIOException().isThrownBy(() -> this.log.get(2)).withMessageContaining("log-1 is corrupt at offset");
 		assertThatIOException().isThrownBy(() -> this.log.append(LogModel.entries(13, 13, 2)));

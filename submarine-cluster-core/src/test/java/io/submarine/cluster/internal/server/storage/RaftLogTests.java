@@ -66,7 +66,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void behavesLikeAListWhileOtherThreadsRead() throws Exception {
+	void logMatchesAnInMemoryModelUnderRandomChangesAndConcurrentReads() throws Exception {
 		long seed = Long.getLong("log.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
 		System.out.println("-Dlog.seed=" + seed);
 		Random random = new Random(seed);
@@ -184,7 +184,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void readerWhoseFileIsDeletedMeanwhileDoesNotStopTheLog() throws IOException {
+	void readFromAConcurrentlyDeletedFileReturnsNullAndTheLogStaysWritable() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
 		RaftLog overtaking = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		overtaking.append(LogModel.entries(1, 20, 1));
@@ -201,7 +201,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void lastEntriesComeFromMemory() throws IOException {
+	void mostRecentEntriesAreReadFromMemory() throws IOException {
 		List<LogEntry> entries = LogModel.entries(1, 10, 1);
 		this.log.append(entries);
 		assertThat(this.log.get(2)).isEqualTo(entries.get(1)).isNotSameAs(entries.get(1));
@@ -209,7 +209,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void removedEntriesStayReadableUntilTheNextRoll() throws IOException {
+	void compactedEntriesStayReadableUntilTheLogNextRollsToANewFile() throws IOException {
 		this.log.append(LogModel.entries(1, 10, 1));
 		this.log.removeBefore(11);
 		assertThat(this.log.get(1)).isEqualTo(LogModel.entry(1, 1));
@@ -221,7 +221,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void removedEntriesFreeTheirSpaceAlsoIfNothingIsWritten() throws IOException {
+	void fileWithCompactedEntriesIsDeletedEvenWithoutFurtherAppends() throws IOException {
 		this.log.append(LogModel.entries(1, 10, 1));
 		this.log.removeBefore(11);
 		this.log.tidy();
@@ -232,7 +232,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void removalOfNothingChangesNoFile() throws IOException {
+	void removingAnAlreadyRemovedPrefixChangesNoFiles() throws IOException {
 		this.log.append(LogModel.entries(1, 10, 1));
 		this.log.removeBefore(5);
 		List<String> before = files();
@@ -243,7 +243,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void shortRunsAddNoFilesAndTakeLittleSpace() throws IOException {
+	void frequentRestartsWithFewWritesLeaveOneSmallLogFile() throws IOException {
 		for (int index = 1; index <= 10; index++) {
 			restart();
 			this.log.append(List.of(LogModel.data(index, 50)));
@@ -254,7 +254,7 @@ class RaftLogTests {
 
 	@Test
 	@EnabledOnOs(OS.LINUX)
-	void noFileStaysOpenAfterItsDeletionOrTheEnd() throws IOException {
+	void fileHandlesAreReleasedWhenAFileIsDeletedOrTheLogIsClosed() throws IOException {
 		for (int index = 1; index <= 10; index++) {
 			this.log.append(LogModel.entries(index, index, 1));
 			this.log.removeBefore(index + 1);
@@ -272,7 +272,7 @@ class RaftLogTests {
 				open.add(Files.readSymbolicLink(file));
 			}
 			catch (NoSuchFileException ex) {
-				// Closed since it was listed.
+				// The file was closed after it was listed.
 			}
 		}
 		Path real = this.folder.toRealPath();
@@ -280,7 +280,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void smallAndLargeEntriesFollowEachOther() throws IOException {
+	void mixOfSmallAndLargeEntriesSurvivesARestart() throws IOException {
 		this.log.close();
 		this.log = RaftLog.open(new DiskLogDirectory(this.folder), LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
 		LogModel model = LogModel.EMPTY;
@@ -295,7 +295,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void spaceIsPreallocatedOnlyWhileAllEntriesAreSmall() throws IOException {
+	void spaceIsPreallocatedOnlyWhileAllRecentEntriesAreSmall() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
 		List<String> steps = new ArrayList<>();
 		RaftLog mixed = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
@@ -321,7 +321,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void interruptedThreadOpensReadsAndCloses() throws IOException {
+	void interruptedThreadCanOpenReadAndCloseALog() throws IOException {
 		this.log.append(LogModel.entries(1, 10, 1));
 		RaftLog killed = this.log;
 		Thread.currentThread().interrupt();
@@ -340,12 +340,15 @@ class RaftLogTests {
 	}
 
 	@Test
-	void closedLogIsNotChanged() throws IOException {
+	void closedLogRejectsChanges() throws IOException {
 		this.log.close();
 		assertThatIOException().isThrownBy(() -> this.log.reset(7)).withMessage("the Raft log is closed");
 	}
 
-	/** These files are never written again: they are what servers of 0.1 have on disk. */
+	/**
+	 * Never regenerate these files. They represent what servers of release 0.1 have on
+	 * disk.
+	 */
 	@Test
 	void logOfTheFirstReleaseIsRead() throws IOException {
 		SimulatedFolder released = new SimulatedFolder();

@@ -33,18 +33,18 @@ final class SimulatedFolder implements LogDirectory {
 
 	private final List<Consumer<Map<String, File>>> unsyncedNames = new ArrayList<>();
 
-	/** Called before each change, which fails if this does. */
+	/** Called before each change. If this hook throws, the change fails. */
 	Step before = (step) -> {
 	};
 
-	/** Called before each read, which fails if this does. */
+	/** Called before each read. If this hook throws, the read fails. */
 	Step beforeRead = (step) -> {
 	};
 
 	/** A write beyond this length is written in part, and fails. */
 	long maxLength = Long.MAX_VALUE;
 
-	/** Whether each read has a wrong bit. */
+	/** Whether each read returns data with a flipped bit. */
 	boolean decayed;
 
 	/**

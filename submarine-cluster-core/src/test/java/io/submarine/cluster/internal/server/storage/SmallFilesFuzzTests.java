@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Damaged files with identity, term and vote are read as written, or rejected. */
+/**
+ * Tests that corrupt identity and Raft metadata files are either read exactly as they
+ * were written, or rejected.
+ */
 class SmallFilesFuzzTests {
 
 	private static final IdentityFile IDENTITY = new IdentityFile("test", new ServerAddress("127.0.0.1", 1), false, 5,
@@ -29,7 +32,7 @@ class SmallFilesFuzzTests {
 	private Path folder;
 
 	@Test
-	void damageIsDetected() throws IOException {
+	void corruptIdentityOrVoteFileIsEitherRejectedOrReadAsWritten() throws IOException {
 		IDENTITY.write(this.folder);
 		damaged(IdentityFile.NAME, IdentityFile::read, IDENTITY);
 		VOTE.write(this.folder);
@@ -49,9 +52,9 @@ class SmallFilesFuzzTests {
 		});
 	}
 
-	/** The checksum is right here, but a value is wrong. */
+	/** In this test, the checksum is valid but one property has a random value. */
 	@Test
-	void wrongValuesAreRejectedWithTheNameOfTheFile() throws IOException {
+	void randomPropertyValueIsEitherParsedOrRejectedWithTheFileName() throws IOException {
 		IDENTITY.write(this.folder);
 		wrong(IdentityFile.NAME, IdentityFile::read);
 		VOTE.write(this.folder);

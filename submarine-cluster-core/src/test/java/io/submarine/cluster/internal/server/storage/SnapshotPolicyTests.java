@@ -34,7 +34,7 @@ class SnapshotPolicyTests {
 			() -> this.lastBytes, () -> this.logBytes, this::take, Runnable::run, this.clock);
 
 	@Test
-	void smallStateIsWrittenAfterTheConfiguredLogSize() {
+	void snapshotOfASmallStateIsTakenWhenTheLogGrowsByTheConfiguredSize() {
 		this.lastBytes = 250;
 		this.policy.applied(0, 1, 999);
 		assertThat(this.taken).hasValue(0);
@@ -44,7 +44,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void largeStateIsWrittenAfterFourTimesItsSize() {
+	void snapshotOfALargeStateIsTakenWhenTheLogGrowsByFourTimesTheStateSize() {
 		this.lastBytes = 1000;
 		this.policy.applied(0, 1, 3999);
 		assertThat(this.taken).hasValue(0);
@@ -61,7 +61,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void largeStateIsWrittenOnlyWhenReplayingCostsAsMuchAsLoadingIt() {
+	void snapshotOfALargeStateWaitsUntilLogReplayCostsAsMuchAsLoadingTheSnapshot() {
 		this.lastBytes = 512_000_000;
 		this.policy.applied(1, 999_998, 1);
 		assertThat(this.taken).hasValue(0);
@@ -107,7 +107,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void whatIsAppliedDuringASnapshotCountsTowardsTheNext() {
+	void bytesAppliedDuringASnapshotCountTowardTheNextSnapshot() {
 		this.appliedDuringSnapshot = 999;
 		this.policy.applied(0, 1, 1000);
 		assertThat(this.taken).hasValue(1);
@@ -116,7 +116,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void fullLogGetsSnapshotsAlthoughNothingIsApplied() {
+	void fullLogTriggersSnapshotsEvenIfNothingIsApplied() {
 		this.logBytes = 2 * RaftLog.FILE_BYTES + 3999;
 		this.policy.tick();
 		assertThat(this.policy.isLogFull()).isFalse();
@@ -129,7 +129,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void limitOfTheLogGrowsWithTheStateAndDoesNotFallWithIt() {
+	void logSizeLimitGrowsWithTheStateButDoesNotDropWhenTheStateShrinks() {
 		this.lastBytes = 1000;
 		this.logBytes = 2 * RaftLog.FILE_BYTES + 15_999;
 		assertThat(this.policy.isLogFull()).isFalse();

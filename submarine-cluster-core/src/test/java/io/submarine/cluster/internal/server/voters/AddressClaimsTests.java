@@ -14,7 +14,7 @@ class AddressClaimsTests {
 	private final ServerListCluster cluster = new ServerListCluster(0);
 
 	@Test
-	void serverNamesTwoRunningServersThatClaimOneAddress() {
+	void conflictIsReportedWhileTwoRunningServersClaimTheSameAddress() {
 		addresses("ac").forEach((server) -> this.cluster.start(server, addresses("abc")));
 		ServerListNode third = this.cluster.servers.get(address('c'));
 		ServerReport copy = this.cluster.servers.get(address('a')).reports.own().toBuilder().setId(99).build();
@@ -28,7 +28,7 @@ class AddressClaimsTests {
 	}
 
 	@Test
-	void serverThatRestartsWithAnEmptyDiskIsNotASecondServer() {
+	void restartWithAnEmptyDiskIsNotReportedAsAnAddressConflict() {
 		addresses("ac").forEach((server) -> this.cluster.start(server, addresses("abc")));
 		run(5, () -> {
 		});

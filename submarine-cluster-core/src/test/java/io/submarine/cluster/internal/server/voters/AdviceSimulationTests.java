@@ -26,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(LogOnlyInReplay.class)
 class AdviceSimulationTests {
 
-	private static final Runnable KEEP_WAITING = () -> {
-	};
+	private static void keepWaiting() {
+	}
 
 	static Set<Reason> reasons() {
 		Set<Reason> reasons = EnumSet.range(Reason.CHECKING_OTHER_INSTANCES, Reason.HEAP_TOO_SMALL);
@@ -58,11 +58,11 @@ class AdviceSimulationTests {
 			case CHECKING_OTHER_INSTANCES -> {
 				follower.crash();
 				cluster.add(follower.disk);
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case JOINING_CLUSTER, READING_DATABASE -> {
 				cluster.add();
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case SHUTTING_DOWN -> {
 				DatabaseProcess added = cluster.add();
@@ -79,7 +79,7 @@ class AdviceSimulationTests {
 				cluster.add();
 				cluster.awaitCopy();
 				cluster.add();
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case NOT_REACHED_BY_LEADER, INSTANCES_UNREACHABLE -> {
 				DatabaseProcess added = cluster.add();
@@ -105,18 +105,18 @@ class AdviceSimulationTests {
 			case ADDRESS_REGISTERED_TWICE -> {
 				cluster.faults = () -> cluster.tables.writeInstance(new InstanceRow(1, leader.address, "other",
 						cluster.wallMillis(), LogPosition.NONE, ExpiryReport.NONE, null));
-				yield () -> cluster.faults = KEEP_WAITING;
+				yield () -> cluster.faults = AdviceSimulationTests::keepWaiting;
 			}
 			case AWAITING_LEASE, CREATING_DATA_SET -> {
 				leader.crash();
 				cluster.add();
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case AWAITING_LOCKS -> {
 				cluster.processes.forEach(DatabaseProcess::stop);
 				cluster.await(cluster.processes::isEmpty);
 				cluster.add();
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case AWAITING_FIRST_BACKUP, BACKUP_FAILED -> {
 				cluster.processes.forEach(DatabaseSimulationTests::failBackups);
@@ -131,7 +131,7 @@ class AdviceSimulationTests {
 				cluster.followers().forEach(DatabaseProcess::crash);
 				leader.beforeNodeStop = () -> leader.block(Duration.ofSeconds(10));
 				cluster.add();
-				yield KEEP_WAITING;
+				yield AdviceSimulationTests::keepWaiting;
 			}
 			case TAKEOVER_FAILED -> {
 				Runnable healthy = follower.beforeInstall;

@@ -17,7 +17,10 @@ import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the server of a {@link DatabaseProcess}. */
+/**
+ * The server of a {@link DatabaseProcess}. The process creates a new node each time it
+ * restarts its server.
+ */
 final class DatabaseNode extends VoterNode implements ManagedRuntime {
 
 	/** How long the transport rejects a new voter after its copy was canceled. */

@@ -113,7 +113,10 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 		super(seed);
 	}
 
-	/** Runs a scenario with several seeds, and adds the events to a failure. */
+	/**
+	 * Runs a scenario with several seeds. If the scenario fails, the failure message
+	 * includes the recorded events.
+	 */
 	static void simulate(long seeds, Consumer<DatabaseSimulation> scenario) {
 		Seeds.forEach(seeds, (seed) -> {
 			DatabaseSimulation simulation = new DatabaseSimulation(seed);

@@ -32,12 +32,12 @@ class DatabaseSimulationTests {
 	private static final long SEEDS = Seeds.count(40);
 
 	@Test
-	void clusterIsSafeUnderRandomFaultsAndServesAfterThem() {
+	void safetyInvariantsHoldUnderRandomFaultsAndServiceResumesAfterwards() {
 		DatabaseSimulation.simulate(SEEDS, DatabaseFaults::run);
 	}
 
 	@Test
-	void seedReplaysItsRun() {
+	void sameSeedProducesTheSameEvents() {
 		DatabaseSimulation first = new DatabaseSimulation(1);
 		DatabaseSimulation second = new DatabaseSimulation(1);
 		DatabaseFaults.run(first);
@@ -66,7 +66,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void rollingUpdateKeepsTheDataSet() {
+	void rollingUpdateLosesNoDataAndNeedsNoTakeover() {
 		scenario((cluster) -> {
 			for (DatabaseProcess old : cluster.start(1 + cluster.random.nextInt(3))) {
 				cluster.start(1);
@@ -80,7 +80,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void recreateLosesNothingAndWaitsOnlyForLocks() {
+	void recreatingAllInstancesLosesNoDataAndWaitsOnlyForLocksToExpire() {
 		scenario((cluster) -> {
 			cluster.usesLocks = cluster.random.nextBoolean();
 			cluster.start(1 + cluster.random.nextInt(4));
@@ -93,7 +93,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void rolloutWithoutProbesLosesNothing() {
+	void rollingUpdateWithoutReadinessProbesLosesNoData() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			for (int rollout = 0; rollout < 5; rollout++) {
@@ -138,7 +138,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void oneOfTwoPartitionedVotersServesAndTheOtherNamesIt() {
+	void oneOfTwoPartitionedVotersTakesOverAndTheOtherReportsItAsUnreachable() {
 		scenario((cluster) -> {
 			cluster.cutOff(List.of(cluster.start(2).get(0).address));
 			cluster.runSeconds(120);
@@ -151,7 +151,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void survivorOfTwoWaitsForLocksThatWereRenewedWithoutTheDatabase() {
+	void takeoverByOneOfTwoVotersWaitsForLocksRenewedWhileTheDatabaseWasUnreachable() {
 		scenario((cluster) -> {
 			cluster.start(2);
 			DatabaseProcess leader = cluster.leader();
@@ -171,7 +171,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void takeoverAfterACrashedSurvivorWaitsForTheLeaseOfTheOtherVoter() {
+	void newInstanceWaitsForThePartitionedVotersLeaseIfTheOtherVoterCrashesMidTakeover() {
 		scenario((cluster) -> {
 			DatabaseProcess patient = cluster.add();
 			patient.lease = Duration.ofSeconds(150);
@@ -205,7 +205,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void isolatedVoterOfThreeDoesNotReplaceAMajorityThatHasItsLease() {
+	void isolatedVoterTakesOverAndReportsPossibleLossAfterTheMajorityLosesItsDatabaseLease() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			DatabaseProcess isolated = cluster.followers().get(0);
@@ -218,7 +218,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void backupIsPreferredToAnOlderLog() {
+	void takeoverUsesTheBackupIfTheSurvivorsLogIsOlder() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			DatabaseProcess lagging = cluster.followers().get(0);
@@ -231,7 +231,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void majorityThatReturnsWithItsDisksKeepsTheDataSet() {
+	void crashedMajorityThatRestartsWithItsDisksResumesWithoutATakeover() {
 		scenario((cluster) -> {
 			List<DatabaseProcess> all = cluster.start(3);
 			all.forEach(DatabaseProcess::crash);
@@ -289,7 +289,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void newcomerDoesNotCountALongDatabaseOutage() {
+	void newInstanceDoesNotCountADatabaseOutageTowardTheTakeoverDelay() {
 		scenario((cluster) -> {
 			List<DatabaseProcess> voters = cluster.start(3);
 			voters.forEach((voter) -> voter.reachesDatabase = false);
@@ -307,7 +307,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void leaderThatCannotRenewTransfersLeadership() {
+	void leaderThatCannotRenewTheDatabaseLeaseTransfersLeadership() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			cluster.leader().reachesDatabase = false;
@@ -318,7 +318,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void leaseDoesNotOutlastADelayedResponse() {
+	void delayedRenewalResponseDoesNotExtendTheDatabaseLease() {
 		scenario((cluster) -> {
 			DatabaseProcess old = cluster.start(1).get(0);
 			cluster.cutOff(List.of(old.address));
@@ -349,7 +349,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void takeoverWaitsForTheLongestConfiguredTimes() {
+	void takeoverWaitsForTheLongestLeaseAndLockTimesConfiguredOnAnyVoter() {
 		scenario((cluster) -> {
 			DatabaseProcess patient = cluster.add();
 			patient.lease = Duration.ofSeconds(60);
@@ -363,7 +363,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void winnerKeepsItsLeaseDuringASlowRecovery() {
+	void instanceKeepsTheDatabaseLeaseDuringASlowTakeover() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			stopAll(cluster);
@@ -378,7 +378,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void winnerRecognizesItsTakeoverAfterALostResponse() {
+	void instanceCompletesItsTakeoverEvenIfTheDatabaseResponseIsLost() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			stopAll(cluster);
@@ -397,7 +397,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void logIsKeptUntilTheWinnerHasStoredABackup() {
+	void replacedVoterKeepsItsLogWhileTheInstanceThatTookOverHasStoredNoBackup() {
 		scenario((cluster) -> {
 			cluster.start(2).forEach(DatabaseSimulationTests::failBackups);
 			cluster.cutOff(List.of(cluster.leader().address));
@@ -415,7 +415,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void instanceThatCannotInstallItsLogDoesNotBlockTheOthers() {
+	void anotherInstanceTakesOverWithoutDataLossIfATakeoverFailsOnAFullDisk() {
 		scenario((cluster) -> {
 			cluster.start(2);
 			DatabaseProcess failing = cluster.followers().get(0);
@@ -452,7 +452,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void lastSurvivorSavesItsLogWhenItIsStoppedWithoutAQuorum() {
+	void lastSurvivorBacksUpItsDataWhenItShutsDownWithoutAQuorum() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			DatabaseProcess last = cluster.followers().get(0);
@@ -467,7 +467,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void shutdownWithoutTheDatabaseIsReported() {
+	void failedFinalBackupIsReportedIfTheDatabaseIsDownAtShutdown() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			cluster.databaseIsDown = true;
@@ -477,7 +477,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void candidateThatDoesNotSeeTheFinalBackupIgnoresTheRelease() {
+	void newInstanceDoesNotTakeOverAReleasedLeaseWhileStaleReadsHideTheFinalBackup() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			InMemoryRegistry stale = cluster.tables.dump();
@@ -493,7 +493,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void releaseThatNeverBecomesReadyLeavesAReadableBackup() {
+	void newVersionThatNeverBecomesReadyLeavesABackupThatTheOldVersionCanRead() {
 		scenario((cluster) -> {
 			DatabaseProcess old = cluster.start(1).get(0);
 			DatabaseProcess broken = cluster.add();
@@ -510,7 +510,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void unreadableBackupIsNeverReplacedWithOlderData() {
+	void rolledBackVersionWaitsInsteadOfReplacingABackupInANewerFormat() {
 		scenario((cluster) -> {
 			cluster.add().formatLevel = 2;
 			cluster.runSeconds(15);
@@ -542,7 +542,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void restoredDumpNeverContactsTheOriginalCluster() {
+	void instanceThatUsesACopyOfTheDatabaseNeverContactsTheOriginalCluster() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			DatabaseProcess crashed = cluster.followers().get(0);
@@ -608,7 +608,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void winnerWhoseDiskHangsDoesNotBlockTheOthers() {
+	void anotherInstanceTakesOverIfADiskHangsDuringATakeover() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			stopAll(cluster);
@@ -620,7 +620,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void votersThatAllStartWithOldCopiesDoNotReuseFencingTokens() {
+	void votersThatAllStartFromOutdatedDiskCopiesDoNotReuseFencingTokens() {
 		scenario((cluster) -> {
 			List<DatabaseProcess> all = cluster.start(1 + cluster.random.nextInt(3));
 			List<Disk> copies = all.stream().map(DatabaseSimulationTests::copyOfDisk).toList();
@@ -635,7 +635,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void finalBackupIsPreferredToOldCopiesThatHaveElectedALeader() {
+	void finalBackupIsPreferredToOutdatedDiskCopiesWithAHigherTerm() {
 		scenario((cluster) -> {
 			List<Disk> copies = cluster.start(3).stream().map(DatabaseSimulationTests::copyOfDisk).toList();
 			cluster.runSeconds(10);
@@ -670,7 +670,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void renewalJustBeforeTheTakeoverPreventsIt() {
+	void takeoverIsAbortedIfTheDatabaseLeaseIsRenewedAtTheLastMoment() {
 		scenario((cluster) -> {
 			DatabaseProcess old = cluster.start(1).get(0);
 			old.reachesDatabase = false;
@@ -704,7 +704,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void takeoverThatOnlyAFormerPrimaryHasRecordedIsNotCarriedOut() {
+	void takeoverRecordedOnlyOnAFormerDatabasePrimaryIsNotCarriedOut() {
 		scenario((cluster) -> {
 			cluster.start(2);
 			DatabaseProcess candidate = cluster.followers().get(0);
@@ -716,7 +716,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void slowDatabaseDelaysATakeoverOnlyByItsOwnStatements() {
+	void slowDatabaseAddsOnlyItsStatementLatencyToTheTakeoverDelay() {
 		scenario((cluster) -> {
 			cluster.start(1).get(0).crash();
 			DatabaseProcess next = cluster.add();
@@ -733,7 +733,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void readsFromALaggingReplicaDoNotSlowDownTheIdleTime() {
+	void readsFromALaggingDatabaseReplicaDoNotDelayDetectingAnExpiredLease() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			cluster.runSeconds(60);
@@ -762,7 +762,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void voterThatCannotReadItsLogDoesNotRuleOutALoss() {
+	void takeoverReportsPossibleDataLossIfAnotherSurvivingVoterCannotReadItsLog() {
 		scenario((cluster) -> {
 			cluster.start(3);
 			DatabaseProcess lagging = cluster.followers().get(0);

@@ -67,7 +67,8 @@ final class ServerListCluster extends VoterNetwork<ServerListNode> {
 	}
 
 	/**
-	 * Gives a server without data a new id. It keeps what it knows of the data of others.
+	 * Restarts a server, with a new ID if it holds no data. The server still remembers
+	 * whether other servers hold data.
 	 */
 	void restartAsNew(ServerListNode server) {
 		if (server.disk.log.isEmpty()) {
@@ -84,7 +85,10 @@ final class ServerListCluster extends VoterNetwork<ServerListNode> {
 		return parent != null && (parent == ancestor || descendsFrom(parent, ancestor));
 	}
 
-	/** Does what the operator's call does, and returns the refusal. */
+	/**
+	 * Simulates an operator's recovery request. Returns the reason if the request is
+	 * rejected, or null if it succeeds.
+	 */
 	@Nullable String recover(ServerListNode server, List<ServerAddress> lost) {
 		String refusal = recoveryRefusal(server, lost);
 		if (refusal != null) {

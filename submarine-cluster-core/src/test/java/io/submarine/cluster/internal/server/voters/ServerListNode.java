@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
-/** One run of a server with a fixed server list. */
+/** Simulates a server with a fixed server list, from startup to shutdown. */
 final class ServerListNode extends VoterNode {
 
 	final List<ServerAddress> listed;
@@ -24,8 +24,8 @@ final class ServerListNode extends VoterNode {
 	private boolean learnedRemoval;
 
 	/**
-	 * Whether a server with data has reported the same list, or voters of which this one
-	 * lists most.
+	 * Whether a server with data has reported either the same server list, or a set of
+	 * voters of which a majority is on this server's list.
 	 */
 	private boolean sawOwnCluster;
 

@@ -27,7 +27,7 @@ class ServerReportsTests {
 
 	private final long created = System.nanoTime();
 
-	/** What is answered at each address. */
+	/** The report that the server at each address responds with. */
 	private final Map<ServerAddress, ServerReport> answers = new HashMap<>();
 
 	private final ServerReports reports = new ServerReports(SELF,
@@ -52,7 +52,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void onlyTheCurrentLeaderIsTreatedAsCopyingUnlessItIsShuttingDown() {
+	void isCopyingIsTrueOnlyForALeaderThatReportsADataCopyAndIsNotShuttingDown() {
 		ServerReport.Builder leader = report(OTHER, STORE).toBuilder().setOverview(Overview.getDefaultInstance());
 		this.reports.answer(leader.build());
 		assertThat(this.reports.isCopying(OTHER)).isFalse();
@@ -63,9 +63,9 @@ class ServerReportsTests {
 		assertThat(this.reports.isCopying(OTHER)).isFalse();
 	}
 
-	/** A server that does not answer may be one of an older release. */
+	/** A server that does not respond may be running an older release. */
 	@Test
-	void numberRisesOnlyWhenAllServersHaveReported() {
+	void clusterWideMinimumRisesOnlyAfterAllServersHaveReported() {
 		assertThat(minimum(50)).isEqualTo(50);
 		this.answers.put(OTHER, report(OTHER, 70));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
@@ -75,21 +75,21 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void newcomerAtTheAddressOfAVoterLowersNoNumber() {
+	void nonVoterAtAVotersAddressDoesNotLowerTheClusterWideMinimum() {
 		this.answers.put(OTHER, report(OTHER, 1).toBuilder().setHasVote(false).build());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(minimum(50)).isEqualTo(50);
 	}
 
 	@Test
-	void answerOfAnotherServerDoesNotCount() {
+	void reportIsIgnoredIfItsAddressDiffersFromTheQueriedAddress() {
 		this.answers.put(OTHER, report(SELF, 70));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
 	}
 
 	@Test
-	void emptyAnswerOfAServerThatIsStartingCountsAsNone() {
+	void emptyReportFromAStartingServerIsIgnored() {
 		this.answers.put(OTHER, ServerReport.getDefaultInstance());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
@@ -97,7 +97,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void voterThatIsNotListedShowsThatThisOneBelongsToItsCluster() {
+	void callerMissingFromTheServerListIsRecordedOnlyIfItIsAVoter() {
 		this.reports.answer(report(OTHER, 1));
 		this.reports.answer(report(new ServerAddress("removed", 1), 1).toBuilder().setHasVote(false).build());
 		assertThat(this.reports.unlistedCaller()).isNull();
@@ -106,7 +106,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void voterWhoseCertificateIsNotThatOfAListedServerShowsItToo() {
+	void voterWhoseCertificateMatchesNoListedServerIsRecordedAsAnUnlistedCaller() {
 		this.reports.answerRejected(false);
 		assertThat(this.reports.unlistedCaller()).isNull();
 		this.reports.answerRejected(true);
@@ -114,7 +114,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void whatACallerSaysIsNewsUntilItHasAnsweredIt() {
+	void changedReportFromACallerIsFlaggedAsNewButStoredOnlyAfterQueryingThatServer() {
 		ServerReport joined = report(OTHER, 1).toBuilder().setDataSet(7).build();
 		this.answers.put(OTHER, report(OTHER, 1));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);

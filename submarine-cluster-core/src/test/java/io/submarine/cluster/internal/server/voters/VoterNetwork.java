@@ -27,13 +27,16 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	final Random random;
 
-	/** How much heap the entries take. Simulated servers have room for none. */
+	/**
+	 * The heap size of the stored entries. Simulated servers have no capacity, so any
+	 * positive value is too large for them.
+	 */
 	long storeBytes;
 
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();
 
-	/** What has happened, for traces and for the message of a failure. */
+	/** The recorded events, which are used for traces and failure messages. */
 	final List<String> events = new ArrayList<>();
 
 	/** The data sets in the order of their creation. */
@@ -52,7 +55,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	 */
 	private boolean unreliable;
 
-	/** Near the overflow, so that code fails which compares readings, not differences. */
+	/**
+	 * Starts just before the overflow, to expose code that compares clock readings
+	 * directly instead of subtracting them.
+	 */
 	private long nanos = Long.MAX_VALUE - Duration.ofSeconds(5).toNanos();
 
 	private long lastTroubleNanos = this.nanos;
@@ -61,7 +67,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	VoterNetwork(long seed) {
 		this.random = new Random(seed);
-		// The first numbers of neighbouring seeds are alike.
+		// Reseed the generator, because consecutive seeds produce similar first numbers.
 		this.random.setSeed(this.random.nextLong());
 	}
 
@@ -97,7 +103,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		}
 	}
 
-	/** Answers the operator's call, which repeats its questions until they arrive. */
+	/**
+	 * Returns the reason why the server rejects a recovery, or null. Faults are suspended
+	 * during the call, because a real recovery retries its queries until they arrive.
+	 */
 	@Nullable String recoveryRefusal(N server, List<ServerAddress> lost) {
 		boolean wasUnreliable = this.unreliable;
 		this.unreliable = false;
@@ -106,7 +115,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		return refusal;
 	}
 
-	/** Separates these servers from the others; an empty list heals the network. */
+	/**
+	 * Partitions the given servers from all other servers. An empty list heals the
+	 * network.
+	 */
 	void cutOff(List<ServerAddress> side) {
 		this.cutOff = side;
 		this.lastTroubleNanos = nanoTime();
@@ -121,7 +133,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		return !this.unreliable && this.cutOff.isEmpty() && moment - this.lastTroubleNanos > 0;
 	}
 
-	/** True once in so many calls while the cluster is unreliable, else never. */
+	/**
+	 * Returns true with a probability of one in {@code calls} while the cluster is
+	 * unreliable, and false otherwise.
+	 */
 	boolean mishap(int calls) {
 		return this.unreliable && this.random.nextInt(calls) == 0;
 	}
@@ -143,7 +158,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		return this.servers.values().stream().filter((server) -> server.running).toList();
 	}
 
-	/** A question and its answer may each be lost or late. */
+	/**
+	 * Exchanges reports between two servers. Both the request and the response may be
+	 * lost or delayed.
+	 */
 	void exchange(VoterNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
 		send(() -> {
 			if (reaches(from.address, to) && !from.blocked.contains(to)) {
@@ -204,15 +222,15 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	private record Overdue(long dueMillis, Runnable delivery) {
 	}
 
-	/** An entry of a Raft log. Two entries are equal only if they are the same. */
+	/** A Raft log entry. Log entries are compared by identity. */
 	static final class Entry {
 
 		final long term;
 
-		/** {@code null} for a write of a client. */
+		/** The voters of a configuration entry, or {@code null} for a client's write. */
 		final @Nullable Voters voters;
 
-		/** Of a write: the format level in use. */
+		/** The format level in use, if this log entry is a write. */
 		final int formatLevel;
 
 		Entry(long term, @Nullable Voters voters) {
@@ -227,7 +245,10 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	}
 
-	/** The truth about a data set. */
+	/**
+	 * Records what a data set has actually committed, regardless of what individual
+	 * servers know.
+	 */
 	static final class DataSet {
 
 		final List<Entry> committed = new ArrayList<>();
@@ -240,7 +261,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	}
 
-	/** What outlasts a crash. */
+	/** The persistent state of a server, which survives a crash. */
 	static final class Disk {
 
 		final List<Entry> log = new ArrayList<>();
@@ -251,15 +272,18 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 		boolean replaced;
 
-		/** Since when the server remembers that its cluster has data. */
+		/** The time at which the server recorded that its cluster holds data. */
 		@Nullable Long knowsDataNanos;
 
-		/** For checks: how many entries were committed when the server joined. */
+		/**
+		 * The number of log entries that were committed when the server joined. Only the
+		 * invariant checks use this field.
+		 */
 		int owed;
 
 		/**
-		 * For checks: whether the server has learned of its removal, and stored its
-		 * identity since.
+		 * Whether the server has learned of its removal and has stored its identity since
+		 * then. Only the invariant checks use this field.
 		 */
 		boolean knowsRemoval;
 
@@ -289,7 +313,11 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 			return new LogId(this.log.size(), this.log.isEmpty() ? 0 : this.log.get(this.log.size() - 1).term);
 		}
 
-		/** As in {@code JRaftNode}: the end of the log, or the beginning of a removal. */
+		/**
+		 * Returns the log position that a candidate needs to get this server's vote. As
+		 * in {@code JRaftNode}, that is the end of the log or, for a removed server, the
+		 * joint configuration that started its removal.
+		 */
 		LogId requiredForVote() {
 			List<Entry> changes = this.log.stream().filter((entry) -> entry.voters != null).toList();
 			if (changes.size() > 1) {

@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
 import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /**
- * One run of a server: the real {@link VoterDriver}, {@link VoterStep} and
- * {@link ServerReports} on a model of a Raft node. Checks each action against the truth.
- * <p>
- * In the model an election and the copy of a log are one step each. As in JRaft, a node
- * is known by its id but not by its data set, acts on the newest voters in its log,
- * changes them by joint consensus, and leads at its start if it is the only voter.
+ * Simulates a server from startup to shutdown. It runs the real {@link VoterDriver},
+ * {@link VoterStep} and {@link ServerReports} on a model of a Raft node, and checks each
+ * action against the global state of the simulation.
+ * <p> In the model, an election and the replication of a log each take one step. As in
+ * JRaft, a node is identified by its ID regardless of its data set, uses the newest
+ * configuration in its log, changes membership by joint consensus, and becomes the leader
+ * at startup if it is the only voter.
  */
 abstract class VoterNode implements VoterHost {
 
@@ -54,7 +55,7 @@ abstract class VoterNode implements VoterHost {
 
 	boolean running = true;
 
-	/** A paused process takes no turn, and does not answer. */
+	/** Whether the process is paused. A paused process neither runs nor responds. */
 	boolean paused;
 
 	Duration timeoutExtension = Duration.ZERO;
@@ -118,20 +119,28 @@ abstract class VoterNode implements VoterHost {
 				network.random);
 	}
 
-	/** Where the transport sends the messages for a node; {@code null} if nowhere. */
+	/**
+	 * Returns the address to which the transport sends messages for a node, or {@code
+	 * null} if the address is unknown.
+	 */
 	abstract @Nullable ServerAddress addressOf(PeerId id);
 
-	/** Checks a change of the voters that the Raft node has accepted. */
+	/** Checks a membership change that the Raft node has accepted. */
 	abstract void checkChange(List<PeerId> before, List<PeerId> after);
 
-	/** As leader, it tells a client that its write is on so many disks. */
+	/**
+	 * Called when this leader acknowledges a write that is stored on the given number of
+	 * disks.
+	 */
 	abstract void acknowledge(Entry write, int disks);
 
 	/** Checks that this server may become the leader. */
 	void checkElection() {
 	}
 
-	/** A quorum has confirmed this leader, which can therefore renew locks. */
+	/**
+	 * Called when a quorum has confirmed this leader, which can therefore renew locks.
+	 */
 	void confirmed() {
 	}
 
@@ -140,16 +149,18 @@ abstract class VoterNode implements VoterHost {
 		return this.commitIndex;
 	}
 
-	/** Another server has answered. */
+	/** Called when another server has responded with its report. */
 	void received(ServerReport report) {
 	}
 
-	/** Whether the log of this leader gets to a follower that it reaches. */
+	/**
+	 * Returns whether this leader's log entries are delivered to a reachable follower.
+	 */
 	boolean delivers(VoterNode follower) {
 		return true;
 	}
 
-	/** The newest format level that its release knows. */
+	/** Returns the newest format level that this server's release supports. */
 	int formatLevel() {
 		return 0;
 	}
@@ -167,18 +178,20 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	/**
-	 * Why an operator may not recover the cluster here; {@code null} if that is allowed.
+	 * Returns the reason why an operator cannot recover the cluster from this server, or
+	 * {@code null} if a recovery is allowed.
 	 */
 	@Nullable String recoveryRefusal(List<ServerAddress> lost) {
 		if (this.disk.replaced) {
 			return this.driver.recoveryRefusal(lost);
 		}
-		// The driver would wait for answers in real time.
+		// We query the other servers here, because the driver would wait for their
+		// responses in real time.
 		this.driver.askOthers();
 		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos));
 	}
 
-	/** Lets the timer, the loop and the Raft node work. */
+	/** Runs one step of the timer, the event loop and the Raft node. */
 	void turn() {
 		this.reports.check(1, List::of);
 		this.driver.tick();
@@ -215,7 +228,10 @@ abstract class VoterNode implements VoterHost {
 		}
 	}
 
-	/** Ends the present decision, but not the process. */
+	/**
+	 * Randomly aborts the current decision with an exception, without crashing the
+	 * process.
+	 */
 	void mayFail(int calls) {
 		if (this.deciding && this.network.mishap(calls)) {
 			note("fails within a step");
@@ -231,7 +247,7 @@ abstract class VoterNode implements VoterHost {
 		return this.running && this.nodeStarted && !this.disk.replaced;
 	}
 
-	/** The running node with this id, if this server reaches it. */
+	/** Returns the node with the given ID, or null if it is stopped or unreachable. */
 	private @Nullable VoterNode node(PeerId id) {
 		if (id.getIdx() == this.peer.getIdx()) {
 			return isNodeRunning() ? this : null;
@@ -377,7 +393,10 @@ abstract class VoterNode implements VoterHost {
 		}
 	}
 
-	/** Goes on after all entries are committed. */
+	/**
+	 * Takes the leader's next step once all log entries are committed. Returns whether a
+	 * log entry was appended.
+	 */
 	private boolean append(Voters voters, List<PeerId> alive, List<PeerId> matching) {
 		if (!this.status.leading() && this.driver.isBootstrapped()) {
 			this.status = new Status(true, this.address, this.disk.term);
@@ -387,7 +406,8 @@ abstract class VoterNode implements VoterHost {
 			return this.disk.log.add(new Entry(this.disk.term, Voters.of(voters.current())));
 		}
 		if (!voters.current().contains(this.peer)) {
-			// As in JRaft, if it was elected in the middle of its own removal.
+			// As in JRaft, a leader that was elected during its own removal steps down
+			// when the removal is committed.
 			stepDown();
 			return false;
 		}
@@ -407,7 +427,7 @@ abstract class VoterNode implements VoterHost {
 		return false;
 	}
 
-	/** Takes the write of a client, if this server leads. */
+	/** Appends a client's write if this server is the leader. */
 	boolean write() {
 		if (!this.status.leading()) {
 			return false;
@@ -464,8 +484,8 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public void transferLeadership(@Nullable ServerAddress successor) {
-		// The others do not wait for an election timeout, and so are quicker than this
-		// node.
+		// The successor does not wait for an election timeout, so it starts its election
+		// before this node can.
 		for (PeerId id : followers()) {
 			VoterNode next = node(id);
 			if (this.leader && next != null && next != this && (successor == null || successor.equals(next.address))
@@ -504,7 +524,7 @@ abstract class VoterNode implements VoterHost {
 		if (this.asClient != null) {
 			return this.asClient;
 		}
-		// An instance may follow a leader before it knows its address.
+		// An instance may follow a leader before it knows the leader's address.
 		return (this.following != null && this.status.leader() != null)
 				? new Status(false, addressOf(this.following.peer), this.status.term()) : this.status;
 	}
@@ -603,7 +623,7 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public void setVoters(List<PeerId> voters) {
-		// The model reads its log.
+		// The model reads the voters from its log instead.
 	}
 
 	@Override
@@ -613,7 +633,7 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public void tickSoon() {
-		// Each turn ticks.
+		// The model already ticks in every turn.
 	}
 
 	@Override
@@ -626,7 +646,7 @@ abstract class VoterNode implements VoterHost {
 		throw new UnsupportedOperationException("the model has no backups");
 	}
 
-	/** Voters as name and id, such as {@code a1 b2}. */
+	/** Formats each voter as its name followed by its ID, such as {@code a1 b2}. */
 	static String names(List<PeerId> voters) {
 		return voters.stream()
 			.map((voter) -> voter.getIp().startsWith("@") ? voter.getIp() : voter.getIp() + voter.getIdx())
@@ -637,7 +657,10 @@ abstract class VoterNode implements VoterHost {
 	private record Change(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {
 	}
 
-	/** Ends the process. An error, so that the driver does not catch it. */
+	/**
+	 * Simulates a process crash. This class is an Error so that the driver does not catch
+	 * it.
+	 */
 	private static final class Crash extends Error {
 
 		Crash() {

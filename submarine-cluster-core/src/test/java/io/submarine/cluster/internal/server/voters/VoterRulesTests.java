@@ -72,7 +72,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void firstServerOfTheListBootstrapsWhenAllAnswerWithoutData() {
+	void firstListedServerBootstrapsOnceAllServersReportHavingNoData() {
 		report(B, 1, 0, false);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
 				(wait) -> assertThat(message(wait.reason())).contains("is waiting for a response from c:1")
@@ -84,7 +84,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void upgradeWaitsForOldAndSilentVoters() {
+	void formatUpgradeWaitsForOutdatedAndUnresponsiveVoters() {
 		report(A, 1, DATA_SET, true);
 		report(B, 1, DATA_SET, true);
 		Voters all = Voters.of(voters(1, 1, 1));
@@ -95,7 +95,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void nobodyBootstrapsWithDifferentLists() {
+	void bootstrapWaitsWhileTheServerListsDiffer() {
 		report(B, 1, 0, false);
 		report(C, 1, 0, false, List.of(B, C));
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(message(wait.reason()))
@@ -103,13 +103,13 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void serverWithoutDataJoinsTheOthersEvenIfSomeDoNotAnswer() {
+	void emptyServerJoinsAnExistingClusterEvenIfSomeServersDoNotRespond() {
 		report(C, 1, DATA_SET, true);
 		assertThat(start(A, 0)).isEqualTo(new Start.Join(DATA_SET, List.of()));
 	}
 
 	@Test
-	void itJoinsOnlyAClusterMostOfWhoseVotersItLists() {
+	void emptyServerJoinsOnlyIfItListsAMajorityOfTheVotersOrHasTheSameServerList() {
 		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
 		reportVoters(C, foreign, foreign);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(message(wait.reason()))
@@ -145,7 +145,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void itLeavesAClusterOfWhichNoDataIsLeft() {
+	void joiningServerSwitchesClustersOnlyIfNoServerHoldsDataOfItsOriginalCluster() {
 		report(B, 1, DATA_SET, false);
 		report(C, 1, 8, true);
 		assertThat(start(A, DATA_SET)).isEqualTo(new Start.Join(8, List.of()));
@@ -154,7 +154,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void itJoinsNoneOfTwoClusters() {
+	void emptyServerWaitsIfTheListedServersBelongToDifferentClusters() {
 		report(B, 1, DATA_SET, true);
 		report(C, 1, 8, true);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
@@ -182,7 +182,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void lostDiskIsReplacedInTwoSteps() {
+	void voterThatLostItsDiskIsRemovedAndThenAddedWithItsNewId() {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, true);
 		report(C, 4, DATA_SET, false);
@@ -192,14 +192,14 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void silentServerKeepsItsVote() {
+	void unresponsiveVoterIsNotRemoved() {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, true);
 		assertThat(next(voters(1, 2, 3))).isNull();
 	}
 
 	@Test
-	void nothingChangesWithoutAMajorityOfThoseWithTheirData() {
+	void membershipIsUnchangedAndRecoveryIsAdvisedIfAMajorityHasLostItsData() {
 		report(A, 1, DATA_SET, true);
 		report(B, 5, DATA_SET, false);
 		report(C, 4, DATA_SET, false);
@@ -208,7 +208,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void serverThatOnlyAMinorityListsIsNotAdded() {
+	void serverIsNotAddedUnlessAMajorityOfVotersListIt() {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, true, List.of(A, B));
 		report(C, 3, DATA_SET, true);
@@ -235,10 +235,11 @@ class VoterRulesTests {
 	}
 
 	/**
-	 * The others have their votes only in a change that the first voter has to agree to.
+	 * The other servers are voters only in a joint configuration, which has no quorum
+	 * without the first voter.
 	 */
 	@Test
-	void lossOfTheFirstVoterCallsForARecovery() {
+	void recoveryIsAdvisedIfTheFirstVoterLosesItsDiskWhileAddingTheOtherServers() {
 		report(A, 5, DATA_SET, false);
 		report(B, 2, DATA_SET, true);
 		report(C, 3, DATA_SET, true);
@@ -249,7 +250,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void voterLeavesOnlyWhenNoVoterListsItAndTheLeaderLeavesLast() {
+	void voterIsRemovedOnlyWhenNoVoterListsItAndTheLeaderIsRemovedLast() {
 		report(A, 1, DATA_SET, true, List.of(C));
 		report(B, 2, DATA_SET, true);
 		report(C, 3, DATA_SET, true, List.of(C));
@@ -260,7 +261,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void nobodyLeavesWhileAListedServerIsSilent() {
+	void noVoterIsRemovedWhileAListedServerIsUnresponsive() {
 		report(A, 1, DATA_SET, true, List.of(C));
 		report(B, 2, DATA_SET, true, List.of(C));
 		assertThat(next(voters(1, 2, 3))).isNull();
@@ -270,17 +271,20 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void serverExpectsAVoteUntilHalfOfTheVotersAreKnownNotToListIt() {
+	void serverExpectsToBecomeAVoterUntilHalfOfTheVotersReportAListWithoutIt() {
 		report(A, 1, DATA_SET, true);
 		assertThat(rules(voters(1, 2)).mayList(C)).isTrue();
 		report(B, 2, DATA_SET, true, List.of(A, B));
 		assertThat(rules(voters(1, 2)).mayList(C)).isFalse();
 	}
 
-	/** Servers get a new list in any order, and are silent now and then. */
+	/**
+	 * The servers receive a new server list in random order, and are occasionally
+	 * unresponsive.
+	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void votersEndAtTheList(long seed) {
+	void votersConvergeToTheServerListAfterRandomListChanges(long seed) {
 		Random random = new Random(seed);
 		List<ServerAddress> servers = IntStream.range(0, 6).mapToObj((i) -> new ServerAddress("s" + i, 1)).toList();
 		List<PeerId> voters = List.of(PeerIds.of(servers.get(0), 1));
@@ -307,12 +311,12 @@ class VoterRulesTests {
 	}
 
 	/**
-	 * Whatever servers report, two majorities of successive voters have a server with its
-	 * data in common.
+	 * Regardless of what the servers report, any majorities of two consecutive
+	 * configurations must share a server that still holds its data.
 	 */
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3 })
-	void successiveMajoritiesMeet(long seed) {
+	void majoritiesOfConsecutiveConfigurationsAlwaysOverlap(long seed) {
 		Random random = new Random(seed);
 		List<ServerAddress> servers = new ArrayList<>();
 		for (int i = 0; i < 5; i++) {

@@ -26,14 +26,20 @@ final class VoterSimulation {
 
 	private static final List<ServerAddress> MACHINES = ServerListCluster.addresses("abcde");
 
-	/** Belongs to no cluster, but lists one of its servers by mistake. */
+	/**
+	 * A server that does not belong to the cluster, but lists one of the cluster's
+	 * servers by mistake.
+	 */
 	private static final ServerAddress STRANGER = ServerListCluster.address('x');
 
 	private static final int ROUNDS_WITH_FAULTS = 10;
 
 	private static final int ROUNDS_TO_SETTLE = 60;
 
-	/** Longer than a report counts. */
+	/**
+	 * The number of rounds before the operator intervenes, which is long enough for old
+	 * reports to expire.
+	 */
 	private static final int ROUNDS_BEFORE_OPERATOR = 4;
 
 	private final ServerListCluster cluster;
@@ -65,7 +71,7 @@ final class VoterSimulation {
 
 	void run() {
 		this.list.forEach(this::start);
-		// Most runs have their faults after the bootstrap.
+		// In most runs, the bootstrap completes before the faults start.
 		if (this.random.nextInt(4) > 0) {
 			settle();
 		}
@@ -141,7 +147,8 @@ final class VoterSimulation {
 	}
 
 	/**
-	 * A server that has left the server list runs on with the new one, as the guide says.
+	 * Returns whether a server must be started or restarted. A server that was removed
+	 * from the server list keeps running with the new list, as the guide recommends.
 	 */
 	private boolean needsStart(ServerAddress address) {
 		ServerListNode server = this.cluster.servers.get(address);
@@ -155,8 +162,8 @@ final class VoterSimulation {
 	}
 
 	/**
-	 * Whether all sets of voters that may still count have three servers, each with its
-	 * disk.
+	 * Returns whether every configuration that may still be in use contains at least
+	 * three voters, all of which still have their disks.
 	 */
 	private boolean toleratesLoss(ServerAddress server) {
 		if (this.cluster.dataSets.isEmpty()) {
@@ -172,7 +179,7 @@ final class VoterSimulation {
 		if (sets.isEmpty() || server.equals(STRANGER)) {
 			return false;
 		}
-		// A voter that lags behind acts on older voters.
+		// A lagging voter still uses an older configuration.
 		for (PeerId voter : sets.get(0).all()) {
 			sets.add(Objects.requireNonNullElse(this.cluster.disk(PeerIds.address(voter)).voters(),
 					Voters.of(List.of())));
@@ -202,7 +209,10 @@ final class VoterSimulation {
 		this.cluster.events.add("the list is now " + this.list);
 	}
 
-	/** Most servers lose their disks, or are off for a while and may return with them. */
+	/**
+	 * Simulates the loss of a majority. The affected servers either lose their disks, or
+	 * crash and may return with their disks later.
+	 */
 	private void disaster() {
 		if (this.random.nextInt(3) == 0) {
 			this.damaged = true;
@@ -223,7 +233,10 @@ final class VoterSimulation {
 		}
 	}
 
-	/** Names as lost what the server does not reach, also if it is only cut off. */
+	/**
+	 * Requests a recovery that declares all wiped or unreachable voters as lost, even
+	 * voters that are only partitioned.
+	 */
 	private @Nullable String recover(ServerListNode server) {
 		List<PeerId> voters = Objects.requireNonNullElse(server.disk.voters(), Voters.of(List.of())).all();
 		return this.cluster.recover(server,
@@ -255,8 +268,8 @@ final class VoterSimulation {
 	}
 
 	/**
-	 * Does what health advises: removes the data of other data sets, recovers, or begins
-	 * anew.
+	 * Acts as an operator who follows the advice of the health endpoint. The operator
+	 * deletes the data of other data sets, recovers the cluster, or starts from scratch.
 	 */
 	private void operate() {
 		List<Disk> disks = this.cluster.disks();
@@ -279,8 +292,9 @@ final class VoterSimulation {
 	}
 
 	/**
-	 * The server with most of the log may be one that was to leave. All others then refer
-	 * to it, and it asks to be listed again.
+	 * Tries a recovery on each server. The most up-to-date log may be on a server that
+	 * was about to be removed. The other servers then refer the operator to that server,
+	 * which must first be added back to the server list.
 	 */
 	private void recoverAnywhere() {
 		for (ServerListNode server : this.cluster.running()) {
@@ -300,8 +314,8 @@ final class VoterSimulation {
 	}
 
 	/**
-	 * Whether exactly the listed servers vote, know it, wait for nothing, and have all
-	 * that is committed.
+	 * Returns whether exactly the listed servers are voters, and each of them knows that
+	 * it is a voter, is not waiting for anything, and stores all committed log entries.
 	 */
 	private boolean isSettled() {
 		ServerListNode leader = this.cluster.running()

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class VoterSimulationTests {
 
 	@Test
-	void votersAreSafeUnderFaultsAndSettleAfterThem() {
+	void safetyInvariantsHoldUnderRandomFaultsAndMembershipConvergesAfterwards() {
 		Seeds.forEach(Seeds.count(2_000), (seed) -> {
 			List<String> events = run(seed);
 			if (Seeds.isReplay()) {
@@ -30,7 +30,7 @@ class VoterSimulationTests {
 	}
 
 	@Test
-	void serversThatReturnAfterSeveralRecoveriesRetire() {
+	void lostServersThatReturnAfterSeveralRecoveriesMarkTheirDataAsReplaced() {
 		ServerListCluster cluster = new ServerListCluster(1);
 		ServerAddress survivor = ServerListCluster.address('a');
 		List<String> generations = List.of("bc", "de", "fg");
@@ -60,14 +60,14 @@ class VoterSimulationTests {
 	}
 
 	@Test
-	void seedReplaysItsRun() {
+	void sameSeedProducesTheSameEvents() {
 		for (long seed = 0; seed < 10; seed++) {
 			assertThat(run(seed)).as("seed %s", seed).isNotEmpty().isEqualTo(run(seed));
 		}
 	}
 
 	@Test
-	void seedsReachEachKindOfChange() {
+	void firstHundredSeedsCoverEachKindOfFaultAndMembershipEvent() {
 		String events = LongStream.range(0, 100)
 			.mapToObj(this::run)
 			.flatMap(List::stream)

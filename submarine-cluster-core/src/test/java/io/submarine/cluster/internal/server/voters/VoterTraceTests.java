@@ -45,7 +45,7 @@ class VoterTraceTests {
 
 	@ParameterizedTest
 	@MethodSource("names")
-	void comesOutAsWritten(String name) throws IOException {
+	void simulatedServersProduceTheEventsRecordedInTheTraceFile(String name) throws IOException {
 		Path file = FOLDER.resolve(name);
 		List<String> lines = Files.readAllLines(file);
 		List<String> played = new ArrayList<>();

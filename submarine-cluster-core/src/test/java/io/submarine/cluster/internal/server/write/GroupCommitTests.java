@@ -34,7 +34,7 @@ class GroupCommitTests {
 
 	private int idle;
 
-	/** Whether the node decides on an entry before the call returns. */
+	/** Whether the Raft node accepts or rejects a log entry synchronously. */
 	private boolean direct = true;
 
 	private GroupCommit commits(GroupCommit.Limits limits) {
@@ -100,7 +100,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void singleCommandIsProposedAtOnce() {
+	void singleCommandIsProposedImmediately() {
 		submit(commits(), "a");
 		assertThat(this.log).hasSize(1);
 		assertThat(batch(this.log.get(0)).getTimeMillis()).isEqualTo(77);
@@ -121,9 +121,10 @@ class GroupCommitTests {
 		assertThat(this.idle).isOne();
 	}
 
-	// Its caller sent it after others that were refused when this server stopped leading.
+	// Such a command could overtake earlier commands of its caller that were rejected
+	// when this server lost its leadership.
 	@Test
-	void commandForAnotherTermIsRefused() {
+	void commandForAnEarlierTermIsRejected() {
 		GroupCommit commits = commits();
 		submit(commits, TestClient.put("earlier", "v"), 2, Long.MAX_VALUE);
 		submit(commits, TestClient.put("present", "v"), 3, Long.MAX_VALUE);
@@ -157,9 +158,10 @@ class GroupCommitTests {
 		assertThat(this.loop.pending()).isZero();
 	}
 
-	// JRaft could refuse that entry, and accept the next.
+	// JRaft could reject the queued log entry and accept the next one, which would
+	// reorder the commands.
 	@Test
-	void noEntryFollowsOneThatWaitsForJRaftsThread() {
+	void pipeliningPausesUntilALogEntryThatJRaftQueuedAsynchronouslyIsApplied() {
 		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
 		commits.setRoundTrip(TimeUnit.MILLISECONDS.toNanos(4));
 		submit(commits, "a");
@@ -179,7 +181,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void batchHasALimitedSizeAndALargeCommandAnEntryOfItsOwn() {
+	void batchSizeIsLimitedAndAnOversizedCommandGetsItsOwnLogEntry() {
 		int size = TestClient.put("a", "v").getSerializedSize();
 		GroupCommit commits = commits(new GroupCommit.Limits(100, 1 << 20, 2L * size, 1));
 		List.of("a", "b", "c", "d").forEach((key) -> submit(commits, key));
@@ -193,7 +195,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void commandsAboveTheLimitAreRefused() {
+	void commandIsRejectedWhenTooManyCommandsArePending() {
 		GroupCommit commits = commits(new GroupCommit.Limits(2, 1 << 20, 1 << 16, 1));
 		List.of("a", "b", "c").forEach((key) -> submit(commits, key));
 		assertThat(this.outcomes).containsExactly("c QUEUE_FULL");
@@ -202,10 +204,10 @@ class GroupCommitTests {
 		assertThat(this.outcomes).containsExactly("c QUEUE_FULL", "a applied");
 	}
 
-	// If the refusal is lost, the client sends the command again, and it must still come
-	// first.
+	// If the rejection is lost, the client retries the rejected command, which must still
+	// be applied before its later commands.
 	@Test
-	void commandDoesNotOvertakeOneOfItsFlowThatFoundTheQueueFull() {
+	void commandDoesNotOvertakeAnEarlierCommandOfItsClientThatAFullQueueRejected() {
 		GroupCommit commits = commits(new GroupCommit.Limits(1, 1 << 20, 1 << 16, 1));
 		List.of("a", "b", "c").forEach((key) -> submitInFlow(commits, key, 1));
 		apply(this.log.get(0));
@@ -217,7 +219,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void commandsAboveTheSizeLimitAreRefusedExceptASingleOne() {
+	void commandThatExceedsTheQueuesByteLimitIsAcceptedOnlyIfNothingIsPending() {
 		GroupCommit commits = commits(new GroupCommit.Limits(100, 10, 1 << 16, 1));
 		submit(commits, TestClient.put("large", "v".repeat(1000)), Long.MAX_VALUE);
 		submit(commits, "b");
@@ -226,7 +228,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void lateCommandOfAFlowKeepsItsPlaceAheadOfLaterCommands() {
+	void orderedCommandPastItsDeadlineIsStillProposedBeforeLaterCommands() {
 		GroupCommit commits = commits();
 		submitInFlow(commits, "a", 1);
 		submit(commits, TestClient.put("late", "v").toBuilder().setSession(5).build(), 0, 1, this.time.nanoTime() - 1);
@@ -238,7 +240,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void lateCommandWithoutAFlowIsNotProposed() {
+	void unorderedCommandPastItsDeadlineIsRejectedInsteadOfProposed() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
 		submit(commits, TestClient.put("late", "v"), this.time.nanoTime() - 1);
@@ -269,7 +271,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void outcomeIsReportedOnce() {
+	void failureCallbackIsIgnoredAfterTheCommandWasApplied() {
 		submit(commits(), "a");
 		apply(this.log.get(0));
 		this.log.get(0).getDone().run(new Status(RaftError.EPERM, "Leader stepped down"));
@@ -277,7 +279,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void waitingCommandsAreRefusedWhenLeadershipEnds() {
+	void queuedCommandsAreRejectedWhenTheLeaderStepsDown() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
 		submit(commits, "b");
@@ -289,7 +291,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void commandDoesNotOvertakeOneOfItsFlowAfterAFailedLeadershipTransfer() {
+	void commandDoesNotOvertakeARejectedCommandOfItsClientAfterAFailedLeadershipTransfer() {
 		GroupCommit commits = commits();
 		List.of("a", "b").forEach((key) -> submitInFlow(commits, key, 1));
 		commits.stopLeading();
@@ -302,7 +304,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void waitingAndNewCommandsAreRefusedAfterClose() {
+	void queuedAndNewCommandsAreRejectedAfterClose() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
 		submit(commits, "b");
@@ -312,7 +314,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void exceptionOfOneCallerDoesNotAffectOthers() {
+	void exceptionInOneCallbackDoesNotAffectOtherCommandsInTheBatch() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
 		commits.submit(new PendingCommand(TestClient.put("bad", "v"), 0, 0, Long.MAX_VALUE, (reply) -> {

@@ -19,7 +19,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Later commands of a flow do not overtake a refused one, in any term. */
+/**
+ * Tests that later commands of a flow never overtake a rejected command, even across
+ * terms. A flow is an ordered sequence of commands in one session, and a client starts a
+ * new flow to retry after a rejection.
+ */
 class RejectedFlowsTests {
 
 	private static final long TERM = 3;
@@ -42,7 +46,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void laterCommandOfTheFlowIsRefusedForTheSameReason() {
+	void commandSentAfterARejectedCommandInTheSameFlowIsRejectedForTheSameReason() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		submit(command(SESSION, 1, "b"));
 		assertThat(this.outcomes).containsExactly("a UNAVAILABLE", "b UNAVAILABLE");
@@ -50,7 +54,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void commandsOfTheNextFlowAreTaken() {
+	void commandsAreAcceptedWhenTheClientRetriesWithANewFlowNumber() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		submit(command(SESSION, 2, "a"));
 		submit(command(SESSION, 2, "b"));
@@ -61,7 +65,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void otherSessionsAndCommandsWithoutAFlowAreNotAffected() {
+	void rejectionDoesNotAffectOtherSessionsOrUnorderedCommands() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		submit(command(SESSION + 1, 1, "b"));
 		apply();
@@ -71,7 +75,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void earlierCommandsOfTheFlowAreApplied() {
+	void commandsSubmittedBeforeARejectedCommandAreStillApplied() {
 		submit(command(SESSION, 1, "a"));
 		submit(command(SESSION, 1, "b"));
 		this.commits.submit(command(SESSION, 1, "c"), SHORT_OF_DISK);
@@ -80,10 +84,10 @@ class RejectedFlowsTests {
 		assertThat(this.outcomes).containsExactly("c UNAVAILABLE", "a applied", "b applied");
 	}
 
-	// JRaft refuses entries during a transfer of leadership, which may fail in the same
-	// term.
+	// JRaft rejects log entries during a leadership transfer. If the transfer fails, the
+	// leader continues in the same term.
 	@Test
-	void commandsBehindARefusedEntryAreRefusedInOrder() {
+	void laterCommandsOfTheSessionAreRejectedInOrderWhenJRaftRejectsALogEntry() {
 		submit(command(SESSION, 1, "a"));
 		submit(command(SESSION, 1, "b"));
 		submit(command(SESSION + 1, 1, "other"));
@@ -95,9 +99,9 @@ class RejectedFlowsTests {
 		assertThat(this.commits.isIdle()).isTrue();
 	}
 
-	// A client may know the leader before the leader takes commands.
+	// A client may learn of a new leader before that leader accepts commands.
 	@Test
-	void commandDoesNotOvertakeOneThatArrivedBeforeTheTermBegan() {
+	void commandDoesNotOvertakeACommandRejectedBeforeTheLeaderWasReady() {
 		this.commits.stopLeading();
 		submit(command(TERM + 1, SESSION, 1, "a"));
 		this.commits.startLeading(TERM + 1);
@@ -110,7 +114,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void refusedFlowStaysRefusedInTheNextTerm() {
+	void commandsWithARejectedFlowNumberAreStillRejectedInTheNextTerm() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		this.commits.stopLeading();
 		this.commits.startLeading(TERM + 1);
@@ -123,7 +127,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void lateCommandOfARejectedFlowIsRefusedAfterTheNextFlowHasBegun() {
+	void delayedCommandWithARejectedFlowNumberIsStillRejectedAfterTheClientRetried() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		submit(command(SESSION, 2, "a"));
 		apply();
@@ -139,7 +143,8 @@ class RejectedFlowsTests {
 		assertThat(this.outcomes).containsExactly("old NO_QUORUM", "new applied");
 	}
 
-	// The leader stepped down, and leads again before the outcome is known.
+	// The leader steps down and is reelected before the outcome of the first command is
+	// known.
 	@Test
 	void commandDoesNotOvertakeOneWithAnUnknownOutcome() {
 		submit(command(SESSION, 1, "a"));
@@ -169,7 +174,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void flowsOfEndedSessionsAreForgotten() {
+	void recordedRejectionsAreDiscardedAfterTheirSessionsEnd() {
 		Set<Long> ended = new HashSet<>();
 		RejectedFlows flows = new RejectedFlows(ended::contains);
 		for (long session = 1; session <= 10_000; session++) {
@@ -183,7 +188,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void sessionsThatNeverExistedCannotFillTheHeap() {
+	void numberOfRecordedRejectionsIsLimitedEvenForSessionsThatNeverExisted() {
 		RejectedFlows flows = new RejectedFlows((session) -> false, 100);
 		for (long session = 1; session <= 10_000; session++) {
 			flows.add(command(session, 1, "a"), SHORT_OF_DISK);
@@ -193,7 +198,7 @@ class RejectedFlowsTests {
 	}
 
 	@Test
-	void anotherCallerCannotEndTheFlowsOfASession() {
+	void rejectedCommandFromAnotherCallerDoesNotBlockTheSessionOwnersCommands() {
 		RejectedFlows flows = new RejectedFlows((session) -> false);
 		PendingCommand own = command(1, 1, "a");
 		flows.add(new PendingCommand(own.command().toBuilder().setOwner(9).build(), 0, Long.MAX_VALUE, 0, (reply) -> {

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 
-/** A server whose Raft log the test plays. */
+/** A stub server that passes proposed log entries to the test instead of a Raft log. */
 record TestHost(Predicate<Task> log, Runnable onIdle) implements GroupCommit.Host {
 
 	TestHost(Predicate<Task> log) {

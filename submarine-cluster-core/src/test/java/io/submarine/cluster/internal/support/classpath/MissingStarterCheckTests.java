@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MissingStarterCheckTests {
 
 	@Test
-	void applicationWithOnlyTheCoreIsWarnedThatItsMethodsAreNotLocked(CapturedOutput output) {
+	void applicationWithoutTheStarterIsWarnedThatClusterLockedHasNoEffect(CapturedOutput output) {
 		SpringApplication application = new SpringApplication(Object.class);
 		// The default listeners would change the logging of all other tests in this JVM.
 		application.setListeners(List.of());

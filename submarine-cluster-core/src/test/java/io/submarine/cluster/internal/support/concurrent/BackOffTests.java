@@ -21,7 +21,7 @@ class BackOffTests {
 	}
 
 	@Test
-	void pausesDiffer() {
+	void consecutiveDelaysDifferBecauseOfJitter() {
 		assertThat(this.backOff.pause(0)).isNotEqualTo(this.backOff.pause(0));
 	}
 
@@ -36,13 +36,13 @@ class BackOffTests {
 	}
 
 	@Test
-	void failureLongAfterTheLastOneBeginsANewOutage() {
+	void delayResetsAfterALongPeriodWithoutFailures() {
 		this.backOff.pause(0);
 		assertThat(this.backOff.pause(30_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);
 	}
 
 	@Test
-	void attemptsInAnOutageAreFew() {
+	void oneMinuteOutageCausesBetween60And300Attempts() {
 		long now = 0;
 		int attempts = 0;
 		while (now < 60_000 * MILLI) {
@@ -53,7 +53,7 @@ class BackOffTests {
 	}
 
 	@Test
-	void successEndsTheOutage() {
+	void delayResetsAfterASuccess() {
 		this.backOff.pause(0);
 		this.backOff.succeeded();
 		assertThat(this.backOff.pause(5_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);

@@ -2,7 +2,10 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 
-/** Counts the tasks of a simulated loop, for tests of how often a part wakes up. */
+/**
+ * Counts the tasks of a simulated loop, so that tests can check how often a component
+ * wakes up.
+ */
 public final class CountingLoop implements Loop {
 
 	private final Loop loop;
@@ -19,7 +22,10 @@ public final class CountingLoop implements Loop {
 		return this.scheduled;
 	}
 
-	/** The tasks that were scheduled and have not begun, cancelled or not. */
+	/**
+	 * Returns the number of scheduled tasks that have not started, including canceled
+	 * tasks.
+	 */
 	public int pending() {
 		return this.scheduled - this.begun;
 	}

@@ -68,7 +68,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void taskThatBlocksHoldsUpNoOtherUntilTheLimit() {
+	void poolAddsThreadsUpToItsMaximumWhenTasksBlock() {
 		AtomicInteger begun = new AtomicInteger();
 		for (int i = 0; i < 60; i++) {
 			this.callbacks.execute(() -> {
@@ -83,7 +83,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void taskThatWaitsForALaterOneGoesOn() throws InterruptedException {
+	void taskThatWaitsForALaterTaskDoesNotDeadlock() throws InterruptedException {
 		CountDownLatch later = new CountDownLatch(1);
 		CountDownLatch done = new CountDownLatch(1);
 		this.callbacks.execute(() -> {
@@ -100,7 +100,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void taskThatFailsOrIsInterruptedLeavesNoTraceInTheNext() {
+	void errorOrInterruptFlagOfOneTaskDoesNotAffectTheNextTask() {
 		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
 		List<Boolean> interrupted = new CopyOnWriteArrayList<>();
 		one.execute(() -> Thread.currentThread().interrupt());
@@ -115,7 +115,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void whatHasNotBegunByTheStopRunsAllTheSameButNeverInItsCaller() {
+	void queuedAndNewTasksStillRunAfterShutdownButNeverOnTheCallingThread() {
 		List<Thread> ran = new CopyOnWriteArrayList<>();
 		for (int i = 0; i < 50; i++) {
 			this.callbacks.execute(this::block);
@@ -129,7 +129,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void taskThatKeepsOthersWaitingIsReportedOnceWithItsPlace(CapturedOutput output) {
+	void fullyBlockedPoolIsLoggedOnceWithTheStackTraceOfTheBlockingTask(CapturedOutput output) {
 		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
 		CountDownLatch blocking = new CountDownLatch(1);
 		one.execute(() -> {
@@ -150,7 +150,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void backlogThatMovesIsNotReported(CapturedOutput output) throws InterruptedException {
+	void busyPoolThatMakesProgressIsNotLoggedAsBlocked(CapturedOutput output) throws InterruptedException {
 		ElasticPool one = new ElasticPool("callbacks-under-test-moving", 1, this.timer);
 		Semaphore begun = new Semaphore(0);
 		Semaphore mayEnd = new Semaphore(0);
@@ -169,7 +169,7 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void threadsInheritNothingFromTheCallerThatNeedsThemFirst() {
+	void newThreadsDoNotInheritTheCallersThreadLocalsOrContextClassLoader() {
 		ClassLoader own = Thread.currentThread().getContextClassLoader();
 		ThreadLocal<String> user = new InheritableThreadLocal<>();
 		CompletableFuture<List<Object>> seen = new CompletableFuture<>();

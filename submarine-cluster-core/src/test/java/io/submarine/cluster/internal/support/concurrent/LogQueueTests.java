@@ -85,7 +85,7 @@ class LogQueueTests {
 	}
 
 	@Test
-	void overflowSparesErrorsAndIsCountedAndReported() {
+	void fullQueueReservesSpaceForErrorsAndReportsTheNumberOfDroppedMessages() {
 		// Waiting for each message would take more than a minute.
 		assertTimeout(LIMIT, () -> {
 			for (int i = 0; i < LogQueue.CAPACITY; i++) {

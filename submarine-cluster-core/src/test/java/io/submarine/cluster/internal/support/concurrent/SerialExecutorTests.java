@@ -42,7 +42,7 @@ class SerialExecutorTests {
 	}
 
 	@Test
-	void othersHaveTheirTurnInBetween() {
+	void executorYieldsASharedThreadToOtherExecutorsBetweenTasks() {
 		Queue<Runnable> thread = new ArrayDeque<>();
 		SerialExecutor busy = new SerialExecutor(thread::add);
 		SerialExecutor other = new SerialExecutor(thread::add);
@@ -57,7 +57,7 @@ class SerialExecutorTests {
 	}
 
 	@Test
-	void whatWaitsRunsWhenTheExecutorTakesNoMore() {
+	void queuedTasksStillRunWhenTheDelegateExecutorStartsRejecting() {
 		AtomicInteger taken = new AtomicInteger();
 		List<Runnable> first = new ArrayList<>();
 		SerialExecutor serial = new SerialExecutor((task) -> {
@@ -111,7 +111,7 @@ class SerialExecutorTests {
 	}
 
 	@Test
-	void rejectionIsPassedOnAndTheNextTaskRuns() {
+	void rejectionByTheDelegateIsThrownToTheCallerAndTheNextTaskStillRuns() {
 		AtomicBoolean full = new AtomicBoolean(true);
 		Executor executor = (task) -> {
 			if (full.get()) {

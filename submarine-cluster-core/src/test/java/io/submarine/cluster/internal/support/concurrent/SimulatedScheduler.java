@@ -11,13 +11,16 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A scheduler without threads, whose clock the test moves. Tasks run on the test's thread
- * in the order in which they are due, and what they throw fails the test. Not
- * thread-safe.
+ * A scheduler without threads, whose clock the test advances. Tasks run on the test's
+ * thread in the order in which they are due, and their exceptions propagate to the test.
+ * This class is not thread-safe.
  */
 public final class SimulatedScheduler implements Scheduler, Clock {
 
-	/** Near the overflow, so that code fails which compares readings, not differences. */
+	/**
+	 * Starts just before the overflow, to expose code that compares clock readings
+	 * directly instead of subtracting them.
+	 */
 	private static final long ORIGIN = Long.MAX_VALUE - Duration.ofSeconds(20).toNanos();
 
 	private static final long WALL_ORIGIN = 1_700_000_000_000L;
@@ -26,12 +29,15 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	private final Loop timer = newLoop("timer");
 
-	/** What became due during a pause. */
+	/** The tasks that became due while the process was paused. */
 	private final List<Event> postponed = new ArrayList<>();
 
 	private long pausedUntil;
 
-	/** How long the machine has slept, which its monotonic clock has not counted. */
+	/**
+	 * How long the machine has been suspended. The monotonic clock does not include this
+	 * time.
+	 */
 	private long slept;
 
 	private long wallOffset;
@@ -48,12 +54,18 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		this.timeline = timeline;
 	}
 
-	/** Another process in the same time, which can be paused by itself. */
+	/**
+	 * Creates a scheduler for another process, which shares the timeline but can be
+	 * paused independently.
+	 */
 	public SimulatedScheduler newProcess() {
 		return new SimulatedScheduler(this.timeline);
 	}
 
-	/** Runs no task of this process for a while. Its clocks go on. */
+	/**
+	 * Suspends the tasks of this process for the given duration, while its clocks keep
+	 * running.
+	 */
 	public void pause(Duration duration) {
 		this.pausedUntil = Math.max(this.pausedUntil, this.timeline.now + duration.toNanos());
 	}
@@ -62,7 +74,10 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		return this.timeline.now < this.pausedUntil;
 	}
 
-	/** The true time since the beginning. */
+	/**
+	 * Returns the simulated time since the start, regardless of the clocks of this
+	 * process.
+	 */
 	public Duration elapsed() {
 		return Duration.ofNanos(this.timeline.now);
 	}
@@ -112,7 +127,10 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		this.wallOffset += step.toMillis();
 	}
 
-	/** As a pause, but the monotonic clock of this process stands still meanwhile. */
+	/**
+	 * Simulates a suspended machine, which is a pause during which the monotonic clock of
+	 * this process also stops.
+	 */
 	public void sleep(Duration duration) {
 		if (!isPaused()) {
 			this.slept += duration.toNanos();
@@ -140,7 +158,7 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		return new SimulatedLoop();
 	}
 
-	/** Does not catch what a task throws. */
+	/** Creates a loop that propagates the exceptions of its tasks. */
 	@Override
 	public Loop newLoop(String name, Executor pool) {
 		return new SimulatedLoop();
@@ -157,7 +175,7 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 			@Override
 			public void stop(Duration limit) {
-				// No task can be running, and those that wait still run.
+				// There is no running task to wait for, and queued tasks still run later.
 			}
 
 		};
@@ -173,7 +191,8 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 			this.timeline.add(this.pausedUntil, this::resume);
 			return;
 		}
-		// In their order, and before all else that is due now.
+		// Run the postponed tasks in their original order, before any other task that is
+		// due now.
 		for (int i = this.postponed.size() - 1; i >= 0; i--) {
 			this.timeline.events.add(this.postponed.get(i).at(this.timeline.now, -++this.timeline.count));
 		}
@@ -206,7 +225,8 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 					waiting.add(event[0]);
 				}
 				else if (due - nanoTime() > 0) {
-					// The machine has slept since.
+					// The machine was suspended after the task was scheduled, so the task
+					// is not due yet.
 					time.events.add(event[0].at(time.now + (due - nanoTime()), ++time.count));
 				}
 				else if (!this.closed) {

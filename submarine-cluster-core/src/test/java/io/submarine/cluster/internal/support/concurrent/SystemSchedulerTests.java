@@ -12,9 +12,12 @@ import static org.awaitility.Awaitility.await;
 
 class SystemSchedulerTests {
 
-	/** What any application may do: a slow fallback for something that timed out. */
+	/**
+	 * Any application can block the JDK's shared timer thread, by running a slow fallback
+	 * after {@code orTimeout}.
+	 */
 	@Test
-	void goesOnWhileTheApplicationBlocksTheTimerOfTheJdk() {
+	void scheduledTasksRunWhileTheCompletableFutureTimerThreadIsBlocked() {
 		CountDownLatch blocked = new CountDownLatch(1);
 		CountDownLatch released = new CountDownLatch(1);
 		CompletableFuture<Object> answer = new CompletableFuture<>();

@@ -46,7 +46,7 @@ class ThreadLoopTests {
 	}
 
 	@Test
-	void errorIsReportedAndAnExceptionIsNot() {
+	void errorHandlerReceivesErrorsButNotRuntimeExceptions() {
 		Error error = new OutOfMemoryError("of the test");
 		this.loop.execute(() -> {
 			throw new IllegalStateException("of the test");

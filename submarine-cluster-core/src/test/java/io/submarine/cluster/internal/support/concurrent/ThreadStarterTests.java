@@ -33,7 +33,7 @@ class ThreadStarterTests {
 	private final List<Integer> ran = new CopyOnWriteArrayList<>();
 
 	@Test
-	void loopOnAPoolRunsItsTasksAfterTheShortageAndWarnsOnce(CapturedOutput output) {
+	void pooledLoopWarnsOnceAndRunsItsTasksWhenThreadCreationRecovers(CapturedOutput output) {
 		DaemonThreads threads = mock(DaemonThreads.class);
 		given(threads.newThread(any())).willAnswer((call) -> this.shortage.newThread(call.getArgument(0)));
 		given(threads.successor()).willReturn(threads);
@@ -45,7 +45,7 @@ class ThreadStarterTests {
 	}
 
 	@Test
-	void boundedPoolRunsItsTasksAfterTheShortageEvenIfItHasBeenShutDown() throws InterruptedException {
+	void boundedPoolRunsItsTasksWhenThreadCreationRecoversEvenAfterShutdown() throws InterruptedException {
 		BoundedPool pool = new BoundedPool(this.shortage, 1, LIMIT, 10, new ThreadPoolExecutor.AbortPolicy());
 		submitTasks(pool);
 		pool.shutdown();
@@ -54,7 +54,7 @@ class ThreadStarterTests {
 	}
 
 	@Test
-	void dedicatedLoopRunsItsTasksAfterTheShortageUnlessTheyAreCanceled() {
+	void dedicatedLoopRunsItsUncanceledTasksWhenThreadCreationRecovers() {
 		Loop loop = new ThreadLoop("test", (error) -> this.ran.add(-1), this.shortage);
 		loop.schedule(() -> this.ran.add(0), 0).cancel();
 		submitTasks(loop);
@@ -63,7 +63,7 @@ class ThreadStarterTests {
 	}
 
 	@Test
-	void singleThreadStartsAfterTheShortage() {
+	void standaloneThreadStartsWhenThreadCreationRecovers() {
 		DaemonThreads.start("test", this.shortage, () -> this.ran.addAll(List.of(1, 2)));
 		awaitTasks();
 	}

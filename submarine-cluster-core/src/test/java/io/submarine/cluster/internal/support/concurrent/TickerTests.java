@@ -27,14 +27,14 @@ class TickerTests {
 	}
 
 	@Test
-	void tickComesWhenACheckNeedsItButNotWithinTheMinimumDelay() {
+	void tickRunsWhenACheckIsDueButRespectsTheMinimumDelay() {
 		start(() -> (now() < 200) ? 120 - now() : IDLE);
 		passUntil(500);
 		assertThat(this.ticks).containsExactly(0L, 120L, 170L, 220L, 470L);
 	}
 
 	@Test
-	void requestedTickComesAtOnceAndReplacesTheScheduledOne() {
+	void requestedTickRunsImmediatelyAndReplacesTheScheduledTick() {
 		start(() -> IDLE);
 		passUntil(100);
 		this.ticker.tickSoon();
@@ -43,7 +43,7 @@ class TickerTests {
 	}
 
 	@Test
-	void manyRequestsShareTheirTicks() {
+	void frequentTickRequestsAreCoalesced() {
 		start(() -> IDLE);
 		for (long nanos = 0; nanos < 150; nanos++) {
 			passUntil(nanos);
@@ -66,7 +66,7 @@ class TickerTests {
 	}
 
 	@Test
-	void requestBeforeTheStartDoesNotHideLaterOnes() {
+	void tickRequestBeforeStartupDoesNotSuppressLaterRequests() {
 		this.ticker.tickSoon();
 		start(() -> IDLE);
 		passUntil(100);
@@ -76,7 +76,7 @@ class TickerTests {
 	}
 
 	@Test
-	void checkThatFailsStopsNoOtherAndRunsAgainSoon() {
+	void failingCheckDoesNotSkipOtherChecksAndIsRetriedAfterTheMinimumDelay() {
 		start(() -> {
 			throw new IllegalStateException("of the test");
 		});

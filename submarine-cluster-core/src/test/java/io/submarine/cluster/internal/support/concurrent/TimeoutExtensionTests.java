@@ -16,7 +16,7 @@ class TimeoutExtensionTests {
 	private final TimeoutExtension extension = new TimeoutExtension(this.time);
 
 	@Test
-	void ordinaryJitterExtendsNothing() {
+	void smallTimerJitterDoesNotExtendTimeouts() {
 		runTimer(100, Duration.ofMillis(15));
 		assertThat(extension()).isZero();
 	}
@@ -30,14 +30,14 @@ class TimeoutExtensionTests {
 	}
 
 	@Test
-	void overdueTimerCountsBeforeItRuns() {
+	void overdueTimerExtendsTimeoutsEvenBeforeItFires() {
 		this.extension.timerScheduled(PERIOD.toNanos());
 		this.time.advance(PERIOD.plusSeconds(1));
 		assertThat(extension()).isGreaterThan(Duration.ofSeconds(1));
 	}
 
 	@Test
-	void reschedulingAnOverdueTimerKeepsItsDelay() {
+	void overdueTimerStillExtendsTimeoutsAfterBeingRescheduled() {
 		this.extension.timerScheduled(PERIOD.toNanos());
 		this.time.advance(PERIOD.plusSeconds(1));
 		this.extension.timerScheduled(0);
@@ -66,7 +66,7 @@ class TimeoutExtensionTests {
 	}
 
 	@Test
-	void tickerReportsItsLateTicks() {
+	void ticksDelayedByAProcessPauseExtendTimeouts() {
 		SimulatedScheduler process = this.time.newProcess();
 		Ticker ticker = new Ticker(process.newLoop("timer"), PERIOD.toNanos(), PERIOD.toNanos());
 		ticker.start(List.of());

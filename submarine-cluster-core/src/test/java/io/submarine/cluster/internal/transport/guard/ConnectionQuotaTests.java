@@ -10,14 +10,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which connections are accepted or replaced when there are too many. */
+/**
+ * Tests which connections are accepted or evicted when a connection limit is reached.
+ */
 class ConnectionQuotaTests {
 
 	private static final InetAddress HERE = address(1);
 
 	private static final InetAddress THERE = address(2);
 
-	/** 7 of the 8 from one address, and 14 of the 16, are for clients. */
+	/**
+	 * Clients may use 7 of the 8 connections per address, and 14 of the 16 connections in
+	 * total.
+	 */
 	private final ConnectionQuota<String> quota = new ConnectionQuota<>(8, 16);
 
 	private static InetAddress address(int last) {
@@ -37,14 +42,14 @@ class ConnectionQuotaTests {
 	}
 
 	@Test
-	void floodReplacesTheConnectionThatHasWaitedLongest() {
+	void oldestUnidentifiedConnectionIsEvictedWhenTheLimitIsReached() {
 		for (int i = 0; i < 100; i++) {
 			assertThat(this.quota.enter("flood " + i, HERE)).isEqualTo((i < 8) ? null : "flood " + (i - 8));
 		}
 	}
 
 	@Test
-	void floodFromOneAddressReplacesNoConnectionFromAnother() {
+	void floodFromOneAddressEvictsNoConnectionFromAnotherAddress() {
 		this.quota.enter("first", THERE);
 		for (int i = 0; i < 100; i++) {
 			assertThat(this.quota.enter("flood " + i, HERE)).isNotEqualTo("first");
@@ -64,7 +69,7 @@ class ConnectionQuotaTests {
 	}
 
 	@Test
-	void clientsAreNotReplacedAndLeaveRoomForNewConnections() {
+	void acceptedClientsAreNotEvictedAndCannotOccupyAllConnectionSlots() {
 		clients(HERE, 7);
 		assertThat(this.quota.enter("one more", HERE)).isNull();
 		assertThat(this.quota.classify("one more", false)).isFalse();
@@ -72,7 +77,7 @@ class ConnectionQuotaTests {
 	}
 
 	@Test
-	void serverIsAlwaysAccepted() {
+	void serverIsAcceptedEvenWhenAllClientSlotsAreOccupied() {
 		clients(HERE, 7);
 		clients(THERE, 7);
 		for (int i = 0; i < 5; i++) {
@@ -84,7 +89,7 @@ class ConnectionQuotaTests {
 	}
 
 	@Test
-	void closedConnectionFreesItsPart() {
+	void connectionFreesExactlyOneSlotEvenWhenClosedTwice() {
 		clients(HERE, 7);
 		this.quota.leave(HERE + " 3");
 		this.quota.leave(HERE + " 3");

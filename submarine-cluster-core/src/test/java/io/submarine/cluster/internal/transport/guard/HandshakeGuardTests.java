@@ -29,7 +29,7 @@ class HandshakeGuardTests {
 	}
 
 	@Test
-	void unauthenticatedCallerIsRejectedAtTheLimitAndFreesItsShareWhenClosed() {
+	void unauthenticatedCallerIsRejectedAboveTheByteLimitAndItsBytesAreReleasedOnClose() {
 		receive(HandshakeGuard.MAX_BYTES);
 		assertThat(this.rejections).isEmpty();
 		receive(1);
@@ -50,7 +50,7 @@ class HandshakeGuardTests {
 	}
 
 	@Test
-	void authenticatedCallerIsNotLimited() {
+	void handshakeByteLimitDoesNotApplyAfterAuthentication() {
 		receive(100);
 		this.authenticated = true;
 		receive(2 * HandshakeGuard.MAX_BYTES);

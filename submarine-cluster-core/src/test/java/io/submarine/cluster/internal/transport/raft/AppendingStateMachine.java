@@ -30,7 +30,8 @@ class AppendingStateMachine extends StateMachineAdapter {
 	@Override
 	public void onApply(Iterator entries) {
 		while (entries.hasNext()) {
-			// A copy: the leader may still have to send this buffer to a slow follower.
+			// Read from a duplicate, because the leader may still have to send this
+			// buffer to a slow follower.
 			String line = StandardCharsets.UTF_8.decode(entries.getData().duplicate()).toString();
 			synchronized (this) {
 				this.lines.add(line);

@@ -22,7 +22,7 @@ class DroppableLinks implements ClientInterceptor {
 
 	private final Set<LiveCall<?, ?>> live = ConcurrentHashMap.newKeySet();
 
-	/** Ends all present calls to an address, and fails new ones. */
+	/** Cancels all active calls to an address, and makes new calls fail. */
 	void cut(ServerAddress address) {
 		this.cut.add(address.toString());
 		this.live.stream().filter((call) -> call.to.equals(address.toString())).forEach(LiveCall::cutOff);

@@ -13,14 +13,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 class ForeignNodeTests {
 
 	@Test
-	void itsServerIsRejected() {
+	void jraftNodeOutsideThisLibraryCannotCreateAnRpcServer() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> new RaftGroupService("theirs", new PeerId("127.0.0.1", 1), new NodeOptions()))
 			.withMessageContaining("no other Raft nodes");
 	}
 
 	@Test
-	void itsClientIsRejected() {
+	void jraftNodeOutsideThisLibraryCannotInitializeAnRpcClient() {
 		RpcClient client = RpcFactoryHelper.rpcFactory().createRpcClient();
 		assertThatIllegalStateException().isThrownBy(() -> client.init(new NodeOptions()))
 			.withMessageContaining("no other Raft nodes");

@@ -21,11 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Raft messages as bytes, and errors in them. */
+/** Tests the serialization of Raft messages and the creation of error responses. */
 class MessageTests {
 
 	@Test
-	void frameIsReadAsItWasWritten() throws IOException {
+	void raftFrameSurvivesASerializationRoundTrip() throws IOException {
 		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("g").setServerId("a:1").build();
 		RaftFrame frame = new RaftFrame(Long.MIN_VALUE + 5, RaftRequestType.READ_INDEX, request);
 		assertThat(RaftFrame.REQUESTS.parse(new ByteArrayInputStream(bytes(frame)))).isEqualTo(frame);
@@ -38,7 +38,7 @@ class MessageTests {
 	}
 
 	@Test
-	void damagedFrameIsRejected() throws IOException {
+	void corruptRaftFrameIsRejected() throws IOException {
 		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("g").setServerId("a:1").build();
 		byte[] bytes = bytes(new RaftFrame(1, RaftRequestType.READ_INDEX, request));
 		for (int i = 9; i < bytes.length; i++) {
@@ -52,13 +52,13 @@ class MessageTests {
 
 	@ParameterizedTest
 	@EnumSource(RaftRequestType.class)
-	void eachTypeIsFoundByItsNumber(RaftRequestType type) {
+	void eachRaftRequestTypeCanBeLookedUpByItsNumber(RaftRequestType type) {
 		assertThat(RaftRequestType.numbered(type.number())).isSameAs(type);
 		assertThat(RaftRequestType.numbered(-type.number())).isNull();
 	}
 
 	@Test
-	void otherBytesAreRejected() {
+	void bytesThatAreNotARaftFrameAreRejected() {
 		for (byte[] bytes : new byte[][] { {}, new byte[8], new byte[9], { 0, 0, 0, 0, 0, 0, 0, 1, 127 },
 				{ 0, 0, 0, 0, 0, 0, 0, 1, 8 } }) {
 			assertThatExceptionOfType(StatusRuntimeException.class)
@@ -69,7 +69,7 @@ class MessageTests {
 
 	@ParameterizedTest
 	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REPORT")
-	void errorFitsTheResponseOfEachType(RaftRequestType type) {
+	void errorIsWrappedInTheResponseClassOfEachRequestType(RaftRequestType type) {
 		Message response = new RaftResponses().newResponse(type.response(), 42, "no %s", "way");
 		assertThat(response).isInstanceOf(type.response().getClass());
 		assertThat(response.isInitialized()).isTrue();
@@ -77,7 +77,7 @@ class MessageTests {
 	}
 
 	@Test
-	void errorInsteadOfAReportNamesNoServer() {
+	void errorResponseToAServerReportRequestIsAnEmptyReport() {
 		Message response = new RaftResponses().newResponse(RaftRequestType.REPORT.response(), 42, "no way");
 		assertThat(response).isEqualTo(ServerReport.getDefaultInstance());
 	}

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OtherClusterTests {
 
 	@Test
-	void serverOfOneClusterDoesNotReachTheRaftNodeOfTheOther() throws Exception {
+	void voteRequestForTheRaftGroupOfAnotherClusterIsRejected() throws Exception {
 		try (TwoPorts ports = new TwoPorts()) {
 			ports.process(RequestVoteRequest.class, (context, request) -> context
 				.sendResponse(RequestVoteResponse.newBuilder().setTerm(9).setGranted(true).build()));

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Each request of a Raft node gets a response, and a dead peer does not block it. */
+/**
+ * Tests that every Raft request receives a response, and that an unresponsive peer does
+ * not block the sender.
+ */
 @Tag("server")
 class PeerAnswersTests {
 
@@ -43,7 +46,7 @@ class PeerAnswersTests {
 	}
 
 	@Test
-	void fullExecutorAnswersBusy() throws Exception {
+	void peerRespondsWithABusyErrorWhenItsExecutorIsFull() throws Exception {
 		Executor full = (task) -> {
 			throw new RejectedExecutionException("full");
 		};
@@ -58,13 +61,13 @@ class PeerAnswersTests {
 	}
 
 	@Test
-	void missingProcessorAnswersThatThereIsNoNode() throws Exception {
+	void peerRespondsWithANotFoundErrorWhenNoRequestProcessorIsRegistered() throws Exception {
 		assertThat(append().getErrorResponse().getErrorCode()).isEqualTo(RaftError.ENOENT.getNumber());
 		assertThat(vote().getErrorResponse().getErrorCode()).isEqualTo(RaftError.ENOENT.getNumber());
 	}
 
 	@Test
-	void processorThatThrowsAnswersWithoutDetails() throws Exception {
+	void peerRespondsWithAnInternalErrorWithoutDetailsWhenTheProcessorThrows() throws Exception {
 		this.ports.process(RequestVoteRequest.class, (context, request) -> {
 			throw new IllegalStateException("secret");
 		});
@@ -73,10 +76,11 @@ class PeerAnswersTests {
 	}
 
 	/**
-	 * JRaft passes the election timeout, which is shortened after the death of a leader.
+	 * JRaft uses the election timeout as the request timeout, and the election timeout is
+	 * shortened after a leader fails.
 	 */
 	@Test
-	void voteIsAwaitedForLongerThanAShortenedElectionTimeout() {
+	void voteRequestWaitsForAMinimumTimeEvenWhenTheElectionTimeoutIsShorter() {
 		this.ports.process(RequestVoteRequest.class, (context, request) -> {
 		});
 		RpcClient client = this.ports.connected();
@@ -86,7 +90,7 @@ class PeerAnswersTests {
 	}
 
 	@Test
-	void commandLineToolOfJraftIsNotOffered() {
+	void jraftCliRequestIsRejectedAsUnsupported() {
 		this.ports.process(GetLeaderRequest.class, (context, request) -> context.sendResponse(request));
 		RpcClient client = this.ports.connected();
 		GetLeaderRequest request = GetLeaderRequest.newBuilder().setGroupId("lines").build();
@@ -106,7 +110,7 @@ class PeerAnswersTests {
 	}
 
 	@Test
-	void silentPeerBlocksOnlyTheFirstRequest() throws Exception {
+	void requestsToAnUnresponsivePeerFailFastExceptForTheFirst() throws Exception {
 		try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
 			Endpoint endpoint = new Endpoint("127.0.0.1", mute.getLocalPort());
 			RpcClient client = this.ports.client();
@@ -136,7 +140,7 @@ class PeerAnswersTests {
 		return (RequestVoteResponse) this.ports.invoke(client, TwoPorts.vote(), timeoutMillis).get();
 	}
 
-	/** The response, or the failure. */
+	/** Sends a ping and returns the response, or the exception if the ping fails. */
 	private static Object ping(RpcClient client, Endpoint endpoint) {
 		try {
 			return client.invokeSync(endpoint, PING, 2_000);

@@ -43,7 +43,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void entriesKeepTheirOrderWhateverTheirSize() throws Exception {
+	void appendEntriesRequestsArriveInOrderRegardlessOfSize() throws Exception {
 		RecordingProcessor<AppendEntriesRequest> processor = this.ports.process(AppendEntriesRequest.class,
 				(context, request) -> context.sendResponse(TwoPorts.appended(request)));
 		RpcClient client = this.ports.connected();
@@ -62,7 +62,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void roundTripToAMajorityIsThatOfItsSlowestServer() {
+	void quorumRoundTripTimeIsSetByTheSlowestServerOfTheFastestMajority() {
 		long silent = Long.MAX_VALUE;
 		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(9, 1))).isEqualTo(1);
 		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(9, 1, 5))).isEqualTo(5);
@@ -72,7 +72,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void unansweredRequestsAreLimitedAndAllAreAnsweredInTheEnd() throws Exception {
+	void inFlightRequestsAreLimitedAndQueuedRequestsEventuallyComplete() throws Exception {
 		LinkedBlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
 		RecordingProcessor<AppendEntriesRequest> processor = this.ports.process(AppendEntriesRequest.class,
 				(context, request) -> waiting.add(() -> context.sendResponse(TwoPorts.appended(request))));
@@ -90,7 +90,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void requestWithoutAnswerTimesOut() {
+	void requestWithoutAResponseTimesOut() {
 		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
 		});
 		this.ports.process(RequestVoteRequest.class, (context, request) -> {
@@ -101,7 +101,8 @@ class PeerLinkTests {
 	}
 
 	/**
-	 * The ticks of the connection end while the vote waits, which is a call of its own.
+	 * The vote request uses a separate call, so the connection becomes idle and stops its
+	 * periodic timer while the vote is pending.
 	 */
 	@Test
 	void requestTimesOutOnAConnectionThatWasIdle() {
@@ -131,7 +132,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void pausedPeerIsNotTakenForAStoppedOneWhenItsHandshakeTimesOut() throws IOException {
+	void pausedPeerIsNotTreatedAsStoppedWhenTheHandshakeTimesOut() throws IOException {
 		EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 		try (Loopback loopback = new Loopback()) {
 			loopback.atEnd(() -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
@@ -152,7 +153,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void closedConnectionIsOpenedAgain() {
+	void clientReconnectsAfterThePeerClosesTheConnection() {
 		RecordingProcessor<AppendEntriesRequest> silent = this.ports.process(AppendEntriesRequest.class,
 				(context, request) -> {
 				});
@@ -174,7 +175,7 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void serverThatLeftIsDisconnected() {
+	void connectionIsClosedWhenTheServerIsRemovedFromThePeerList() {
 		RpcClient client = this.ports.connected();
 		this.ports.transport.keepConnected(List.of());
 		Loopback.soon().until(() -> this.ports.asked.stats().connections() == 0);

@@ -33,13 +33,13 @@ final class RaftGroup implements AutoCloseable {
 		this.members.forEach((member) -> member.start(this.addresses));
 	}
 
-	/** Starts a closed member again, on its old port. */
+	/** Restarts a stopped node on its previous port. */
 	void restart(RaftMember member) {
 		member.bind();
 		member.start(this.addresses);
 	}
 
-	/** Waits for a leader that a majority knows. */
+	/** Waits for a leader that a majority of the nodes recognizes. */
 	RaftMember leader() {
 		Loopback.soon().until(() -> this.members.stream().anyMatch(this::leadsMajority));
 		return this.members.stream().filter(this::leadsMajority).findFirst().orElseGet(this::leader);
@@ -84,7 +84,7 @@ final class RaftGroup implements AutoCloseable {
 		return failed;
 	}
 
-	/** Waits until all members have the same lines, with these among them. */
+	/** Waits until all nodes have applied the same lines, including the given lines. */
 	void awaitEverywhere(Collection<String> lines) {
 		Loopback.soon().until(() -> {
 			List<String> there = this.members.get(0).lines().lines();
@@ -93,7 +93,7 @@ final class RaftGroup implements AutoCloseable {
 		});
 	}
 
-	/** Takes a snapshot as soon as the member can. */
+	/** Takes a snapshot, and retries until it succeeds. */
 	static void snapshot(RaftMember member) {
 		Loopback.soon().until(() -> member.snapshot().get(60, TimeUnit.SECONDS).isOk());
 	}

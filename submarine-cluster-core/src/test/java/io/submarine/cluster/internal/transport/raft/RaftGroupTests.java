@@ -41,7 +41,7 @@ class RaftGroupTests {
 	}
 
 	@Test
-	void entriesAreAppliedEverywhereInOneOrder() throws Exception {
+	void allNodesApplyLogEntriesInTheSameOrder() throws Exception {
 		List<String> lines = this.group.append("line ", 10_000);
 		this.group.awaitEverywhere(lines);
 		Set<String> inOrder = new LinkedHashSet<>(this.group.members.get(2).lines().lines());
@@ -66,7 +66,7 @@ class RaftGroupTests {
 	}
 
 	@Test
-	void leadershipIsTransferred() throws Exception {
+	void replicationContinuesAfterALeadershipTransfer() throws Exception {
 		this.group.append("before ", 10);
 		RaftMember next = this.group.others(this.group.leader()).get(0);
 		Loopback.soon().until(() -> {
@@ -77,7 +77,7 @@ class RaftGroupTests {
 	}
 
 	@Test
-	void stoppedLeaderIsReplacedAndStartsAgainOnItsPort() throws Exception {
+	void stoppedLeaderIsReplacedAndCatchesUpAfterRestartingOnTheSamePort() throws Exception {
 		List<String> lines = new ArrayList<>(this.group.append("one ", 100));
 		RaftMember first = this.group.leader();
 		ServerAddress before = first.address();
@@ -90,11 +90,12 @@ class RaftGroupTests {
 	}
 
 	@Test
-	void memberThatMissedTheLogGetsTheSnapshot() throws Exception {
+	void followerThatMissedCompactedLogEntriesInstallsASnapshot() throws Exception {
 		RaftMember away = this.group.others(this.group.leader()).get(0);
 		away.close();
 		List<String> lines = new ArrayList<>(this.group.append("x".repeat(1_000) + " ", 4_000));
-		// JRaft cuts the log at the snapshot before the last.
+		// Take two snapshots, because JRaft truncates the log only up to the previous
+		// snapshot.
 		this.group.others(away).forEach(RaftGroup::snapshot);
 		lines.addAll(this.group.append("between ", 10));
 		this.group.others(away).forEach(RaftGroup::snapshot);
@@ -105,7 +106,7 @@ class RaftGroupTests {
 	}
 
 	@Test
-	void disconnectedLeaderIsReplacedAndFollowsWhenConnected() throws Exception {
+	void partitionedLeaderIsReplacedAndCatchesUpAfterThePartitionHeals() throws Exception {
 		List<String> lines = new ArrayList<>(this.group.append("before ", 10));
 		RaftMember old = this.group.leader();
 		this.group.cut(old);
@@ -118,7 +119,10 @@ class RaftGroupTests {
 		this.group.awaitEverywhere(lines);
 	}
 
-	/** Returns whether the read succeeded, and then adds all visible lines to the set. */
+	/**
+	 * Performs a ReadIndex read and returns whether it succeeded. On success, adds all
+	 * applied lines to the set.
+	 */
 	private static CompletableFuture<Boolean> readIndex(RaftMember member, Set<String> seen) {
 		CompletableFuture<Boolean> read = new CompletableFuture<>();
 		member.node().readIndex(new byte[0], new ReadIndexClosure() {

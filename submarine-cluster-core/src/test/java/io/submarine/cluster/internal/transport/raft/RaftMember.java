@@ -56,7 +56,7 @@ final class RaftMember implements AutoCloseable {
 		this.address = Addresses.onLoopback(1).get(0);
 	}
 
-	/** Binds any free port the first time, and later the same. */
+	/** Binds a free port on the first call, and the same port on later calls. */
 	ServerAddress bind() {
 		this.executor = Executors.newFixedThreadPool(4);
 		this.inOrder = Executors.newSingleThreadExecutor();

@@ -9,7 +9,9 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.Message;
 
-/** A processor for JRaft that records its requests, and answers by a script. */
+/**
+ * A JRaft request processor that records requests and responds according to a script.
+ */
 class RecordingProcessor<T extends Message> implements RpcProcessor<T> {
 
 	final List<T> requests = new CopyOnWriteArrayList<>();

@@ -50,7 +50,7 @@ class ResponseThreadTests {
 	}
 
 	@Test
-	void acceptedEntriesAreHandledOnTheEventLoop() throws Exception {
+	void successfulAppendEntriesResponseIsHandledOnTheEventLoop() throws Exception {
 		for (int i = 0; i < 3; i++) {
 			send(NEWEST, ACCEPTED);
 			assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
@@ -58,13 +58,13 @@ class ResponseThreadTests {
 	}
 
 	@Test
-	void acceptedHeartbeatIsHandledOnTheEventLoop() throws Exception {
+	void successfulHeartbeatResponseIsHandledOnTheEventLoop() throws Exception {
 		send(HEARTBEAT, ACCEPTED);
 		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
 	}
 
 	@Test
-	void rejectionIsHandledOnTheExecutor() throws Exception {
+	void appendEntriesRejectionIsHandledOnTheExecutor() throws Exception {
 		send(NEWEST, ACCEPTED.toBuilder().setSuccess(false).build());
 		send(HEARTBEAT, ACCEPTED.toBuilder().setSuccess(false).build());
 		runOnExecutor(2);
@@ -85,7 +85,7 @@ class ResponseThreadTests {
 	}
 
 	@Test
-	void responseDoesNotOvertakeOneThatWaitsForTheExecutor() throws Exception {
+	void responseIsHandledOnTheExecutorWhileAnEarlierResponseIsStillQueued() throws Exception {
 		send(NEWEST.toBuilder().clearEntries().build(), ACCEPTED);
 		send(NEWEST, ACCEPTED);
 		runOnExecutor(2);
@@ -93,9 +93,12 @@ class ResponseThreadTests {
 		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
 	}
 
-	/** JRaft has kept the rejection, and handles it with the response before it. */
+	/**
+	 * JRaft buffers the out-of-order rejection, and processes it together with the
+	 * response to the earlier request.
+	 */
 	@Test
-	void responseThatARejectionHasOvertakenIsHandledOnTheExecutor() throws Exception {
+	void responseIsHandledOnTheExecutorWhenALaterRequestWasRejectedFirst() throws Exception {
 		BlockingQueue<RpcContext> received = new LinkedBlockingQueue<>();
 		this.ports.process(AppendEntriesRequest.class, (context, request) -> received.add(context));
 		send(NEWEST);
@@ -108,7 +111,7 @@ class ResponseThreadTests {
 	}
 
 	@Test
-	void transportReportsAResponseToEntriesAfterItsCallback() throws Exception {
+	void appendEntriesResponseListenerRunsAfterTheJraftCallback() throws Exception {
 		this.ports.transport.afterResponseToEntries(() -> this.threads.add("reported"));
 		send(NEWEST, ACCEPTED);
 		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);

@@ -63,7 +63,7 @@ class SnapshotFilesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "../beside", "data/../../beside", "./data", "unlisted", "/etc/hostname", "", "." })
-	void noOtherFileIsServed(String name) throws Exception {
+	void pathThatIsNotListedInTheSnapshotIsRejected(String name) throws Exception {
 		assertRefused(ask(this.reader, name));
 	}
 

@@ -28,7 +28,10 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Two ports without Raft nodes: one sends requests as JRaft does, one answers them. */
+/**
+ * Provides two ports without Raft nodes. One port sends requests as JRaft does, and the
+ * other port responds.
+ */
 final class TwoPorts implements AutoCloseable {
 
 	private static final String GROUP = "lines";
@@ -106,7 +109,10 @@ final class TwoPorts implements AutoCloseable {
 		return client;
 	}
 
-	/** Makes the asked port close the connection, by a newer one of the same server. */
+	/**
+	 * Makes the receiving port close the connection by opening a newer connection with
+	 * the same server identity.
+	 */
 	void replaceConnection() {
 		RaftTransport twin = new RaftTransport(port());
 		twin.identify(Loopback.address(this.asking));

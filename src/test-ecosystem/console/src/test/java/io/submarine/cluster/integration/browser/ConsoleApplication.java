@@ -62,7 +62,7 @@ final class ConsoleApplication implements AutoCloseable {
 		return this.context.getBean(Cluster.class);
 	}
 
-	/** The address of a path on the port of Actuator. */
+	/** Returns the URL of a path on the management port. */
 	String url(String path) {
 		return "http://127.0.0.1:" + this.context.getEnvironment().getProperty("local.management.port") + path;
 	}
@@ -77,7 +77,10 @@ final class ConsoleApplication implements AutoCloseable {
 
 	}
 
-	/** A login with a session, its CSRF token, two roles and a strict policy. */
+	/**
+	 * Configures form login with a session-based CSRF token, two roles and a strict
+	 * Content Security Policy.
+	 */
 	static class Login {
 
 		@Bean
@@ -104,7 +107,7 @@ final class ConsoleApplication implements AutoCloseable {
 
 	}
 
-	/** The CSRF token in a cookie, as for a single-page application. */
+	/** Stores the CSRF token in a cookie, as a single-page application would. */
 	static class CookieToken {
 
 		@Bean
@@ -116,7 +119,7 @@ final class ConsoleApplication implements AutoCloseable {
 
 	}
 
-	/** No login. */
+	/** Allows access without authentication. */
 	static class Open {
 
 		@Bean

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ConsoleOverviewTests {
 
 	@Test
-	void overviewShowsQuotasAndLocalState(@TempDir Path directory) {
+	void overviewShowsQuotasAndListsUnsharedStateOnceASecondInstanceJoins(@TempDir Path directory) {
 		String address = "submarine.server.addr=127.0.0.1:" + FreePorts.next();
 		try (ConsoleApplication server = new ConsoleApplication(directory, true,
 				List.of(ConsoleApplication.Open.class, Login.class), address);

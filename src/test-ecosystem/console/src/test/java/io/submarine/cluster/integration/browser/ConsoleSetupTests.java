@@ -41,7 +41,7 @@ import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
 
 /**
- * The console in applications that are set up in other ways than that of ConsoleTests.
+ * Tests the console with application configurations that ConsoleTests does not cover.
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
@@ -90,9 +90,9 @@ class ConsoleSetupTests {
 		}
 	}
 
-	/** With Spring Boot's own rules for Spring Security, and on Netty. */
+	/** Runs on Netty with Spring Boot's default security configuration. */
 	@Test
-	void writesWithWebFluxOnAManagementPortUnderAnotherPath() {
+	void consoleCanEditEntriesOnWebFluxWithACustomManagementPortAndPath() {
 		this.application = new ConsoleApplication(this.directory, List.of(), ConsoleApplication.WRITABLE,
 				ConsoleApplication.VALUES, "spring.main.web-application-type=reactive",
 				"spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration,"
@@ -113,7 +113,7 @@ class ConsoleSetupTests {
 	}
 
 	@Test
-	void writesWithATokenInACookieOnAManagementPortAndShowsNoValuesUnlessAllowed() {
+	void consoleWritesWithACookieCsrfTokenAndHidesValuesWhenOnlyKeysAreExposed() {
 		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.CookieToken.class),
 				ConsoleApplication.WRITABLE, "management.endpoint.cluster.show-entries=keys",
 				"management.endpoint.cluster.cache.time-to-live=1h", "management.server.port=0",
@@ -129,11 +129,12 @@ class ConsoleSetupTests {
 	}
 
 	@Test
-	void pageOfAnotherSiteCanNeitherPostNorBorrowAClick() throws IOException {
+	void formPostsAreRejectedAndTheConsoleIsReadOnlyInACrossOriginFrame() throws IOException {
 		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.Open.class),
 				ConsoleApplication.WRITABLE);
 		String url = this.application.url("/actuator/cluster");
-		// The types that a page can send to another site without its consent.
+		// A page can send these content types to another site without a CORS preflight
+		// request.
 		assertThat(List.of(MediaType.TEXT_PLAIN, MediaType.APPLICATION_FORM_URLENCODED))
 			.allSatisfy((type) -> assertThat(post(url + "/submarine-server/drain", type)).isEqualTo(415));
 		this.window.open(url);
@@ -157,7 +158,7 @@ class ConsoleSetupTests {
 	}
 
 	@Test
-	void showsAThousandMembersReadOnlyBehindAProxyAndSaysWhenThatStops() throws IOException {
+	void readOnlyConsoleBehindAProxyPaginatesMembersAndReportsAProxyOutage() throws IOException {
 		this.application = new ConsoleApplication(this.directory,
 				List.of(ConsoleApplication.Open.class, ThousandMembers.class));
 		HttpServer proxy = proxy("/tools/state", this.application.url("/actuator/cluster"));
@@ -227,7 +228,8 @@ class ConsoleSetupTests {
 	}
 
 	/**
-	 * Forwards a path, with or without a slash at its end, and tells the target nothing.
+	 * Starts a proxy for the path, with or without a trailing slash. The proxy does not
+	 * send any forwarding headers to the target.
 	 */
 	private static HttpServer proxy(String path, String target) throws IOException {
 		HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -253,7 +255,7 @@ class ConsoleSetupTests {
 		}
 	}
 
-	/** The endpoint as a client has it, with members that are made up. */
+	/** Provides the endpoint of a client instance with 1,000 fake members. */
 	static class ThousandMembers {
 
 		@Bean

@@ -25,8 +25,8 @@ import org.openqa.selenium.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the console shows and does, in an application with MVC, a context path, a login,
- * CSRF protection and a strict content security policy.
+ * Tests the console in an application that uses Spring MVC, a context path, form login,
+ * CSRF protection and a strict Content Security Policy.
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
@@ -102,7 +102,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void operationRunsOnlyAfterItsQuestion() {
+	void operationRunsOnlyAfterTheUserConfirmsIt() {
 		open("operator", "");
 		this.window.click(".view", "Drain");
 		this.window.takeScreenshot("question");
@@ -157,7 +157,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void changeDuringAnEditIsNotOverwritten() {
+	void savingAnEditFailsIfTheEntryWasChangedConcurrently() {
 		metadata.put("limit", 1);
 		open("operator", "view=entries&key=limit");
 		this.window.click(".entry", "Edit");
@@ -171,7 +171,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void lostAnswerIsReportedAsAnUnknownOutcome() {
+	void networkErrorDuringAnOperationIsReportedAsAnUnknownOutcome() {
 		open("operator", "");
 		this.window
 			.run("""
@@ -184,7 +184,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void readerChangesNothingAndIsAskedToSignInAgain() {
+	void readOnlyUserCannotDeleteAndIsPromptedToSignInAfterLosingTheSession() {
 		metadata.put("kept", 1);
 		open("reader", "view=entries&key=kept");
 		this.window.click(".entry", "Delete");
@@ -212,7 +212,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void hostileKeysAndValuesAreTextAlsoOnAPhone() {
+	void htmlInKeysAndValuesIsEscapedAndLongKeysFitAPhoneScreen() {
 		String key = "evil/<img src=x onerror=alert(1)>\"'&#?%2F+;/../\u202e" + "w".repeat(300);
 		metadata.put(key, "</pre><script>alert(1)</script>".getBytes(StandardCharsets.UTF_8));
 		this.window.becomeDarkPhone();
@@ -246,7 +246,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void treeIsUsedByKeyboardAndKeepsTheFocusWhileItChanges() {
+	void entryTreeSupportsKeyboardNavigationAndKeepsFocusWhenEntriesChange() {
 		metadata.put("keys/b", "chosen");
 		open("operator", "view=entries");
 		this.window.find("[data-key='keys/'] button").sendKeys(Keys.ARROW_RIGHT);
@@ -282,9 +282,12 @@ class ConsoleTests {
 		assertThat(this.window.count(".tree li")).isEqualTo(10);
 	}
 
-	/** Real failures are in the tests of the sample's pages. */
+	/**
+	 * This test fakes the endpoint's responses. The browser tests of the sample
+	 * application cover real server failures.
+	 */
 	@Test
-	void verdictFollowsTheVotersAndStandbysAreNamed() {
+	void healthBannerReflectsTheQuorumAndStandbysAndNonVotersAreLabeled() {
 		open("operator", "");
 		this.window
 			.run("""

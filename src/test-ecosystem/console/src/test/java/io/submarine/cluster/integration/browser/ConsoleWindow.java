@@ -15,7 +15,9 @@ import org.openqa.selenium.logging.LogType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One browser window without cookies, and a user's actions in the console. */
+/**
+ * Performs user actions on the console in a browser window that starts without cookies.
+ */
 final class ConsoleWindow implements AutoCloseable {
 
 	private final Chromium chromium;
@@ -62,7 +64,10 @@ final class ConsoleWindow implements AutoCloseable {
 		await("no " + css).until(() -> count(css) == 0);
 	}
 
-	/** Clicks the button or link in an element whose text begins with a label. */
+	/**
+	 * Clicks the button or link that starts with the given label, inside the given
+	 * element.
+	 */
 	void click(String within, String label) {
 		await(label).until(() -> {
 			this.driver.findElement(By.cssSelector(within))
@@ -77,7 +82,7 @@ final class ConsoleWindow implements AutoCloseable {
 		find(css).sendKeys(Keys.chord(Keys.CONTROL, "a") + text);
 	}
 
-	/** Presses keys wherever the focus is. */
+	/** Sends key presses to the focused element. */
 	void press(CharSequence... keys) {
 		for (CharSequence key : keys) {
 			this.driver.switchTo().activeElement().sendKeys(key);
@@ -103,7 +108,10 @@ final class ConsoleWindow implements AutoCloseable {
 		this.chromium.takeScreenshot("console-" + name);
 	}
 
-	/** Fails if the script of the console has thrown, or broken a policy. */
+	/**
+	 * Closes the window, and fails if the console's script threw an exception or violated
+	 * the Content Security Policy.
+	 */
 	@Override
 	public void close() {
 		List<LogEntry> log = this.driver.manage().logs().get(LogType.BROWSER).getAll();

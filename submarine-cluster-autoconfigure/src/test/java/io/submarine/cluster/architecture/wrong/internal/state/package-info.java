@@ -1,6 +1,4 @@
-/**
- * Examples on which rules fail.
- */
+/** Example classes that deliberately violate the architecture rules. */
 @NullMarked
 package io.submarine.cluster.architecture.wrong.internal.state;
 

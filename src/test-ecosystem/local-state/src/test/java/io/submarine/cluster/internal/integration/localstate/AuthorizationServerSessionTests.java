@@ -32,7 +32,7 @@ class AuthorizationServerSessionTests {
 	private String url;
 
 	@Test
-	void idTokenBelongsToTheBrowserThatRequestedIt(@TempDir Path directory) throws Exception {
+	void eachSessionOfAUserCanLogOutWithItsOwnIdToken(@TempDir Path directory) throws Exception {
 		try (ConfigurableApplicationContext server = start(directory)) {
 			this.url = "http://127.0.0.1:" + server.getEnvironment().getProperty("local.server.port");
 			HttpClient laptop = logIn();

@@ -66,7 +66,7 @@ class LocalStateChecksTests {
 	private static final String NO_QUARTZ = "spring.autoconfigure.exclude=org.springframework.boot.quartz.autoconfigure.QuartzAutoConfiguration";
 
 	@Test
-	void servletApplicationWithDefaults() {
+	void inMemoryDefaultsOfAServletApplicationAreReportedAsUnsharedState() {
 		String client = "spring.security.oauth2.authorizationserver.client.shop.registration.";
 		assertThat(run(Defaults.class, client + "client-id=shop",
 				client + "client-authentication-methods=client_secret_basic",
@@ -77,12 +77,12 @@ class LocalStateChecksTests {
 	}
 
 	@Test
-	void statelessApplicationWithFixedKeysHasNoFindings() {
+	void nothingIsReportedForAStatelessApplicationWithConfiguredSigningKeys() {
 		assertThat(run(Stateless.class, NO_QUARTZ)).isEmpty();
 	}
 
 	@Test
-	void reactiveApplicationWithDefaults() {
+	void inMemoryDefaultsOfAReactiveApplicationAreReportedAsUnsharedState() {
 		assertThat(run(Reactive.class, NO_QUARTZ, "spring.main.web-application-type=reactive"))
 			.containsExactly("http-sessions", "session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout");
 	}
@@ -107,7 +107,7 @@ class LocalStateChecksTests {
 	}
 
 	@Test
-	void simpleBrokerIsReportedIfTheBridgeHasBackedOff() throws ReflectiveOperationException {
+	void simpleStompBrokerIsReportedIfItIsNotBridgedToTheCluster() throws ReflectiveOperationException {
 		// This bean also exists if the bridge backs off because of a second broker.
 		Object connections = BeanUtils
 			.instantiateClass(Class.forName("io.submarine.cluster.internal.integration.stomp.StompConnections")
@@ -118,7 +118,7 @@ class LocalStateChecksTests {
 	}
 
 	@Test
-	void lazySessionFilterIsRecognizedBeforeTheFirstRequest() {
+	void sessionsAreNotReportedIfTheSpringSessionFilterIsDefinedButNotYetCreated() {
 		DefaultListableBeanFactory factory = new DefaultListableBeanFactory();
 		factory.registerSingleton("servletContext", new MockServletContext());
 		factory.registerBeanDefinition("filter", new RootBeanDefinition(SessionRepositoryFilter.class));

@@ -418,8 +418,8 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 	}
 
 	/**
-	 * What both instances see. It stands in for a database where Spring has no JDBC
-	 * implementation.
+	 * Holds the state that both instances share. It stands in for a database where Spring
+	 * has no JDBC implementation.
 	 */
 	static final class Shared {
 

@@ -122,7 +122,7 @@ class RemedyTests {
 	}
 
 	@Test
-	void everyCheckIsTested() {
+	void everyLocalStateCheckIsCoveredByATest() {
 		assertThat(Stream.of(this.basicProbes.keySet(), this.furtherProbes.keySet(), Set.of("generated-password"))
 			.flatMap(Set::stream)
 			.map((id) -> id.split(":", 2)[0]))
@@ -130,21 +130,21 @@ class RemedyTests {
 	}
 
 	@Test
-	void basicProblemsOccurAndAreReported() throws Exception {
+	void unsharedSessionsBrokerAndOidcLogoutFailAcrossInstancesAndAreReported() throws Exception {
 		start("local", "submarine.cluster.sessions.enabled=false", "submarine.cluster.stomp.enabled=false");
 		probe(this.basicProbes);
 		assertThat(findings()).containsAll(this.basicProbes.keySet());
 	}
 
 	@Test
-	void furtherProblemsOccurAndAreReported() throws Exception {
+	void unsharedJobsCachesAndSecurityStateFailAcrossInstancesAndAreReported() throws Exception {
 		start("partial", "submarine.cluster.caches=" + Product.class.getName());
 		probe(this.furtherProbes);
 		assertThat(findings()).containsExactlyInAnyOrderElementsOf(this.furtherProbes.keySet());
 	}
 
 	@Test
-	void remediesRemoveAllProblemsAndFindings() throws Exception {
+	void recommendedFixesResolveAllMultiInstanceProblemsAndClearTheReport() throws Exception {
 		this.remedied = true;
 		start("remedied", "scheduler=clusterScheduler", "submarine.cluster.caches=prices",
 				"spring.quartz.job-store-type=jdbc", "spring.quartz.properties.org.quartz.jobStore.isClustered=true",

@@ -52,7 +52,7 @@ class Bucket4jCompatibilityTests extends AbstractDistributedBucketTest {
 	}
 
 	@Test
-	void selectedVersionIsOnTheClassPath() {
+	void bucket4jVersionMatchesTheVersionSelectedByTheBuild() {
 		assertThat(Bucket.class.getProtectionDomain().getCodeSource().getLocation().getPath())
 			.endsWith(System.getProperty("tests.bucket4j") + ".jar");
 	}
