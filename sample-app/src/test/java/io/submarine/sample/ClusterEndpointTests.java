@@ -83,8 +83,7 @@ class ClusterEndpointTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "other-server, 404, named 'other-server'",
-			"submarine-server/nothing, 404, Unknown part 'nothing'",
+	@CsvSource({ "other-server, 404, named 'other-server'", "submarine-server/nothing, 404, Unknown part 'nothing'",
 			"submarine-server/changes?limit=0, 400, between 1 and 1000",
 			"submarine-server/leases?limit=1001, 400, between 1 and 1000",
 			"submarine-server/leases?after=x, 400, a numeric lease ID",

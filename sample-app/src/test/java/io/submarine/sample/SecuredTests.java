@@ -48,7 +48,8 @@ class SecuredTests {
 			"GET, /actuator/cluster, 200, 200, 200", "GET, /actuator/prometheus, 200, 200, 200",
 			"GET, /actuator/clusterbackup/submarine-server, 403, 403, 200",
 			"POST, /actuator/cluster/submarine-server/snapshot, 403, 403, 200", "GET, /ws, 403, 400, 400" })
-	void readerWriterAndOperatorCanAccessOnlyTheirPermittedEndpoints(String method, String path, int reader, int writer, int operator) {
+	void readerWriterAndOperatorCanAccessOnlyTheirPermittedEndpoints(String method, String path, int reader, int writer,
+			int operator) {
 		assertThat(send(method, path, "reader").statusCode()).isEqualTo(reader);
 		assertThat(send(method, path, "writer").statusCode()).isEqualTo(writer);
 		assertThat(send(method, path, "operator").statusCode()).isEqualTo(operator);

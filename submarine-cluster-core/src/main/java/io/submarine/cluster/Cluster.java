@@ -95,10 +95,9 @@ public interface Cluster {
 
 	/**
 	 * Updates the attributes in the member record of this instance. Call this method when
-	 * the attributes that a
-	 * {@link io.submarine.cluster.member.ClusterMemberCustomizer} provides have
-	 * changed. Other members are notified with a {@code MemberEvent} of the kind
-	 * {@code CHANGED}.
+	 * the attributes that a {@link io.submarine.cluster.member.ClusterMemberCustomizer}
+	 * provides have changed. Other members are notified with a {@code MemberEvent} of the
+	 * kind {@code CHANGED}.
 	 * <p>
 	 * This method returns immediately, and the update is retried in the background until
 	 * it succeeds. If this instance is not currently registered, the call has no effect,
@@ -108,7 +107,8 @@ public interface Cluster {
 
 	/**
 	 * Returns the server that is embedded in this instance.
-	 * @return the server, or an empty {@code Optional} if this instance is a client. In database mode, a standby also has an embedded server
+	 * @return the server, or an empty {@code Optional} if this instance is a client. In
+	 * database mode, a standby also has an embedded server
 	 */
 	Optional<ClusterServer> server();
 

@@ -25,8 +25,8 @@ public enum RaftRole {
 	/**
 	 * The instance does not currently act as a server. This applies if the instance has
 	 * no embedded server, if its server is not a voter and is not about to be promoted
-	 * (as for a standby in database mode), or if its server has failed and has not
-	 * caught up again yet.
+	 * (as for a standby in database mode), or if its server has failed and has not caught
+	 * up again yet.
 	 */
 	CLIENT
 

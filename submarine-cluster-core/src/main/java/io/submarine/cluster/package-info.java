@@ -59,13 +59,13 @@
  * <b>Events and the change feed.</b> Publishing an event is also a write. Applied changes
  * and events form the change feed, a single sequence ordered by revision
  * ({@code internal.state.RetainedFeed}). {@code internal.server.read.FeedStreams} streams
- * the change feed to the instances. On each instance, {@code internal.client.feed.FeedFollower}
- * dispatches it to watches, to the member directory and to
- * {@code internal.event.ListenerContainer}, which invokes an event listener and stores
- * the listener's position.
+ * the change feed to the instances. On each instance,
+ * {@code internal.client.feed.FeedFollower} dispatches it to watches, to the member
+ * directory and to {@code internal.event.ListenerContainer}, which invokes an event
+ * listener and stores the listener's position.
  * <p>
- * <b>Failure detection.</b> The {@code internal.member} package registers the
- * instance as a member under a lease, and {@code internal.client.lease} renews that lease with
+ * <b>Failure detection.</b> The {@code internal.member} package registers the instance as
+ * a member under a lease, and {@code internal.client.lease} renews that lease with
  * heartbeats. The Raft leader tracks heartbeats in memory only. On the leader,
  * {@code internal.server.liveness.Leases} decides when a lease expires, and
  * {@code MemberTracker} decides when a member is suspect. These decisions are replicated
@@ -94,9 +94,9 @@
  * again.
  * <p>
  * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
- * instance, and starts, drains and stops them in the required order.
- * Before that, {@code internal.setup.ModeSetup} selects a server list or database mode.
- * Only {@code ServerLifecycle} starts, stops and restarts the instance's server.
+ * instance, and starts, drains and stops them in the required order. Before that,
+ * {@code internal.setup.ModeSetup} selects a server list or database mode. Only
+ * {@code ServerLifecycle} starts, stops and restarts the instance's server.
  */
 @NullMarked
 package io.submarine.cluster;

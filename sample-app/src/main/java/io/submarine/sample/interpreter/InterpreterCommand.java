@@ -36,9 +36,8 @@ class InterpreterCommand {
 	 * security settings and user passwords. They are passed in an environment variable,
 	 * because every user of the machine can read command-line arguments.
 	 */
-	private static final List<String> SHARED = List.of("submarine.cluster.security.",
-			"submarine.cluster.environment", "sample.access.", "spring.ssl.",
-			"spring.datasource.");
+	private static final List<String> SHARED = List.of("submarine.cluster.security.", "submarine.cluster.environment",
+			"sample.access.", "spring.ssl.", "spring.datasource.");
 
 	private static final String JSON = "SPRING_APPLICATION_JSON";
 
@@ -80,9 +79,9 @@ class InterpreterCommand {
 	}
 
 	/**
-	 * Returns the server addresses to pass to the interpreter. In
-	 * database mode, this is the configured name instead of the current addresses,
-	 * because the set of servers changes over time.
+	 * Returns the server addresses to pass to the interpreter. In database mode, this is
+	 * the configured name instead of the current addresses, because the set of servers
+	 * changes over time.
 	 */
 	private String addresses(String property, Cluster cluster) {
 		List<String> configured = Binder.get(this.environment)

@@ -29,8 +29,8 @@ import org.springframework.core.io.ByteArrayResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Verifies that every code block in the documentation is compiled or loaded, and
- * that all link targets and properties that the pages mention exist.
+ * Verifies that every code block in the documentation is compiled or loaded, and that all
+ * link targets and properties that the pages mention exist.
  */
 @Tag("quick")
 class DocumentationTests {

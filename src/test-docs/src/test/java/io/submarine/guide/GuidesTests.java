@@ -51,7 +51,8 @@ class GuidesTests {
 	}
 
 	@Test
-	void gettingStartedClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory) throws IOException {
+	void gettingStartedClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory)
+			throws IOException {
 		String page = Files.readString(Path.of("../../docs/getting-started.md"));
 		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
 		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));

@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SliceTests {
 
 	@Test
-	void testSliceStartsWithoutAClusterAndWarnsThatJobsAndLocksAreInactive(ApplicationContext context, CapturedOutput output) {
+	void testSliceStartsWithoutAClusterAndWarnsThatJobsAndLocksAreInactive(ApplicationContext context,
+			CapturedOutput output) {
 		assertThat(context.getBeanNamesForType(Cluster.class)).isEmpty();
 		assertThat(context.getBean(Application.class).isLocked()).isFalse();
 		assertThat(output).contains("Application.report, will not run", "Application.isLocked, run without a lock");

@@ -68,8 +68,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Creates the {@link ClusterInstance} for a cluster from the configuration properties and the
- * application's beans, and starts it in the background.
+ * Creates the {@link ClusterInstance} for a cluster from the configuration properties and
+ * the application's beans, and starts it in the background.
  */
 final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory>, SmartInitializingSingleton {
 
@@ -178,8 +178,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	/**
 	 * Fails startup if a {@link ClusterInstance} bean has been replaced by a wrapper or
-	 * proxy. The lifecycle beans, event listeners and integrations look up the bean by its
-	 * concrete type and would silently miss a wrapped bean.
+	 * proxy. The lifecycle beans, event listeners and integrations look up the bean by
+	 * its concrete type and would silently miss a wrapped bean.
 	 */
 	private void rejectWrappedNodes() {
 		Map<String, Cluster> beans = this.context.getBeansOfType(Cluster.class);
@@ -213,8 +213,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
-		Path data = processRole.server()
-				? this.closer.add(setup.dataDirectory(processRole, this.application)).path()
+		Path data = processRole.server() ? this.closer.add(setup.dataDirectory(processRole, this.application)).path()
 				: null;
 		String clientName = clientName();
 		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName), settings.mode(),
@@ -305,8 +304,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	/**
-	 * Adapts the Spring application context to the callbacks that the {@link ClusterInstance}
-	 * of one cluster needs.
+	 * Adapts the Spring application context to the callbacks that the
+	 * {@link ClusterInstance} of one cluster needs.
 	 */
 	private final class SpringBeans implements ClusterInstance.Application {
 

@@ -43,9 +43,9 @@ final class ClusterPropertiesConfiguration {
 	 * Server addresses of the submarine cluster.
 	 *
 	 * @param addr Addresses of the servers of the 'submarine-server' cluster. Specify a
-	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', or a name for database
-	 * mode, such as 'database:shop'. The default port is 6060. If no cluster has
-	 * addresses, the application runs as a single-instance cluster.
+	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', or a
+	 * name for database mode, such as 'database:shop'. The default port is 6060. If no
+	 * cluster has addresses, the application runs as a single-instance cluster.
 	 */
 	@ConfigurationProperties("submarine.server")
 	record SubmarineServers(@DefaultValue List<String> addr) {
@@ -76,8 +76,8 @@ final class ClusterPropertiesConfiguration {
 		SanitizingFunction secretSanitizer() {
 			return (data) -> data.getKey()
 				.toLowerCase(Locale.ROOT)
-				.matches("submarine[._]cluster[._]security[._]secret([\\[_]\\d+[]_]?)?")
-						? data.withSanitizedValue() : data;
+				.matches("submarine[._]cluster[._]security[._]secret([\\[_]\\d+[]_]?)?") ? data.withSanitizedValue()
+						: data;
 		}
 
 	}

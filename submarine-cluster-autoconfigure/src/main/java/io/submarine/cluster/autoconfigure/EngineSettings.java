@@ -133,8 +133,8 @@ final class EngineSettings {
 
 	private ClientSettings client(String memberName) {
 		return checked(() -> new ClientSettings(this.role.cluster(), memberName, this.parts.seeds(),
-				this.properties.operationTimeout(),
-				ClientSettings.SESSION_TTL, DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
+				this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
+				DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
 	}
@@ -142,9 +142,8 @@ final class EngineSettings {
 	private RetryQueueSettings retryQueue() {
 		DataSize size = this.properties.retryQueue().maxSize();
 		return new RetryQueueSettings(
-				RetryQueueSettings.DEFAULT.maxSubmissions(),
-				(size != null) ? positive("retry-queue.max-size", size.toBytes())
-						: RetryQueueSettings.DEFAULT.maxBytes(),
+				RetryQueueSettings.DEFAULT.maxSubmissions(), (size != null)
+						? positive("retry-queue.max-size", size.toBytes()) : RetryQueueSettings.DEFAULT.maxBytes(),
 				RetryQueueSettings.DEFAULT.drainTimeout());
 	}
 
@@ -230,17 +229,16 @@ final class EngineSettings {
 
 	private GroupCommit.Limits writes() {
 		DataSize pending = this.properties.server().maxPendingWriteSize();
-		return new GroupCommit.Limits(
-				GroupCommit.Limits.DEFAULT.maxPending(),
+		return new GroupCommit.Limits(GroupCommit.Limits.DEFAULT.maxPending(),
 				(pending != null) ? positive("server.max-pending-write-size", pending.toBytes())
 						: GroupCommit.Limits.DEFAULT.maxPendingBytes(),
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), GroupCommit.Limits.DEFAULT.maxInFlight());
 	}
 
 	/**
-	 * Returns the maximum size of a network message. The limit leaves room for 
-	 * {@link #VALUES_PER_MESSAGE} values of the maximum size, up to 64 MB. It is never lower than the default,
-	 * which a full batch of smaller writes needs.
+	 * Returns the maximum size of a network message. The limit leaves room for
+	 * {@link #VALUES_PER_MESSAGE} values of the maximum size, up to 64 MB. It is never
+	 * lower than the default, which a full batch of smaller writes needs.
 	 */
 	private int messageBytes() {
 		long values = this.properties.metadata().maxValueSize().toBytes() * VALUES_PER_MESSAGE;

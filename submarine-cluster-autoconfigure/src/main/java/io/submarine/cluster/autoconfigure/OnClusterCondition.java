@@ -63,8 +63,9 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 			// match, and let ClusterFactory determine the role at runtime.
 			return ConditionOutcome.match(message.because("the role is not known during ahead-of-time processing"));
 		}
-		ProcessRole role = ModeSetup.of(name, context.getEnvironment(),
-				PropertyBinder.bind(name, context.getEnvironment())).role();
+		ProcessRole role = ModeSetup
+			.of(name, context.getEnvironment(), PropertyBinder.bind(name, context.getEnvironment()))
+			.role();
 		if (role.server()) {
 			// Start preloading now, because this is the earliest point at which the
 			// instance is known to be a server.

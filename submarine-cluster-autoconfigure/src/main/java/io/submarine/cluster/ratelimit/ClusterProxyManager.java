@@ -7,9 +7,9 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
 
 /**
- * A Bucket4j {@link ProxyManager} that stores
- * buckets in the cluster, so that all instances of an application share one rate limit
- * for each key. A key can be any string. Only its hash is stored.
+ * A Bucket4j {@link ProxyManager} that stores buckets in the cluster, so that all
+ * instances of an application share one rate limit for each key. A key can be any string.
+ * Only its hash is stored.
  * <p>
  * A bucket is deleted ten seconds after it would be full again. If the buckets exceed
  * {@code submarine.cluster.rate-limits.max-size}, the cluster retains only the

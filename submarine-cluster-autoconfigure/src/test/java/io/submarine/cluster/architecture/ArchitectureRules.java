@@ -97,8 +97,9 @@ final class ArchitectureRules {
 	}
 
 	ArchRule serverIsHiddenFromTheFeatures() {
-		return noClasses().that(not(this.layers.inOrBelow("internal.server", "internal.state", "internal.database",
-				"internal.instance", "internal.setup", "internal.check", "autoconfigure")))
+		return noClasses()
+			.that(not(this.layers.inOrBelow("internal.server", "internal.state", "internal.database",
+					"internal.instance", "internal.setup", "internal.check", "autoconfigure")))
 			.should()
 			.dependOnClassesThat(this.layers.inOrBelow("internal.server", "internal.state"))
 			.because("every feature must also work on an instance that runs no server");
@@ -213,8 +214,8 @@ final class ArchitectureRules {
 	ArchRule engineDoesNotKnowSpring() {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.inOrBelow(INTEGRATIONS)))
-			.and(not(this.layers.in("metadata", "event", "member", "workbench", "internal.event", "internal.support.json",
-					"internal.support.caller", "internal.support.classpath")))
+			.and(not(this.layers.in("metadata", "event", "member", "workbench", "internal.event",
+					"internal.support.json", "internal.support.caller", "internal.support.classpath")))
 			.and(not(simpleName("ConditionFailedException")))
 			.and(not(simpleName("MetadataTemplates")))
 			.should()

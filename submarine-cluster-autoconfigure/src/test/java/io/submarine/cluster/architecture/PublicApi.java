@@ -69,10 +69,9 @@ final class PublicApi {
 		Target target = type.getAnnotation(Target.class);
 		return Modifier.toString(type.getModifiers() & MODIFIERS) + (type.isSealed() ? " sealed" : "") + kind
 				+ variables(type)
-				+ list(" extends ",
-						Stream.concat(Stream.ofNullable(type.getAnnotatedSuperclass()),
-								Stream.of(type.getAnnotatedInterfaces())).map(PublicApi::name),
-						"")
+				+ list(" extends ", Stream
+					.concat(Stream.ofNullable(type.getAnnotatedSuperclass()), Stream.of(type.getAnnotatedInterfaces()))
+					.map(PublicApi::name), "")
 				+ ((target != null) ? " on " + Arrays.toString(target.value()) : "");
 	}
 

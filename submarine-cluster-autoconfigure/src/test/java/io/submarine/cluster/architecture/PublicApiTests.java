@@ -42,8 +42,9 @@ class PublicApiTests {
 		.toList();
 
 	/**
-	 * The internal exceptions, each with the reason why an application never has to handle
-	 * it. Before you add an exception, check all paths on which it can leave the library.
+	 * The internal exceptions, each with the reason why an application never has to
+	 * handle it. Before you add an exception, check all paths on which it can leave the
+	 * library.
 	 */
 	private static final Map<String, String> CONTAINED_EXCEPTIONS = Map.ofEntries(
 			Map.entry("AuthenticationException", "StatusTranslator converts it to a LinkException"),
@@ -73,7 +74,11 @@ class PublicApiTests {
 		try (InputStream metadata = ClusterAutoConfiguration.class
 			.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
 			assertUnchanged("properties.txt",
-					JsonMapper.shared().readTree(metadata).get("properties").values().stream()
+					JsonMapper.shared()
+						.readTree(metadata)
+						.get("properties")
+						.values()
+						.stream()
 						.map((property) -> property.get("name").asString()
 								+ (property.has("defaultValue") ? " = " + property.get("defaultValue") : ""))
 						.sorted());
@@ -87,7 +92,8 @@ class PublicApiTests {
 	@Test
 	void metersOfTheAlertRulesMatchTheCommittedFile() throws IOException {
 		List<String> rows = find("(?m)(?<=^\\| `)submarine\\.cluster\\.([^|]*\\|){4}",
-				Files.readString(Path.of("../docs/metrics.md"))).toList();
+				Files.readString(Path.of("../docs/metrics.md")))
+			.toList();
 		assertUnchanged("meters.txt",
 				find("submarine_cluster_\\w+", Files.readString(Path.of("../docs/monitoring/alerts.yml")))
 					.map((series) -> meter(series, rows))
@@ -102,7 +108,8 @@ class PublicApiTests {
 				.matches(cells[0].replaceAll("[.-]", "_") + "(_" + cells[2] + ")?(_total|_bucket|_count|_sum|_max)?"))
 			.map((cells) -> "%s: %s, unit '%s', tags '%s'".formatted(cells[0], cells[1], cells[2], cells[3]))
 			.findFirst()
-			.orElseThrow(() -> new AssertionError("The alert rules use " + series + ", which is not a documented meter"));
+			.orElseThrow(
+					() -> new AssertionError("The alert rules use " + series + ", which is not a documented meter"));
 	}
 
 	@Test
@@ -120,8 +127,8 @@ class PublicApiTests {
 	}
 
 	/**
-	 * Bytecode does not declare the type of an argument, so this test checks the types that
-	 * a publishing method receives or creates.
+	 * Bytecode does not declare the type of an argument, so this test checks the types
+	 * that a publishing method receives or creates.
 	 */
 	@Test
 	void applicationEventsHaveNoInternalType() {
@@ -130,7 +137,8 @@ class PublicApiTests {
 			.filter((call) -> call.getName().equals("publishEvent"))
 			// The overload for subclasses of ApplicationEvent is checked below.
 			.filter((call) -> call.getTarget().getRawParameterTypes().get(0).isEquivalentTo(Object.class))
-			// This class publishes only the values that the application's listeners return.
+			// This class publishes only the values that the application's listeners
+			// return.
 			.filter((call) -> !call.getOriginOwner().getSimpleName().equals("ListenerResults"))
 			.flatMap((call) -> possibleEvents(call.getOrigin(), new HashSet<>()))
 			.toList();
@@ -148,8 +156,10 @@ class PublicApiTests {
 		Stream<JavaClass> own = Stream.concat(method.getRawParameterTypes().stream(),
 				method.getConstructorCallsFromSelf().stream().map(JavaAccess::getTargetOwner));
 		boolean forwards = method.getRawParameterTypes().stream().anyMatch((type) -> type.isEquivalentTo(Object.class));
-		return forwards ? Stream.concat(own,
-				method.getCallsOfSelf().stream().flatMap((call) -> possibleEvents(call.getOrigin(), visited))) : own;
+		return forwards
+				? Stream.concat(own,
+						method.getCallsOfSelf().stream().flatMap((call) -> possibleEvents(call.getOrigin(), visited)))
+				: own;
 	}
 
 	@Test
@@ -168,7 +178,8 @@ class PublicApiTests {
 			.flatMap((apiPackage) -> apiPackage.getClasses().stream())
 			.flatMap((type) -> type.getConstructorCallsFromSelf().stream())
 			.filter((call) -> call.getTargetOwner().getName().startsWith(PublicApi.PREFIX + "internal.")
-					&& Throwable.class.isAssignableFrom(call.getTargetOwner().reflect()))).isEmpty();
+					&& Throwable.class.isAssignableFrom(call.getTargetOwner().reflect())))
+			.isEmpty();
 	}
 
 	@Test

@@ -54,7 +54,8 @@ class ServerTagTests {
 	@Test
 	void serversAreDetectedThroughTheFixturesOfBothModules() {
 		assertThat(startsServer(TESTS.get("io.submarine.cluster.metadata.OneServerMetadataTests"))).isTrue();
-		assertThat(startsServer(TESTS.get("io.submarine.cluster.internal.integration.locking.ClusterLockedTests"))).isTrue();
+		assertThat(startsServer(TESTS.get("io.submarine.cluster.internal.integration.locking.ClusterLockedTests")))
+			.isTrue();
 		assertThat(startsServer(TESTS.get("io.submarine.cluster.ServerAddressTests"))).isFalse();
 	}
 

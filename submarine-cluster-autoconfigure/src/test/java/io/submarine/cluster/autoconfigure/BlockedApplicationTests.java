@@ -65,7 +65,8 @@ class BlockedApplicationTests {
 	private static final int CALLBACK_THREADS = 256;
 
 	@RegisterExtension
-	final Instances instances = new Instances(integration("cache.SharedCache"), integration("ratelimit.ClusterProxyManager"));
+	final Instances instances = new Instances(integration("cache.SharedCache"),
+			integration("ratelimit.ClusterProxyManager"));
 
 	private final boolean bypassed = Boolean.getBoolean(LogQueue.BYPASS);
 
@@ -96,7 +97,8 @@ class BlockedApplicationTests {
 	private ClusterInstance server;
 
 	private static Class<?> integration(String name) {
-		return ClassUtils.resolveClassName("io.submarine.cluster.internal.integration." + name + "AutoConfiguration", null);
+		return ClassUtils.resolveClassName("io.submarine.cluster.internal.integration." + name + "AutoConfiguration",
+				null);
 	}
 
 	@BeforeEach

@@ -366,7 +366,10 @@ class ClusterAutoConfigurationTests {
 				Cluster second = context.getBean("workbenchCluster", Cluster.class);
 				assertThat(context.getBean(ClusterEventListeners.class).ids()).isEmpty();
 				assertThat(ClusterParts.findServices(own, context.getBeanProvider(ClusterInstance.class))).isEmpty();
-				assertThat(ClusterParts.findServices(second, context.getBeanProvider(ClusterInstance.class))).map(Services::locks).get().isSameAs(second.locks());
+				assertThat(ClusterParts.findServices(second, context.getBeanProvider(ClusterInstance.class)))
+					.map(Services::locks)
+					.get()
+					.isSameAs(second.locks());
 			});
 	}
 
@@ -423,10 +426,12 @@ class ClusterAutoConfigurationTests {
 	@Test
 	void workbenchClusterDoesNotInheritTheRestoreFromProperty() {
 		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "/a.backup");
-		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom()).isEqualTo(Path.of("/a.backup"));
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, environment).restoreFrom())
+			.isEqualTo(Path.of("/a.backup"));
 		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom()).isNull();
 		environment.setProperty("workbench.cluster.restore-from", "/b.backup");
-		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom()).isEqualTo(Path.of("/b.backup"));
+		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, environment).restoreFrom())
+			.isEqualTo(Path.of("/b.backup"));
 	}
 
 	@Test

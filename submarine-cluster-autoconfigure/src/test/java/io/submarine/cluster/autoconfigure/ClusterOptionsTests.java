@@ -46,8 +46,8 @@ class ClusterOptionsTests {
 		ModeSetup setup = ModeSetup.of(name, environment, properties);
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.refresh();
-			return new EngineSettings(name, setup.role(), properties, options, setup, context).instance(Path.of("target"),
-					"client");
+			return new EngineSettings(name, setup.role(), properties, options, setup, context)
+				.instance(Path.of("target"), "client");
 		}
 	}
 

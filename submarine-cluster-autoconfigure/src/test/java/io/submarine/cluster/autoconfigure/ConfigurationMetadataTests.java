@@ -129,7 +129,8 @@ class ConfigurationMetadataTests {
 				if (shown != null) {
 					assertThat(actual).as(name).isNotNull();
 				}
-				assertThat((actual instanceof Collection<?> values && values.isEmpty()) ? null : actual).as(name).isEqualTo(expected);
+				assertThat((actual instanceof Collection<?> values && values.isEmpty()) ? null : actual).as(name)
+					.isEqualTo(expected);
 			}
 		}
 	}

@@ -181,8 +181,8 @@ class DatabaseModeApplicationTests {
 		new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
 					SessionAutoConfiguration.class,
-					ClassUtils.resolveClassName("io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
-							null)))
+					ClassUtils.resolveClassName(
+							"io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration", null)))
 			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url,
 					"submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s",
 					"submarine.cluster.data-dir=" + this.directory.resolve("data-" + port))

@@ -92,7 +92,8 @@ class DatabaseModeConfigurationTests {
 	void instanceInAChildContextIsEligibleForPromotionWithoutAReadyEvent() {
 		new ApplicationContextRunner()
 			.withBean("springApplicationArguments", ApplicationArguments.class, () -> new DefaultApplicationArguments())
-			.run((parent) -> application().withUserConfiguration(Qualified.class).withParent(parent)
+			.run((parent) -> application().withUserConfiguration(Qualified.class)
+				.withParent(parent)
 				.run((child) -> assertThat(child.getBean(ClusterInstance.class))
 					.hasFieldOrPropertyWithValue("applicationReady", true)));
 	}

@@ -120,13 +120,14 @@ class MemberAutoConfigurationTests {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
 			ClusterMembers directory = server.getBean(ClusterMembers.class);
-			client(port, "submarine.interpreter.group-id=python-1", "submarine.cluster.member.port=9000").run((client) -> {
-				ClusterMember python = directory.await("python-1", TIMEOUT).orElseThrow();
-				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
-				assertThat(python.host()).isEqualTo("127.0.0.1");
-				assertThat(python.port()).isEqualTo(9000);
-				assertThat(awaitSelf(client)).isEqualTo(python);
-			});
+			client(port, "submarine.interpreter.group-id=python-1", "submarine.cluster.member.port=9000")
+				.run((client) -> {
+					ClusterMember python = directory.await("python-1", TIMEOUT).orElseThrow();
+					assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
+					assertThat(python.host()).isEqualTo("127.0.0.1");
+					assertThat(python.port()).isEqualTo(9000);
+					assertThat(awaitSelf(client)).isEqualTo(python);
+				});
 			Awaitility.await().atMost(Duration.ofSeconds(5)).until(() -> directory.find("python-1").isEmpty());
 		});
 	}
@@ -256,8 +257,7 @@ class MemberAutoConfigurationTests {
 				.map((argument) -> argument.substring(2))
 				.toArray(String[]::new);
 			client(port, arguments).run((first) -> {
-				InterpreterMeta meta = InterpreterMeta
-					.find(first.getBean(ClusterMembers.class), awaitSelf(first).id())
+				InterpreterMeta meta = InterpreterMeta.find(first.getBean(ClusterMembers.class), awaitSelf(first).id())
 					.orElseThrow();
 				assertThat(meta.intpFencing()).isEqualTo(lock.token());
 				assertThat(meta.intpServer()).isEqualTo("127.0.0.1:" + port);

@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OpenPortTests {
 
 	@Test
-	void serverLogsOneWarningWhenItsPortIsExposedWithAuthenticationDisabled(CapturedOutput log, @TempDir Path directory) {
+	void serverLogsOneWarningWhenItsPortIsExposedWithAuthenticationDisabled(CapturedOutput log,
+			@TempDir Path directory) {
 		int port = FreePorts.next();
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withPropertyValues("submarine.cluster.data-dir=" + directory, "submarine.server.addr=127.0.0.1:" + port,

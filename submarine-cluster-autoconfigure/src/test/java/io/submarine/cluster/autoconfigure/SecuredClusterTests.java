@@ -69,9 +69,7 @@ class SecuredClusterTests {
 			.containsOnlyOnce("Could not establish a secure connection to cluster 'submarine-server'")
 			.containsOnlyOnce("UNAVAILABLE: all servers reject")
 			.doesNotContain("secret-of-the-test-cluster");
-		assertThat(log.getAll()
-			.lines()
-			.filter((line) -> line.contains("in common with this instance")))
+		assertThat(log.getAll().lines().filter((line) -> line.contains("in common with this instance")))
 			.as("the warning, and the status with what to do")
 			.hasSize(2);
 		assertThat(log.getAll().lines().filter((line) -> line.contains("Closed a connection from 127.0.0.1")))

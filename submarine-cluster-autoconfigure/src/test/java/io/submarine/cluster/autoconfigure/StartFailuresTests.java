@@ -52,8 +52,7 @@ class StartFailuresTests {
 	@Test
 	void reportsThatNoListedAddressIsLocalWhenTheRoleIsServer() {
 		FailureAnalysis analysis = fail("submarine.server.addr=233.252.0.1", "submarine.cluster.role=server");
-		assertThat(analysis.getDescription())
-			.contains("submarine.cluster.role", "'server'", "233.252.0.1:6060")
+		assertThat(analysis.getDescription()).contains("submarine.cluster.role", "'server'", "233.252.0.1:6060")
 			.contains("127.0.0.1");
 		assertThat(analysis.getAction()).startsWith("Add an address of this machine to submarine.server.addr.");
 	}
@@ -76,8 +75,8 @@ class StartFailuresTests {
 
 	@Test
 	void reportsAMalformedWorkbenchServerAddress() {
-		assertThat(fail("workbench.server.addr=[fd00::1").getDescription())
-			.contains("workbench.server.addr", "invalid", "'[fd00::1'");
+		assertThat(fail("workbench.server.addr=[fd00::1").getDescription()).contains("workbench.server.addr", "invalid",
+				"'[fd00::1'");
 	}
 
 	@Test
@@ -100,8 +99,7 @@ class StartFailuresTests {
 		try (ServerSocket other = new ServerSocket(this.port, 1, InetAddress.getLoopbackAddress())) {
 			assertThat(other.isBound()).isTrue();
 			FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
-			assertThat(analysis.getDescription())
-				.contains("cluster port " + this.self + " could not be opened");
+			assertThat(analysis.getDescription()).contains("cluster port " + this.self + " could not be opened");
 			assertThat(analysis.getAction()).startsWith("Stop the process that is using the port");
 		}
 	}
@@ -195,8 +193,7 @@ class StartFailuresTests {
 	void reportsAnUnusableDataDirectoryWhenItsPathIsAFile() throws IOException {
 		Path file = Files.createFile(this.directory.resolve("submarine-server"));
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
-		assertThat(analysis.getDescription())
-			.contains("data directory " + file + " cannot be used: ");
+		assertThat(analysis.getDescription()).contains("data directory " + file + " cannot be used: ");
 		assertThat(analysis.getAction()).startsWith("Make sure that the application can write");
 	}
 
@@ -274,7 +271,8 @@ class StartFailuresTests {
 	@ParameterizedTest
 	@MethodSource("uses")
 	@ExtendWith(OutputCaptureExtension.class)
-	void reportsTheServerStartupFailureWhenABeanCallsTheClusterDuringInitialization(Consumer<Cluster> use, CapturedOutput log) throws IOException {
+	void reportsTheServerStartupFailureWhenABeanCallsTheClusterDuringInitialization(Consumer<Cluster> use,
+			CapturedOutput log) throws IOException {
 		Files.createFile(this.directory.resolve("submarine-server"));
 
 		FailureAnalysis analysis = fail(using(use, "submarine.server.addr=" + this.self));

@@ -27,8 +27,8 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	private final MetadataCalls metadataCalls;
 
 	/**
-	 * Creates a template. {@code internal.store.MetadataTemplates} calls this
-	 * constructor through reflection.
+	 * Creates a template. {@code internal.store.MetadataTemplates} calls this constructor
+	 * through reflection.
 	 */
 	ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,
 			ObservationRegistry observations) {

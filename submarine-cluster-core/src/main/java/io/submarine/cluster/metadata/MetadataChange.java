@@ -8,21 +8,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change to an entry, as delivered to a {@link WatchListener}.
  * <p>
- * A missing {@code entry} does not always mean that the key was deleted. The entry is also
- * {@code null} if the new value cannot be deserialized. A listener that maintains a local copy
- * should remove the old value in both cases. A listener that takes other actions on
- * deletion must check {@code kind} first.
+ * A missing {@code entry} does not always mean that the key was deleted. The entry is
+ * also {@code null} if the new value cannot be deserialized. A listener that maintains a
+ * local copy should remove the old value in both cases. A listener that takes other
+ * actions on deletion must check {@code kind} first.
  *
  * @param key the key of the entry
- * @param entry the entry after the change, or {@code null} if the entry was
- * deleted, has expired, or cannot be deserialized
+ * @param entry the entry after the change, or {@code null} if the entry was deleted, has
+ * expired, or cannot be deserialized
  * @param revision the revision that uniquely identifies the change. As an exception, if a
  * watch has missed changes and reloads the entries, all deletions that it detects carry
  * the revision of that reload
  * @param kind whether the entry was written, or why it was removed
  * @param unreadable the exception that explains why the new value cannot be deserialized
- * to the watched type, or {@code null} if the value was deserialized or the
- * entry no longer exists
+ * to the watched type, or {@code null} if the value was deserialized or the entry no
+ * longer exists
  * @param <T> the value type
  */
 public record MetadataChange<T>(String key, @Nullable MetadataEntry<T> entry, long revision, Kind kind,

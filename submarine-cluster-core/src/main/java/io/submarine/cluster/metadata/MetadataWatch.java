@@ -189,12 +189,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	 */
 	private void addChange(List<MetadataChange<T>> changes, Entry entry) {
 		try {
-			changes.add(new MetadataChange<>(entry.getKey(),
-					this.metadataCalls.codec.entry(entry, this.type), entry.getModRevision()));
+			changes.add(new MetadataChange<>(entry.getKey(), this.metadataCalls.codec.entry(entry, this.type),
+					entry.getModRevision()));
 		}
 		catch (ReadFailedException ex) {
-			changes.add(new MetadataChange<>(entry.getKey(), null, entry.getModRevision(), Kind.PUT,
-					ex));
+			changes.add(new MetadataChange<>(entry.getKey(), null, entry.getModRevision(), Kind.PUT, ex));
 			report(ex);
 		}
 	}

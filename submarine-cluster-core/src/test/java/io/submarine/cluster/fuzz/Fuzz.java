@@ -14,7 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Feeds corrupt samples to a decoder for a short time. No input may cause the decoder to
  * hang, allocate excessive memory, or fail in a way that the test does not allow.
- * <p> A failure reports the seed of its input. You can start from that seed with {@code
+ * <p>
+ * A failure reports the seed of its input. You can start from that seed with {@code
  * -Dfuzz.seed=...}, and run for longer with {@code -Dfuzz.millis=...}.
  */
 public final class Fuzz {

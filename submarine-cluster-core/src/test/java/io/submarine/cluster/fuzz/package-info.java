@@ -1,6 +1,6 @@
 /**
- * Generates malformed input for tests of code that decodes bytes. See {@link
- * io.submarine.cluster.fuzz.Fuzz}.
+ * Generates malformed input for tests of code that decodes bytes. See
+ * {@link io.submarine.cluster.fuzz.Fuzz}.
  */
 @NullMarked
 package io.submarine.cluster.fuzz;

@@ -30,8 +30,8 @@ class OneServerLifeTests {
 	@Test
 	void operationsFailInsteadOfReturningEmptyResultsWhenTheServerIsStopped() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
-			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()), new JsonMetadataSerializer(),
-					Duration.ofMillis(300));
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()),
+					new JsonMetadataSerializer(), Duration.ofMillis(300));
 			MetadataEntry<String> stored = firstPut(metadata);
 			cluster.first().stop();
 			assertThatExceptionOfType(ReadFailedException.class)
@@ -46,7 +46,8 @@ class OneServerLifeTests {
 	@Test
 	void watchesEntriesAndLeasesSurviveAServerRestart() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
-			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()))
+				.withTimeout(Duration.ofSeconds(60));
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			MetadataEntry<String> stored = firstPut(metadata);
 			long lease = metadata.leases().grant(Duration.ofMinutes(5));
@@ -65,7 +66,8 @@ class OneServerLifeTests {
 	@Test
 	void unrenewedLeaseExpiresButAnAutomaticallyRenewedLeaseDoesNot() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
-			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClient("test")).withTimeout(Duration.ofSeconds(60));
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClient("test"))
+				.withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			try (Watch watch = metadata.watch("", String.class, seen::add, WatchOptions.fromNow());
@@ -86,7 +88,8 @@ class OneServerLifeTests {
 	@Test
 	void timeToLiveOfAnEntryStillAppliesAfterAServerRestart() {
 		try (TestCluster cluster = new TestCluster(this.directory, 1).start()) {
-			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first())).withTimeout(Duration.ofSeconds(60));
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(cluster.newClientIn(cluster.first()))
+				.withTimeout(Duration.ofSeconds(60));
 			firstPut(metadata);
 			metadata.put("code", 4711, WriteOptions.expireAfter(Duration.ofSeconds(1)));
 			metadata.put("other", 4711, WriteOptions.expireAfter(Duration.ofHours(1)));

@@ -27,8 +27,8 @@ class PlacementStrategyTests {
 	}
 
 	private static ClusterMember server(String id) {
-		return new ClusterMember(id, ClusterMember.Kind.SERVER, "c", id, 6060, null, ClusterMember.State.UP,
-				1, Instant.EPOCH, Map.of());
+		return new ClusterMember(id, ClusterMember.Kind.SERVER, "c", id, 6060, null, ClusterMember.State.UP, 1,
+				Instant.EPOCH, Map.of());
 	}
 
 }

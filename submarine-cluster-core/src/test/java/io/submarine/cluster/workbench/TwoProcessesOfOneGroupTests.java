@@ -81,7 +81,8 @@ class TwoProcessesOfOneGroupTests {
 
 	private InterpreterStart attempt(ClusterLocks of) {
 		ClusterLock lock = of.acquire("interpreter/python-1");
-		return new InterpreterStart("python-1", this.cluster.servers().get(0).address().toString(), lock.key(), lock.token());
+		return new InterpreterStart("python-1", this.cluster.servers().get(0).address().toString(), lock.key(),
+				lock.token());
 	}
 
 	@AfterEach
@@ -147,8 +148,7 @@ class TwoProcessesOfOneGroupTests {
 		CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
 		assertThat(launched).hasSize(1);
 		Awaitility.await().until(() -> this.locks.get(0).tickets("", false).isEmpty());
-		assertThat(this.views.get(2).await("python-1", TestCluster.TIMEOUT).orElseThrow().port())
-			.isEqualTo(9000);
+		assertThat(this.views.get(2).await("python-1", TestCluster.TIMEOUT).orElseThrow().port()).isEqualTo(9000);
 	}
 
 	@Test
@@ -168,8 +168,7 @@ class TwoProcessesOfOneGroupTests {
 		assertThat(right.registered()).succeedsWithin(TestCluster.TIMEOUT);
 		InterpreterMeta meta = Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> InterpreterMeta.find(this.views.get(0), "python-1").orElse(null),
-					(found) -> found != null);
+			.until(() -> InterpreterMeta.find(this.views.get(0), "python-1").orElse(null), (found) -> found != null);
 		assertThat(meta.intpFencing()).isEqualTo(next.token());
 	}
 

@@ -26,8 +26,8 @@ class PriceCacheTests {
 	private static final Duration WAIT = Duration.ofSeconds(30);
 
 	@Test
-	void cachedPriceIsReloadedAfterAChangeEventAndAfterMissedEvents(@Autowired JdbcClient jdbc, @Autowired PriceCache cache,
-			@Autowired ClusterMembers members) {
+	void cachedPriceIsReloadedAfterAChangeEventAndAfterMissedEvents(@Autowired JdbcClient jdbc,
+			@Autowired PriceCache cache, @Autowired ClusterMembers members) {
 		// An instance registers as a member only after its listeners have started.
 		await().atMost(WAIT).until(() -> !members.list().isEmpty());
 		jdbc.sql("create table product (id bigint, price decimal(10, 2))").update();

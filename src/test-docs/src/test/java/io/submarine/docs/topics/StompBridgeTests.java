@@ -194,7 +194,8 @@ class StompBridgeTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.application.name=other", "submarine.cluster.stomp.enabled=false" })
-	void messageIsNotForwardedFromAnotherApplicationOrWhenTheBridgeIsDisabled(String property) throws InterruptedException {
+	void messageIsNotForwardedFromAnotherApplicationOrWhenTheBridgeIsDisabled(String property)
+			throws InterruptedException {
 		try (ConfigurableApplicationContext other = instances.start(Application.class, property)) {
 			template(other).convertAndSend("/topic/chat", "Hello");
 		}

@@ -60,7 +60,8 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterBackupEndpoint")
 	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
 	@ConditionalOnMissingBean
-	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances) {
+	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters,
+			ObjectProvider<ClusterInstance> instances) {
 		return new ClusterBackupEndpoint(parts(clusters, instances));
 	}
 
@@ -84,7 +85,8 @@ public final class ClusterEndpointAutoConfiguration {
 		return new ClusterInfoContributor(clusters.stream().toList());
 	}
 
-	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterInstance> instances) {
+	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters,
+			ObjectProvider<ClusterInstance> instances) {
 		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, instances)).toList();
 	}
 

@@ -39,7 +39,9 @@ public final class ClusterHealthContributorAutoConfiguration {
 	HealthContributor submarineClusterHealthContributor(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterInstance> instances) {
 		Map<String, HealthContributor> byName = new LinkedHashMap<>();
-		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), new ClusterHealthIndicator(ClusterParts.of(cluster, instances))));
+		clusters.stream()
+			.forEach((cluster) -> byName.put(cluster.name(),
+					new ClusterHealthIndicator(ClusterParts.of(cluster, instances))));
 		return (byName.size() == 1) ? byName.values().iterator().next() : CompositeHealthContributor.fromMap(byName);
 	}
 

@@ -50,8 +50,7 @@ public final class DeploymentCheck {
 		if (this.container.isInWritableLayer(withoutLinks(data.toAbsolutePath().normalize()))) {
 			log.error("The data directory {} is not on a volume, so this instance loses its copy of the data whenever "
 					+ "its container restarts. All data is lost if the containers of all servers restart together. "
-					+ "Mount a persistent volume, and set {} to its path.", data,
-					name.property("data-dir"));
+					+ "Mount a persistent volume, and set {} to its path.", data, name.property("data-dir"));
 		}
 	}
 

@@ -6,8 +6,8 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /**
- * Describes the platform on which this instance runs. Setting {@code spring.main.cloud-platform} overrides the
- * detection.
+ * Describes the platform on which this instance runs. Setting
+ * {@code spring.main.cloud-platform} overrides the detection.
  */
 public record Platform(Environment environment) {
 

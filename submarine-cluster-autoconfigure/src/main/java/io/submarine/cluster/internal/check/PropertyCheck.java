@@ -44,8 +44,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Detects two configuration mistakes that Spring Boot silently accepts. An unresolved
- * placeholder is bound as literal text, and a misspelled or unknown property name leaves the default
- * value in effect.
+ * placeholder is bound as literal text, and a misspelled or unknown property name leaves
+ * the default value in effect.
  */
 public final class PropertyCheck {
 
@@ -68,10 +68,13 @@ public final class PropertyCheck {
 	 * Names of the properties that users can set.
 	 */
 	private static final List<String> DOCUMENTED = Stream
-		.concat(Stream.of(ClusterName.values()).map(ClusterName::addressProperty), Stream
-		.<Class<?>>of(ClusterProperties.class, WorkbenchClusterProperties.class, InterpreterProperties.class,
-				HttpSessionProperties.class, LocalStateProperties.class, RateLimitProperties.class, SharedCacheProperties.class, SpringCloudProperties.class, StompProperties.class, WebNamespaceProperties.class)
-		.flatMap((type) -> names(type.getAnnotation(ConfigurationProperties.class).value(), type)))
+		.concat(Stream.of(ClusterName.values()).map(ClusterName::addressProperty),
+				Stream
+					.<Class<?>>of(ClusterProperties.class, WorkbenchClusterProperties.class,
+							InterpreterProperties.class, HttpSessionProperties.class, LocalStateProperties.class,
+							RateLimitProperties.class, SharedCacheProperties.class, SpringCloudProperties.class,
+							StompProperties.class, WebNamespaceProperties.class)
+					.flatMap((type) -> names(type.getAnnotation(ConfigurationProperties.class).value(), type)))
 		.toList();
 
 	/**
@@ -88,8 +91,7 @@ public final class PropertyCheck {
 	 * Matches the environment variables that Kubernetes defines for each Service in the
 	 * namespace. They can look like our properties, depending on the name of the Service.
 	 */
-	private static final Pattern SERVICE_VARIABLE = Pattern
-		.compile(".+\\.(service\\.(host|port.*)|port[.\\[]\\d.*)");
+	private static final Pattern SERVICE_VARIABLE = Pattern.compile(".+\\.(service\\.(host|port.*)|port[.\\[]\\d.*)");
 
 	/**
 	 * Matches a Kubernetes variable reference such as {@code $(NAME)}. Kubernetes leaves
@@ -116,8 +118,8 @@ public final class PropertyCheck {
 	}
 
 	/**
-	 * Fails startup if a property name is unknown or appears to be misspelled, or if a property that
-	 * the given cluster uses contains an unresolved placeholder.
+	 * Fails startup if a property name is unknown or appears to be misspelled, or if a
+	 * property that the given cluster uses contains an unresolved placeholder.
 	 */
 	public void rejectMistakes(ClusterName cluster) {
 		for (String name : unknownNames()) {
@@ -254,7 +256,8 @@ public final class PropertyCheck {
 
 	/**
 	 * Returns whether Kubernetes has defined the variable for a Service. A name that ends
-	 * with {@code _PORT} is ambiguous, but Kubernetes sets it to a URL instead of a number.
+	 * with {@code _PORT} is ambiguous, but Kubernetes sets it to a URL instead of a
+	 * number.
 	 */
 	private static boolean isServiceVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
 		if (SERVICE_VARIABLE.matcher(name.toString()).matches()) {

@@ -20,27 +20,30 @@ import org.springframework.util.unit.DataSize;
  * @param enabled Whether this instance takes part in the cluster.
  * @param role Role of this instance. With a server list, 'auto' makes the instance a
  * server if exactly one listed address belongs to this machine, and a client otherwise.
- * With 'server', startup fails if the instance is not one of the listed servers. In database mode, both 'auto' and 'server' allow the instance to become a
- * server. With 'client', the instance is always a client and stores no data.
+ * With 'server', startup fails if the instance is not one of the listed servers. In
+ * database mode, both 'auto' and 'server' allow the instance to become a server. With
+ * 'client', the instance is always a client and stores no data.
  * @param self Address at which other instances reach this instance. With a server list,
  * it selects which of the listed servers this instance is, and is required if several or
  * none of the listed addresses belong to this machine. In database mode, it defaults to
- * an address of this machine, and the port defaults
- * to the first free port from 6060.
- * @param serverCount Target number of servers in database mode. If there
- * are fewer instances, all of them are servers. Additional instances are standbys. The
- * value configured on the Raft leader applies to the whole cluster.
- * @param zone Name of the machine or availability zone in which this instance runs. In database mode, the cluster prefers instances in different zones when
- * it promotes standbys to servers.
+ * an address of this machine, and the port defaults to the first free port from 6060.
+ * @param serverCount Target number of servers in database mode. If there are fewer
+ * instances, all of them are servers. Additional instances are standbys. The value
+ * configured on the Raft leader applies to the whole cluster.
+ * @param zone Name of the machine or availability zone in which this instance runs. In
+ * database mode, the cluster prefers instances in different zones when it promotes
+ * standbys to servers.
  * @param bindAddress Host name or IP address, optionally followed by a port, on which
- * this server listens. With a server list, defaults to this server's listed address. In database mode, defaults to all network interfaces. Specify a port only
- * if the port in 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a
- * different port, as with Docker's published ports.
+ * this server listens. With a server list, defaults to this server's listed address. In
+ * database mode, defaults to all network interfaces. Specify a port only if the port in
+ * 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a different port,
+ * as with Docker's published ports.
  * @param dataDir Directory in which this server stores its data. It must not be shared
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
- * cluster restores its initial data. Ignored if any listed server already has data. In database mode, it applies only
- * to the first bootstrap. The workbench cluster does not inherit this property.
+ * cluster restores its initial data. Ignored if any listed server already has data. In
+ * database mode, it applies only to the first bootstrap. The workbench cluster does not
+ * inherit this property.
  * @param environment Name of the deployment environment, such as 'production'. Instances
  * with different environment names do not connect to each other. A server records the
  * name in its data directory and does not start if the name changes. In database mode,
@@ -54,12 +57,12 @@ import org.springframework.util.unit.DataSize;
  * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
  * leader after this time, the application fails to start. Set to 0 to start without
  * waiting. In database mode, a server or standby always waits for up to twice the
- * heartbeat timeout plus the duration of a takeover, but that wait does not cause startup to
- * fail.
+ * heartbeat timeout plus the duration of a takeover, but that wait does not cause startup
+ * to fail.
  * @param startupTimeout Maximum time for which calls wait for the cluster while the
  * application is starting, for example in a PostConstruct method or an application
- * runner. The time is measured from the first such call. In database mode, the time that a takeover can take is
- * added. Set to 0 to use only the operation timeout.
+ * runner. The time is measured from the first such call. In database mode, the time that
+ * a takeover can take is added. Set to 0 to use only the operation timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
  * rejected.
@@ -91,19 +94,18 @@ import org.springframework.util.unit.DataSize;
  * @param security Authentication between instances.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
-public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
-		@DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress, @Nullable Path dataDir,
-		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
-		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
-		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
-		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
-		@Nullable Duration stallTimeout, @Nullable Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout,
-		@DefaultValue Database database, @DefaultValue Member member,
-		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Jobs jobs,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
-		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
-		@DefaultValue Security security) {
+public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role,
+		@Nullable String self, @DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress,
+		@Nullable Path dataDir, @Nullable Path restoreFrom, @Nullable String environment,
+		@Nullable String untestedJraftVersion, @DefaultValue("256MB") DataSize minFreeDisk,
+		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("2m") Duration startupTimeout,
+		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
+		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
+		@Nullable Duration heartbeatInterval, @DefaultValue("9s") Duration heartbeatTimeout,
+		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue Feed feed,
+		@DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Jobs jobs,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Sessions sessions,
+		@DefaultValue RateLimits rateLimits, @DefaultValue Security security) {
 
 	public static final String PREFIX = "submarine.cluster";
 
@@ -139,7 +141,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * @param initializeSchema Whether a server or standby creates missing tables at
 	 * startup in database mode. Use 'never' if your migrations create the tables.
 	 */
-	public record Database(@DefaultValue("30s") Duration lease, @DefaultValue("always") InitializeSchema initializeSchema) {
+	public record Database(@DefaultValue("30s") Duration lease,
+			@DefaultValue("always") InitializeSchema initializeSchema) {
 
 		public enum InitializeSchema {
 
@@ -201,8 +204,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * snapshot is larger, that size is used instead.
 	 */
 	public record Server(@DefaultValue("8192") int maxConnections, @DefaultValue("256") int maxConnectionsPerAddress,
-			@Nullable DataSize maxPendingWriteSize,
-			@DefaultValue("64MB") DataSize snapshotLogSize) {
+			@Nullable DataSize maxPendingWriteSize, @DefaultValue("64MB") DataSize snapshotLogSize) {
 
 	}
 
@@ -306,8 +308,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * database when the last instance stops in database mode. If the sessions are larger,
 	 * some are omitted. Set to 0 to never store sessions in the database.
 	 */
-	public record Sessions(@Nullable DataSize maxSize,
-			@Nullable DataSize anonymousMaxSize,
+	public record Sessions(@Nullable DataSize maxSize, @Nullable DataSize anonymousMaxSize,
 			@DefaultValue("16MB") DataSize finalBackupMaxSize) {
 
 	}
@@ -339,8 +340,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * with '#' are comments. Changes to the file take effect without a restart.
 	 * @param ssl Certificates for mutual TLS.
 	 */
-	public record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret, @Nullable Path secretFile,
-			@DefaultValue Ssl ssl) {
+	public record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret,
+			@Nullable Path secretFile, @DefaultValue Ssl ssl) {
 
 		@Override
 		public String toString() {
@@ -361,8 +362,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		 * instance and the trusted certificate authorities.
 		 * @param serverNames Host names that identify a certificate as belonging to a
 		 * server, such as '*.example.com'. Defaults to each server's host in the server
-		 * list. Required for mutual TLS in
-		 * database mode.
+		 * list. Required for mutual TLS in database mode.
 		 */
 		public record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
 

@@ -10,13 +10,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings for HTTP sessions. The size limits under the same prefix are part of
  * {@code ClusterProperties}, because the servers enforce them.
  *
- * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is
- * on the class path.
+ * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is on
+ * the class path.
  * @param maxStaleness Maximum time without contact with a Raft leader during which
  * sessions are read from a server's local data. A partitioned instance can accept a
  * revoked login for this long. Set to 0 to disable local reads.
  */
 @ConfigurationProperties("submarine.cluster.sessions")
-public record HttpSessionProperties(@DefaultValue("true") boolean enabled,  @DefaultValue("30s") Duration maxStaleness) {
+public record HttpSessionProperties(@DefaultValue("true") boolean enabled, @DefaultValue("30s") Duration maxStaleness) {
 
 }

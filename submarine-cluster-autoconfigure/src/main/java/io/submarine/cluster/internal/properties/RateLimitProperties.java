@@ -13,12 +13,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
  * class path.
- * @param timeout Maximum time for which a call to a bucket waits for the cluster
- * before it uses a local bucket.
+ * @param timeout Maximum time for which a call to a bucket waits for the cluster before
+ * it uses a local bucket.
  */
 @ConfigurationProperties("submarine.cluster.rate-limits")
-public record RateLimitProperties(@DefaultValue("true") boolean enabled,
-		@DefaultValue("2s") Duration timeout) {
+public record RateLimitProperties(@DefaultValue("true") boolean enabled, @DefaultValue("2s") Duration timeout) {
 
 	public RateLimitProperties {
 		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {

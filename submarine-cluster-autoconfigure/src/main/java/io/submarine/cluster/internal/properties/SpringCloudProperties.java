@@ -11,11 +11,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Integration with Spring Cloud service discovery.
  *
- * @param enabled Whether to expose cluster members as Spring Cloud service instances
- * when Spring Cloud is on the class path.
- * @param shutdownDelay Time for which an instance keeps serving requests during
- * shutdown after it has deregistered from the cluster. The delay gives callers time
- * to stop sending requests to the instance.
+ * @param enabled Whether to expose cluster members as Spring Cloud service instances when
+ * Spring Cloud is on the class path.
+ * @param shutdownDelay Time for which an instance keeps serving requests during shutdown
+ * after it has deregistered from the cluster. The delay gives callers time to stop
+ * sending requests to the instance.
  */
 @ConfigurationProperties("submarine.cluster.spring-cloud")
 public record SpringCloudProperties(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
@@ -23,7 +23,8 @@ public record SpringCloudProperties(@DefaultValue("true") boolean enabled, @Defa
 	public SpringCloudProperties {
 		if (shutdownDelay.isNegative()) {
 			throw new ClusterStartException(
-					"submarine.cluster.spring-cloud.shutdown-delay is %s, but must not be negative.".formatted(shutdownDelay),
+					"submarine.cluster.spring-cloud.shutdown-delay is %s, but must not be negative."
+						.formatted(shutdownDelay),
 					"Set the property to a positive duration, or to 0 to shut down without a delay.");
 		}
 	}

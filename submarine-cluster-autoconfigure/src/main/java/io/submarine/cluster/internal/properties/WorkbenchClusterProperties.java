@@ -35,7 +35,8 @@ public record WorkbenchClusterProperties(@Nullable Boolean enabled, @Nullable Ro
 
 	public static final String PREFIX = "workbench.cluster";
 
-	public static final List<String> NAMES = List.of("enabled", "role", "self", "bind-address", "data-dir", "restore-from");
+	public static final List<String> NAMES = List.of("enabled", "role", "self", "bind-address", "data-dir",
+			"restore-from");
 
 	public static WorkbenchClusterProperties of(Environment environment) {
 		return Binder.get(environment).bindOrCreate(PREFIX, WorkbenchClusterProperties.class);

@@ -80,8 +80,7 @@ public final class ClusterSecurity {
 					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
 							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
 					this.name.cluster(), property("secret"));
-			return new SharedSecret(
-					ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), generated));
+			return new SharedSecret(ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), generated));
 		}
 		return configuredSecretOrNone();
 	}

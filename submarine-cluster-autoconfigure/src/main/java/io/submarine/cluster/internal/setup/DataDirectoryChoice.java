@@ -67,8 +67,10 @@ public final class DataDirectoryChoice implements AutoCloseable {
 	}
 
 	static DataDirectoryChoice forDatabase(ClusterName name, String qualifiedName, @Nullable Path configured) {
-		return mostRecentFree((configured != null) ? configured.resolve(name.cluster())
-				: defaultRoot(name.cluster()).resolve("database-" + fileName(qualifiedName)), configured != null);
+		return mostRecentFree(
+				(configured != null) ? configured.resolve(name.cluster())
+						: defaultRoot(name.cluster()).resolve("database-" + fileName(qualifiedName)),
+				configured != null);
 	}
 
 	static DataDirectoryChoice forServerList(ClusterName name, ProcessRole role, ClusterProperties properties,

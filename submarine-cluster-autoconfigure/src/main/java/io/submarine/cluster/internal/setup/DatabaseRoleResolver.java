@@ -15,10 +15,9 @@ import io.submarine.cluster.internal.properties.ServerAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the role and address of this instance in database
- * mode. Unless it is configured as a client, the instance gets the server role, which
- * here means that it is either a server or a standby. {@link ServerListRoleResolver} handles
- * server lists.
+ * Determines the role and address of this instance in database mode. Unless it is
+ * configured as a client, the instance gets the server role, which here means that it is
+ * either a server or a standby. {@link ServerListRoleResolver} handles server lists.
  */
 final class DatabaseRoleResolver {
 
@@ -43,8 +42,7 @@ final class DatabaseRoleResolver {
 		this.local = local;
 	}
 
-	ProcessRole resolve(Role role, @Nullable String self, @Nullable String bindAddress,
-			@Nullable String databaseHost) {
+	ProcessRole resolve(Role role, @Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
 		if (role == Role.CLIENT) {
 			return new ProcessRole(this.name.cluster(), List.of(), null, null, false,
 					"%s is 'client'".formatted(this.name.property("role")), false);

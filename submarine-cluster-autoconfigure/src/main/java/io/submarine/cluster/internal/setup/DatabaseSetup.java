@@ -64,8 +64,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	@Override
 	public ProcessRole role() {
-		return ResolvedRoles.get(this.name, this.environment, this.properties, () -> resolver().resolve(
-				this.properties.role(), this.properties.self(), this.properties.bindAddress(), databaseHost(this.environment)));
+		return ResolvedRoles.get(this.name, this.environment, this.properties,
+				() -> resolver().resolve(this.properties.role(), this.properties.self(), this.properties.bindAddress(),
+						databaseHost(this.environment)));
 	}
 
 	@Override
@@ -120,8 +121,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		}
 		int count = this.properties.serverCount();
 		if (count % 2 == 0) {
-			log.warn("{} is {}, but that many servers tolerate no more failures than {} would, because a "
-					+ "quorum requires more than half of the servers. Use an odd number.",
+			log.warn(
+					"{} is {}, but that many servers tolerate no more failures than {} would, because a "
+							+ "quorum requires more than half of the servers. Use an odd number.",
 					this.name.property("server-count"), count, count - 1);
 		}
 		deployment.checkSignal("pause the cluster and lose the most recent writes");
@@ -147,15 +149,18 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	private RegistryPoller poller(ProcessRole role, ApplicationDatabase database) {
 		Duration lease = this.properties.database().lease();
 		if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
-			throw new ClusterStartException("%s is %s, but it must be between 3 seconds and 1 hour."
-				.formatted(this.name.property("database.lease"), lease), "Specify a duration with a unit, such as '30s'.");
+			throw new ClusterStartException(
+					"%s is %s, but it must be between 3 seconds and 1 hour."
+						.formatted(this.name.property("database.lease"), lease),
+					"Specify a duration with a unit, such as '30s'.");
 		}
 		String key = this.name.cluster() + "/" + qualifiedName();
 		if (key.length() > JdbcRegistry.MAX_NAME_LENGTH) {
 			throw new ClusterStartException(
 					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
 							JdbcRegistry.MAX_NAME_LENGTH),
-					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(), this.name.property("environment")));
+					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(),
+							this.name.property("environment")));
 		}
 		if (role.server() && this.properties.environment() == null) {
 			log.info(
@@ -163,16 +168,16 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 							+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.",
 					this.databaseName, this.name.cluster(), this.name.property("environment"));
 		}
-		Access access = (this.properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
-				? Access.CREATE : Access.WRITE;
+		Access access = (this.properties.database()
+			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS) ? Access.CREATE : Access.WRITE;
 		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
 		return new RegistryPoller(
 				new DatabaseSettings(this.name.cluster(), role.self(), LocalAddresses.hostName(), lease,
 						LockTrust.of(this.properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
 						database::runInitializers),
-				new MachineRoutes(detected ? role.self() : null, resolver()
-					.hostDetector(detected ? databaseHost(this.environment) : null)));
+				new MachineRoutes(detected ? role.self() : null,
+						resolver().hostDetector(detected ? databaseHost(this.environment) : null)));
 	}
 
 	/**
@@ -212,8 +217,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	 */
 	private ProcessRole withFreePort(ProcessRole role, ClusterCloser closer) {
 		ServerAddress self = role.self();
-		if (self == null
-				|| DatabaseRoleResolver.configuredPort(this.name, this.properties.self(), this.properties.bindAddress()) != null) {
+		if (self == null || DatabaseRoleResolver.configuredPort(this.name, this.properties.self(),
+				this.properties.bindAddress()) != null) {
 			return role;
 		}
 		String host = Objects.requireNonNullElse(role.bindAddress(), self.host());

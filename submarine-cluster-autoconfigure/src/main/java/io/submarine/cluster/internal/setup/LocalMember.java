@@ -52,8 +52,9 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 
 	private final @Nullable ClusterServer server;
 
-	public LocalMember(ClusterName name, ModeSetup setup, Member member, @Nullable ClusterServer server, String application,
-			String clientName, Environment environment, ObjectProvider<ClusterMemberCustomizer> customizers) {
+	public LocalMember(ClusterName name, ModeSetup setup, Member member, @Nullable ClusterServer server,
+			String application, String clientName, Environment environment,
+			ObjectProvider<ClusterMemberCustomizer> customizers) {
 		this.name = name;
 		this.setup = setup;
 		this.application = application;
@@ -157,8 +158,7 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 
 	private String host() {
 		String host = this.member.host();
-		return (host != null) ? host
-				: webHost().orElseGet(this.setup::clientHost);
+		return (host != null) ? host : webHost().orElseGet(this.setup::clientHost);
 	}
 
 	/**

@@ -78,8 +78,9 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 			.filter(this.environment::containsProperty)
 			.toList();
 		if (!ignored.isEmpty()) {
-			log.warn("Ignoring {} because {} is a server list, in which all listed servers vote. Such settings only "
-					+ "apply to database mode, which you enable with a value such as 'database:shop'.",
+			log.warn(
+					"Ignoring {} because {} is a server list, in which all listed servers vote. Such settings only "
+							+ "apply to database mode, which you enable with a value such as 'database:shop'.",
 					String.join(" and ", ignored), this.name.addressProperty());
 		}
 		if (data != null && new Platform(this.environment).isKubernetes()) {

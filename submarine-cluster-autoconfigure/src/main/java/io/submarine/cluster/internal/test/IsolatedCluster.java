@@ -23,8 +23,8 @@ import org.springframework.core.env.MapPropertySource;
  */
 public final class IsolatedCluster {
 
-	private static final List<String> CLEARED = List.of("security.secret",
-			"security.secret-file", "security.ssl.bundle", "security.ssl.server-names");
+	private static final List<String> CLEARED = List.of("security.secret", "security.secret-file",
+			"security.ssl.bundle", "security.ssl.server-names");
 
 	/**
 	 * Properties that keep their configured values because tests may assert on them. They

@@ -68,8 +68,8 @@ class ClusterInfoContributorTests {
 	private static Cluster cluster(String name) {
 		Cluster cluster = mock(Cluster.class);
 		given(cluster.name()).willReturn(name);
-		given(cluster.view()).willReturn(new ClusterView(name, "tool", RaftRole.CLIENT, ClusterStatus.AVAILABLE,
-				SERVER, 1, 1, 0, List.of(SERVER), Duration.ZERO, null));
+		given(cluster.view()).willReturn(new ClusterView(name, "tool", RaftRole.CLIENT, ClusterStatus.AVAILABLE, SERVER,
+				1, 1, 0, List.of(SERVER), Duration.ZERO, null));
 		return cluster;
 	}
 

@@ -24,8 +24,8 @@ import org.springframework.mock.env.MockEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the checks for a Kubernetes pod, whose container is
- * represented by files in a temporary directory.
+ * Tests the checks for a Kubernetes pod, whose container is represented by files in a
+ * temporary directory.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class DeploymentCheckTests {
@@ -78,7 +78,8 @@ class DeploymentCheckTests {
 			readiness | exclude=submarineCluster                 | false
 			liveness  | include[0]=submarineCluster              | true
 			""")
-	void probeHealthGroupThatIncludesTheClusterIndicatorIsReported(String group, String property, boolean reported, CapturedOutput log) {
+	void probeHealthGroupThatIncludesTheClusterIndicatorIsReported(String group, String property, boolean reported,
+			CapturedOutput log) {
 		this.environment.setProperty(
 				"management.endpoint.health.group.%s.%s".formatted(group, property.replaceFirst("=.*", "")),
 				property.replaceFirst(".*=", ""));
@@ -116,7 +117,8 @@ class DeploymentCheckTests {
 		DeploymentCheck check = new DeploymentCheck(this.environment, new Container(this.root));
 		ServerAddress self = ServerAddress.parse("10.0.0.1");
 		ProcessRole role = new ProcessRole("submarine-server", List.of(self), self, "0.0.0.0", true, "test", false);
-		ModeSetup.of(ClusterName.SUBMARINE, this.environment, PropertyBinder.bind(ClusterName.SUBMARINE, this.environment))
+		ModeSetup
+			.of(ClusterName.SUBMARINE, this.environment, PropertyBinder.bind(ClusterName.SUBMARINE, this.environment))
 			.warnOfMistakes(role, Path.of(data), check);
 		check.checkProbes();
 	}

@@ -35,16 +35,17 @@ class DatabaseRoleResolverTests {
 	@Test
 	void addressDetectionPrefersTheRouteToTheDatabaseUnlessItIsLoopback() {
 		List<String> own = List.of("198.51.100.2", "10.0.0.2", "127.0.0.1");
-		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(List.of("10.0.0.1"), own)).detectHost("shop"))
-			.isEqualTo("10.0.0.2");
-		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(List.of("127.0.0.1"), own)).detectHost("shop"))
-			.isEqualTo("198.51.100.2");
+		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(List.of("10.0.0.1"), own))
+			.detectHost("shop")).isEqualTo("10.0.0.2");
+		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(List.of("127.0.0.1"), own))
+			.detectHost("shop")).isEqualTo("198.51.100.2");
 	}
 
 	@Test
 	void detectionAfterAnAddressChangeAlsoPrefersTheRouteToTheDatabase() {
 		Machine machine = new Machine(List.of("10.0.0.1"), List.of("198.51.100.2", "10.0.0.2"));
-		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).hostDetector("shop").get()).isEqualTo("10.0.0.2");
+		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).hostDetector("shop").get())
+			.isEqualTo("10.0.0.2");
 	}
 
 	@Test
@@ -72,8 +73,8 @@ class DatabaseRoleResolverTests {
 	}
 
 	private static ProcessRole resolve(@Nullable String self, List<String> named, String... local) {
-		return new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(named, List.of(local)))
-			.resolve(Role.AUTO, self, null, "shop");
+		return new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(named, List.of(local))).resolve(Role.AUTO,
+				self, null, "shop");
 	}
 
 	private record Machine(List<String> named, List<String> local) implements LocalAddresses {

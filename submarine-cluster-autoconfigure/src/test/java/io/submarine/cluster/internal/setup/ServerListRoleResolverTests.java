@@ -81,7 +81,8 @@ class ServerListRoleResolverTests {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.self()).isNull();
-		assertThat(new ServerListInstanceMode().describe(processRole, null)).startsWith("This instance is a client of cluster 'submarine-server' (")
+		assertThat(new ServerListInstanceMode().describe(processRole, null))
+			.startsWith("This instance is a client of cluster 'submarine-server' (")
 			.endsWith(") belongs to this machine (10.0.0.9, 127.0.0.1)");
 	}
 

@@ -27,10 +27,9 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
  */
-public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers,
-		Duration operationTimeout, Duration sessionTtl, int maxPending,
-		Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue,
-		boolean readsWithoutQuorum) {
+public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers, Duration operationTimeout,
+		Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff, int callbackThreads,
+		RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
 
 	/**
 	 * The default interval between status requests.
@@ -79,8 +78,8 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	 * @return the settings
 	 */
 	public static ClientSettings of(String cluster, String memberName, List<ServerAddress> servers) {
-		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), SESSION_TTL,
-				1_024, STATUS_INTERVAL, MAX_BACK_OFF, 3, RetryQueueSettings.DEFAULT, true);
+		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), SESSION_TTL, 1_024,
+				STATUS_INTERVAL, MAX_BACK_OFF, 3, RetryQueueSettings.DEFAULT, true);
 	}
 
 }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * a server, has one such client for each cluster that it uses. The public API is
  * implemented on top of this interface.
  * <p>
- * Implementations are thread-safe. No method blocks, except for {@link #stop} and the first call on a client that has
- * not been started yet.
+ * Implementations are thread-safe. No method blocks, except for {@link #stop} and the
+ * first call on a client that has not been started yet.
  * <p>
  * The returned futures complete on engine threads, which must not be blocked. Never
  * return these futures to application code, and run application code only on

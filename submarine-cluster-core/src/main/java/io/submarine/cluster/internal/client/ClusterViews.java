@@ -47,7 +47,8 @@ final class ClusterViews {
 
 	private ClusterView last;
 
-	ClusterViews(ClientSettings settings, ClientMode mode, @Nullable LocalServer local, Clock clock, Executor callbacks) {
+	ClusterViews(ClientSettings settings, ClientMode mode, @Nullable LocalServer local, Clock clock,
+			Executor callbacks) {
 		this.clock = clock;
 		this.settings = settings;
 		this.mode = mode;

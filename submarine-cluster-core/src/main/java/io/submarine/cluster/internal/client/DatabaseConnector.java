@@ -9,7 +9,8 @@ import io.submarine.cluster.internal.protocol.Connector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connector of a client in database mode. It connects only to the instances that the poller has admitted.
+ * The connector of a client in database mode. It connects only to the instances that the
+ * poller has admitted.
  */
 record DatabaseConnector(Connector delegate, Supplier<List<ServerAddress>> admitted) implements Connector {
 

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 
 /**
  * Chooses the instances that a client contacts in database mode while it has no leader or
- * no read server. Only a small sample of the running instances is contacted, because every instance
- * reports the current voters. Must be used only on the client thread.
+ * no read server. Only a small sample of the running instances is contacted, because
+ * every instance reports the current voters. Must be used only on the client thread.
  */
 final class InstanceSample implements ClientMode.AddressSearch {
 

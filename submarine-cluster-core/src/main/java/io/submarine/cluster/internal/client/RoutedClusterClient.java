@@ -118,8 +118,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Creates a client for a server list that uses the clock and the threads of the given scheduler,
-	 * without starting the client.
+	 * Creates a client for a server list that uses the clock and the threads of the given
+	 * scheduler, without starting the client.
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
@@ -242,8 +242,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	private synchronized void run() {
 		this.stopped = false;
 		if (this.run == null) {
-			RunningClient created = new RunningClient(this.settings, this.mode, this.connector, this.local, this.scheduler,
-					this.views, this.dataSets, this.topics);
+			RunningClient created = new RunningClient(this.settings, this.mode, this.connector, this.local,
+					this.scheduler, this.views, this.dataSets, this.topics);
 			this.views.update(created.router);
 			created.start();
 			this.run = created;

@@ -74,8 +74,8 @@ final class Router implements StatusRequests.Listener {
 	 */
 	private long statusAt;
 
-	Router(ClientSettings settings, ClientMode mode, ClientThread thread, ServerRoutes routes, ClientMode.AddressSearch addresses,
-			DataSetChoice dataSets, BackOff backOff, Listener listener) {
+	Router(ClientSettings settings, ClientMode mode, ClientThread thread, ServerRoutes routes,
+			ClientMode.AddressSearch addresses, DataSetChoice dataSets, BackOff backOff, Listener listener) {
 		this.addresses = addresses;
 		this.mode = mode;
 		this.thread = thread;
@@ -113,7 +113,8 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	/**
-	 * Returns the next server in round-robin order, for retrying a read, or {@code null} if no server is known.
+	 * Returns the next server in round-robin order, for retrying a read, or {@code null}
+	 * if no server is known.
 	 */
 	@Nullable ServerRoute other() {
 		// Until a data set is selected, use only the local server. A request without a

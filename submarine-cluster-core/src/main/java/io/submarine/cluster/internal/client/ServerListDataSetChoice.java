@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Selects the data set with a server list. Initially, the client selects the data set of the local server, or else the data set
- * that most servers report. It keeps that selection until a recovery replaces the data
- * set, or until only servers with a different data set have responded for three seconds.
+ * Selects the data set with a server list. Initially, the client selects the data set of
+ * the local server, or else the data set that most servers report. It keeps that
+ * selection until a recovery replaces the data set, or until only servers with a
+ * different data set have responded for three seconds.
  */
 final class ServerListDataSetChoice implements DataSetChoice {
 

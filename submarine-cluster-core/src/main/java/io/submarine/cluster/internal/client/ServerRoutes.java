@@ -44,7 +44,8 @@ final class ServerRoutes {
 	private final @Nullable ServerRoute local;
 
 	/**
-	 * The configured server addresses. In database mode, this is a sample of the running instances.
+	 * The configured server addresses. In database mode, this is a sample of the running
+	 * instances.
 	 */
 	private List<ServerAddress> configured;
 

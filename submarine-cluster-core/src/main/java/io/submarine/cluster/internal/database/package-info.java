@@ -18,9 +18,9 @@
  * instance take over after a graceful shutdown without waiting for the lease.</li>
  * </ul>
  * {@code DatabaseDriver} connects these classes to a server. The rules that choose the
- * voters are in the {@code voters} package. All access to the database goes through {@code Registry}, and all
- * access to the server goes through {@code DatabaseHost}, so a simulation can run the
- * whole package.
+ * voters are in the {@code voters} package. All access to the database goes through
+ * {@code Registry}, and all access to the server goes through {@code DatabaseHost}, so a
+ * simulation can run the whole package.
  * <p>
  * <b>Threading:</b> one thread polls and renews the lease, and a second thread performs
  * backups and takeovers. The release runs on the thread that stops the server. No Raft

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 /**
  * An event that is published when its Spring transaction has committed.
  */
-record DeferredEvent(ClusterEventTemplate template, EventMessage message, boolean blocking)
-		implements AfterCommit.Action {
+record DeferredEvent(ClusterEventTemplate template, EventMessage message,
+		boolean blocking) implements AfterCommit.Action {
 
 	private static final Logger logger = Loggers.get(ClusterEventPublisher.class);
 

@@ -118,22 +118,21 @@ public final class ClusterInstance implements EventSource {
 	 * caller must close the components in reverse order, because the client needs the
 	 * server to close its session
 	 */
-	public ClusterInstance(Settings settings, InstanceMode mode, Application application, Consumer<AutoCloseable> closeLater) {
+	public ClusterInstance(Settings settings, InstanceMode mode, Application application,
+			Consumer<AutoCloseable> closeLater) {
 		this.application = application;
 		this.role = settings.role();
 		this.mode = mode;
 		closeLater.accept(mode::afterStop);
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
-		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport())
-				: null;
+		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport()) : null;
 		if (this.server != null) {
 			closeLater.accept(this.server);
 		}
 		String cluster = this.role.cluster();
 		GrpcConnector connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
 		closeLater.accept(connector);
-		this.client = mode.newClient(settings.client(), connector,
-				(this.server != null) ? this.server.local() : null);
+		this.client = mode.newClient(settings.client(), connector, (this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
 		this.client.addTopics(this.topics);
@@ -293,7 +292,8 @@ public final class ClusterInstance implements EventSource {
 	 * Starts the server and the client on a separate thread and returns immediately, so
 	 * that this instance joins the cluster while the application creates its beans. If
 	 * the attempt fails, {@link #start} or the first call repeats it and throws the
-	 * exception. Closing the components waits for the attempt to finish. Does nothing in database mode.
+	 * exception. Closing the components waits for the attempt to finish. Does nothing in
+	 * database mode.
 	 */
 	public void startInBackground() {
 		this.mode.startInBackground(() -> {
@@ -316,8 +316,9 @@ public final class ClusterInstance implements EventSource {
 			this.server.start();
 		}
 		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
-			.log((this.server != null) ? this.mode.describe(this.role, this.server.address()) + ". The data directory is "
-					+ this.server.dataDirectory() + "." : this.mode.describe(this.role, null));
+			.log((this.server != null) ? this.mode.describe(this.role, this.server.address())
+					+ ". The data directory is " + this.server.dataDirectory() + "."
+					: this.mode.describe(this.role, null));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);
@@ -335,7 +336,8 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	/**
-	 * Returns the source of the state of database mode, or {@code null} with a server list.
+	 * Returns the source of the state of database mode, or {@code null} with a server
+	 * list.
 	 */
 	@Nullable Supplier<DatabaseView> databaseView() {
 		return this.mode.databaseView(this.server);
@@ -448,8 +450,8 @@ public final class ClusterInstance implements EventSource {
 
 	/**
 	 * Reverses {@link #join} by resigning from all leader elections and ending the member
-	 * registration. In database mode, a server also starts to hand over its voter role
-	 * to another instance.
+	 * registration. In database mode, a server also starts to hand over its voter role to
+	 * another instance.
 	 * @return a future that completes when this instance has resigned
 	 */
 	public CompletableFuture<?> leave() {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the integrations and the Actuator support access to the internal components of a
- * cluster. They must not call a {@link ClusterInstance} directly, because the application may
- * have replaced the {@link Cluster} bean, for example with a mock.
+ * cluster. They must not call a {@link ClusterInstance} directly, because the application
+ * may have replaced the {@link Cluster} bean, for example with a mock.
  *
  * @param cluster the bean that the application uses
  * @param server the server, or {@code null} for a client or a replaced bean
@@ -34,7 +34,8 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 			if (instance.name().equals(cluster.name())) {
 				return new ClusterParts(cluster, instance.raftServer(), instance.databaseView(), instance::retryQueue,
 						new Services(instance.name(), instance.applicationName(), instance.members(), instance.locks(),
-								instance.localJobs(), instance.events(), instance.topics(), instance.transientEntries()));
+								instance.localJobs(), instance.events(), instance.topics(),
+								instance.transientEntries()));
 			}
 		}
 		return new ClusterParts(cluster, null, null, () -> RetryQueueView.EMPTY, null);

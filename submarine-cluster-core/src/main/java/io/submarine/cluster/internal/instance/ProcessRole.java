@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param suspicious whether the role may be the result of a misconfiguration, in which
  * case it is logged as a warning
  */
-public record ProcessRole(String cluster, List<ServerAddress> servers,
-		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+public record ProcessRole(String cluster, List<ServerAddress> servers, @Nullable ServerAddress self,
+		@Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
 
 	public ProcessRole {
 		servers = List.copyOf(servers);
 	}
 
 	public ProcessRole withSelf(ServerAddress address) {
-		return new ProcessRole(this.cluster, this.servers, address, this.bindAddress, this.server,
-				this.reason, this.suspicious);
+		return new ProcessRole(this.cluster, this.servers, address, this.bindAddress, this.server, this.reason,
+				this.suspicious);
 	}
 
 	/**

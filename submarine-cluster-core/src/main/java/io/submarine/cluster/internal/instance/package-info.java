@@ -3,34 +3,37 @@
  * Start reading at {@link io.submarine.cluster.internal.instance.ClusterInstance}, which
  * implements the {@code Cluster} bean. It creates the components: the server (if this
  * instance is a server), the client, the member registration, the member directory,
- * locks, jobs, and the templates for events and the key-value store. The steps that differ
- * between a server list and database mode are in {@code InstanceMode}.
+ * locks, jobs, and the templates for events and the key-value store. The steps that
+ * differ between a server list and database mode are in {@code InstanceMode}.
  * <p>
  * <b>Startup</b>
  * <ol>
  * <li>The components are created before the application's own beans, and
- * {@code startInBackground} starts the server and the client on a separate thread, except in database mode. Until
- * {@code applicationReady}, {@code StartupTimeout} lets the application's calls wait for
- * the cluster.</li>
+ * {@code startInBackground} starts the server and the client on a separate thread, except
+ * in database mode. Until {@code applicationReady}, {@code StartupTimeout} lets the
+ * application's calls wait for the cluster.</li>
  * <li>{@code start} is called before the application's own lifecycle beans start. It
  * starts the server and then the client, unless they are running. {@code QuorumWait}
- * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. In database mode, it also waits for this instance to join without that property. Watches that
- * beans have already requested are given ten seconds to open. The member directory then
- * starts to read the members.</li>
+ * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. In database
+ * mode, it also waits for this instance to join without that property. Watches that beans
+ * have already requested are given ten seconds to open. The member directory then starts
+ * to read the members.</li>
  * <li>The cluster event listeners start (see {@code internal.event}), followed by the web
  * server.</li>
  * <li>{@code join} makes the instance a candidate in its leader elections and registers
  * it as a member. The registration waits until the event listeners have their starting
  * positions and the local server has been accepted by its cluster.</li>
- * <li>{@code applicationReady} is called after the application runners. In database mode, the instance is now eligible for promotion to server. The instance reports
- * readiness as soon as {@code isReady} allows it.</li>
+ * <li>{@code applicationReady} is called after the application runners. In database mode,
+ * the instance is now eligible for promotion to server. The instance reports readiness as
+ * soon as {@code isReady} allows it.</li>
  * </ol>
  * <p>
  * <b>Shutdown</b>
  * <ol>
  * <li>{@code leave} is called before the web server stops. The instance resigns from its
  * leader elections and ends its registration, so that other members stop sending requests
- * to it. Spring waits for the listeners of those elections and for any running jobs. In database mode, the instance also tells the Raft leader that it is shutting down, and it
+ * to it. Spring waits for the listeners of those elections and for any running jobs. In
+ * database mode, the instance also tells the Raft leader that it is shutting down, and it
  * remains a voter until it has been replaced.</li>
  * <li>The web server stops, followed by the cluster event listeners.</li>
  * <li>{@code prepareToClose} fails all calls that are waiting for a lock and stops

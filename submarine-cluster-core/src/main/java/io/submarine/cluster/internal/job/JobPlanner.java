@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides when one job is due and which run starts, and reports the runs that were missed,
- * skipped or interrupted. The planner neither sends requests nor sets timers.
+ * Decides when one job is due and which run starts, and reports the runs that were
+ * missed, skipped or interrupted. The planner neither sends requests nor sets timers.
  * {@link JobTimer} uses it to determine how long to wait, and {@link Attempt} uses it to
  * compute the records to store. Accessed only on the {@link Jobs} loop.
  */
@@ -121,8 +121,8 @@ final class JobPlanner {
 
 	/**
 	 * Returns the time until the next scheduled or manual run, or null if there is none.
-	 * Also notes the pause and the schedule in the record, because {@link #plan} depends on
-	 * what this election leader has seen while it waited.
+	 * Also notes the pause and the schedule in the record, because {@link #plan} depends
+	 * on what this election leader has seen while it waited.
 	 */
 	@Nullable Duration planWait(JobRecord record, Instant now) {
 		currentLeadership().sawPause |= record.control().paused();

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 
 /**
  * Tracks whether one job is overdue or running on this instance, and logs the problems
- * that delay it. Accessed only on the {@link Jobs} loop, unless a method states otherwise.
+ * that delay it. Accessed only on the {@link Jobs} loop, unless a method states
+ * otherwise.
  */
 final class JobProgress {
 
@@ -89,7 +90,8 @@ final class JobProgress {
 	}
 
 	/**
-	 * Discards the due time and the reported failure, which applied to the previous record.
+	 * Discards the due time and the reported failure, which applied to the previous
+	 * record.
 	 */
 	void recordChanged() {
 		this.failureReported = false;

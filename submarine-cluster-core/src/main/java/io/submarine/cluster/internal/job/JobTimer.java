@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 /**
  * Waits until one job is due and then dispatches an {@link Attempt}, as long as this
  * instance is the leader of the job election. The {@link JobPlanner} provides the due
- * time. At most one request or attempt is in flight at a time, even across
- * leadership changes. Accessed only on the {@link Jobs} loop.
+ * time. At most one request or attempt is in flight at a time, even across leadership
+ * changes. Accessed only on the {@link Jobs} loop.
  */
 final class JobTimer {
 

@@ -1,7 +1,8 @@
 /**
  * Runs each scheduled job on only one instance of the cluster. Start reading at
- * {@link io.submarine.cluster.internal.job.Jobs}. The {@code internal.integration.scheduling} package
- * creates the jobs from Spring's {@code @Scheduled} methods.
+ * {@link io.submarine.cluster.internal.job.Jobs}. The
+ * {@code internal.integration.scheduling} package creates the jobs from Spring's
+ * {@code @Scheduled} methods.
  * <p>
  * Each job has a lock, which is held during a run, and a {@code JobRecord} in the
  * key-value store. The lock and the record provide the safety guarantees. An election
@@ -30,8 +31,9 @@
  * </ol>
  * <p>
  * An attempt never calls the timer, which only waits for the attempt's result. Both leave
- * all decisions about due, missed and skipped runs to {@code JobPlanner}, access the record
- * through {@code JobStore}, and report to {@code JobProgress}, which the metrics read.
+ * all decisions about due, missed and skipped runs to {@code JobPlanner}, access the
+ * record through {@code JobStore}, and report to {@code JobProgress}, which the metrics
+ * read.
  * <h2>Instructions</h2> {@code JobControl} and {@code DisabledJob} change the record with
  * a compare-and-set operation but without the lock, so a hung job can be paused.
  * {@code JobFeed} then wakes the timer. The write that starts a run also removes a

@@ -35,9 +35,9 @@ public record HeartbeatSettings(Duration interval, Duration timeout, Duration ca
 	 */
 	public HeartbeatSettings {
 		if (interval.toMillis() < 1) {
-			throw new IllegalArgumentException(
-					("submarine.cluster.heartbeat-interval, which defaults to one third of "
-							+ "submarine.cluster.heartbeat-timeout, must be at least 1 ms, but is %s").formatted(interval));
+			throw new IllegalArgumentException(("submarine.cluster.heartbeat-interval, which defaults to one third of "
+					+ "submarine.cluster.heartbeat-timeout, must be at least 1 ms, but is %s")
+				.formatted(interval));
 		}
 		if (timeout.compareTo(interval) <= 0) {
 			throw new IllegalArgumentException(("submarine.cluster.heartbeat-timeout (%s) must be greater than "

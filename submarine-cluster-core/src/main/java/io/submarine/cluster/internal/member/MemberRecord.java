@@ -146,8 +146,9 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 			.properties()
 			.forEach((value) -> attributes.put(value.getKey(), value.getValue().asString("")));
 		return new ClusterMember(id, server ? Kind.SERVER : Kind.CLIENT, cluster, host, port,
-				read(fields.path(WEB_URI).asString(""), URI::create).filter((uri) -> !uri.toString().isEmpty()).orElse(null), state,
-				lease, read(fields.path(server ? SERVER_START : INTERPRETER_START).asString(""), Instant::parse)
+				read(fields.path(WEB_URI).asString(""), URI::create).filter((uri) -> !uri.toString().isEmpty())
+					.orElse(null),
+				state, lease, read(fields.path(server ? SERVER_START : INTERPRETER_START).asString(""), Instant::parse)
 					.orElse(registeredAt),
 				attributes);
 	}

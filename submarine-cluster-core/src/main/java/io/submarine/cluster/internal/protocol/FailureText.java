@@ -88,8 +88,8 @@ public final class FailureText {
 					.formatted(actual, bound);
 			case TRANSACTION_SIZE ->
 				"the transaction is %s bytes long, which exceeds the limit of %s bytes".formatted(actual, bound);
-			case TRANSACTION_PARTS -> "the transaction contains %s %ss, which exceeds the limit of %s"
-				.formatted(actual, part(failure), bound);
+			case TRANSACTION_PARTS -> "the transaction contains %s %ss, which exceeds the limit of %s".formatted(actual,
+					part(failure), bound);
 			case READ_SIZE -> "the entries read by the transaction total %s bytes, which exceeds the limit of %s bytes"
 				.formatted(actual, bound);
 			case STORE_SIZE -> ("the key-value store would use %s bytes of memory, which exceeds the limit of %s bytes "

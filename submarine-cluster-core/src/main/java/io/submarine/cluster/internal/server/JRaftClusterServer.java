@@ -171,9 +171,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
-	 * Signals that a graceful shutdown has started. In database mode, the cluster
-	 * starts replacing this instance as a voter, and {@link #stop} waits for that
-	 * handover.
+	 * Signals that a graceful shutdown has started. In database mode, the cluster starts
+	 * replacing this instance as a voter, and {@link #stop} waits for that handover.
 	 */
 	public void applicationStopping() {
 		this.lifecycle.applicationStopping();

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 
 /**
  * Creates a {@link ServerRuntime} whenever the {@link ServerLifecycle} starts the server,
- * and holds the listeners, counters and settings that all those runtimes share. This class
- * is thread-safe.
+ * and holds the listeners, counters and settings that all those runtimes share. This
+ * class is thread-safe.
  */
 final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 

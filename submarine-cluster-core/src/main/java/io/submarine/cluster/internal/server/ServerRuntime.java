@@ -270,7 +270,7 @@ final class ServerRuntime implements ManagedRuntime {
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
 		this.restoredEnd = (old != null && !this.databaseMode && Files.isDirectory(old) && !this.directory.hasData())
-						? OldDirectory.end(old, settings.cluster()) : new LogId();
+				? OldDirectory.end(old, settings.cluster()) : new LogId();
 		// If port 0 is configured, the stored identity contains the port that was
 		// assigned at the first startup, so use that address as the server list.
 		boolean freePort = settings.self().port() == 0;
@@ -280,8 +280,8 @@ final class ServerRuntime implements ManagedRuntime {
 		// Passing 'this' is safe here. The following components only store the reference
 		// and do not use it before start().
 		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
-				new RuntimeVoterHost(this), mode.database(), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
-				new Random());
+				new RuntimeVoterHost(this), mode.database(), this.reports, this.threads.background, this.threads.raft,
+				Clock.SYSTEM, new Random());
 		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
 		this.watchdog = new Watchdog(settings, new RuntimeWatchdogHost(this, this.stateMachine), Clock.SYSTEM,
@@ -505,8 +505,7 @@ final class ServerRuntime implements ManagedRuntime {
 		}
 		// In database mode, the instances do not compare their directories. The
 		// operator chooses one directory and passes it to all of them, like a backup.
-		ClusterState backup = Files.isDirectory(file)
-				? OldDirectory.state(file, cluster, this.databaseMode)
+		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, this.databaseMode)
 				: this.snapshotFiles.readBackup(file);
 		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", cluster, file,
 				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
@@ -587,8 +586,8 @@ final class ServerRuntime implements ManagedRuntime {
 	@Override
 	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
 		ServerStatus now = this.status.now();
-		return !now.leading() ? null : this.replica
-			.withIndex((state, index) -> new DatabaseHost.Snapshot(new LogPosition(dataSet(), now.term(), index), state));
+		return !now.leading() ? null : this.replica.withIndex(
+				(state, index) -> new DatabaseHost.Snapshot(new LogPosition(dataSet(), now.term(), index), state));
 	}
 
 	@Override

@@ -522,8 +522,8 @@ final class StatusTracker {
 		String pause = (now.status() == ClusterStatus.AVAILABLE) ? pause() : null;
 		ClusterStatus shown = (pause == null) ? now.status()
 				: this.settings.localReadsWithoutQuorum() ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
-		RaftRole role = now.leading() ? RaftRole.LEADER : now.client() ? RaftRole.CLIENT
-				: this.host.isCandidate() ? RaftRole.CANDIDATE : RaftRole.FOLLOWER;
+		RaftRole role = now.leading() ? RaftRole.LEADER
+				: now.client() ? RaftRole.CLIENT : this.host.isCandidate() ? RaftRole.CANDIDATE : RaftRole.FOLLOWER;
 		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(), now.term(),
 				this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
 				Duration.ofMillis(stalenessMillis()), (pause != null) ? pause : now.detail());

@@ -15,8 +15,7 @@ import io.submarine.cluster.internal.state.ClusterState;
  *
  * @param wasLeader whether the server was the leader when it started to reject calls
  */
-record StoppedRuntime(ServerRuntime server, DataDirectory directory,
-		boolean wasLeader) implements ServerFiles {
+record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean wasLeader) implements ServerFiles {
 
 	@Override
 	public LocalLog log() {

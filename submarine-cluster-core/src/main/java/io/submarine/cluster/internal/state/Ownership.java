@@ -29,9 +29,9 @@ final class Ownership {
 	}
 
 	/**
-	 * Returns whether the key is a job record or a transient entry.
-	 * These entries have no owner, because another instance, or the same instance after a
-	 * restart, must be able to update them.
+	 * Returns whether the key is a job record or a transient entry. These entries have no
+	 * owner, because another instance, or the same instance after a restart, must be able
+	 * to update them.
 	 */
 	private static boolean isShared(String key) {
 		return key.startsWith(Keys.JOBS) || Keys.isTransient(key);

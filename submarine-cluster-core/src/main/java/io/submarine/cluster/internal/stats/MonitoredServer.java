@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extends {@link ClusterServer} with the operations that only the library uses: starting,
- * stopping and draining, and those for metrics, health and the cluster endpoint. Every server that this library creates
- * implements this interface. Implementations are thread-safe.
+ * stopping and draining, and those for metrics, health and the cluster endpoint. Every
+ * server that this library creates implements this interface. Implementations are
+ * thread-safe.
  */
 public interface MonitoredServer extends ClusterServer, AutoCloseable {
 
@@ -31,8 +32,8 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * leadership. It then closes its files and stops its threads. Does nothing if the
 	 * server is not running.
 	 * <p>
-	 * In database mode, the server also arranges for another instance to replace it as
-	 * a voter.
+	 * In database mode, the server also arranges for another instance to replace it as a
+	 * voter.
 	 */
 	void stop();
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The servers of a cluster and their status, as shown to operators. A follower returns
  * the view that it last received from the Raft leader.
  *
- * @param servers all servers that are voters or are listed in the server list or in the database,
- * sorted by address
+ * @param servers all servers that are voters or are listed in the server list or in the
+ * database, sorted by address
  * @param waitingFor a message that explains what a bootstrap or membership change is
  * waiting for and what the operator can do, or {@code null} if nothing is pending
  */

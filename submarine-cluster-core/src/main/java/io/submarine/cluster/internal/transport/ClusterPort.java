@@ -148,12 +148,12 @@ public final class ClusterPort implements AutoCloseable {
 	 * @param self this server's own address, which is sent to the other server as the
 	 * caller's name
 	 * @param server the address of the other server
-	 * @return the connection, which is closed with this port at the latest. If the port is
-	 * already closed, all calls on the connection fail
+	 * @return the connection, which is closed with this port at the latest. If the port
+	 * is already closed, all calls on the connection fail
 	 */
 	public synchronized Connection connect(ServerAddress self, ServerAddress server) {
-		GrpcConnection connection = new GrpcConnection(server, new Identity(this.cluster, self.toString(), false), this.loops.next(),
-				this.settings, this.outgoing::remove);
+		GrpcConnection connection = new GrpcConnection(server, new Identity(this.cluster, self.toString(), false),
+				this.loops.next(), this.settings, this.outgoing::remove);
 		if (this.closed) {
 			connection.close();
 		}

@@ -16,7 +16,8 @@ class ClientSettingsTests {
 
 	@Test
 	void emptyServerListIsRejectedWithTheClustersName() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new ServerListClientMode(ClientSettings.of("flock", "m", List.of())))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> new ServerListClientMode(ClientSettings.of("flock", "m", List.of())))
 			.withMessage("No server addresses are configured for cluster 'flock'");
 	}
 

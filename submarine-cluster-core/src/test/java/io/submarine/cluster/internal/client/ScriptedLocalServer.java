@@ -53,8 +53,8 @@ final class ScriptedLocalServer implements LocalServer {
 	@Override
 	public ClusterView view() {
 		if (this.server.removed) {
-			return new ClusterView("flock", address().toString(), RaftRole.CLIENT, ClusterStatus.UNAVAILABLE, null,
-					1, 0, 0, this.servers.addresses(), Duration.ZERO, "it was removed");
+			return new ClusterView("flock", address().toString(), RaftRole.CLIENT, ClusterStatus.UNAVAILABLE, null, 1,
+					0, 0, this.servers.addresses(), Duration.ZERO, "it was removed");
 		}
 		return new ClusterView("flock", address().toString(), RaftRole.FOLLOWER,
 				this.server.starting ? ClusterStatus.STARTING

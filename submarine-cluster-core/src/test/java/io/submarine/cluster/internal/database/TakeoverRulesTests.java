@@ -22,8 +22,9 @@ class TakeoverRulesTests {
 			"a backup is ahead of the log, 5, true, 6000, 6000, 101, WAIT",
 			"a lock may still be trusted, 5, false, 6000, 35999, 100, WAIT",
 			"all leases and locks have expired, 5, false, 6000, 36000, 100, POSSIBLE_LOSS" })
-	void survivingServerTakesOverBeforeLeaseExpiryOnlyIfAllSafetyConditionsHold(String situation, long dataSet, boolean inEveryQuorum,
-			long leaderlessMillis, long idleMillis, long backupIndex, TakeoverRules.Verdict expected) {
+	void survivingServerTakesOverBeforeLeaseExpiryOnlyIfAllSafetyConditionsHold(String situation, long dataSet,
+			boolean inEveryQuorum, long leaderlessMillis, long idleMillis, long backupIndex,
+			TakeoverRules.Verdict expected) {
 		Tables tables = new Tables(row(dataSet, idleMillis), List.of(), new LogPosition(5, 2, backupIndex));
 		assertThat(TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, false, leaderlessMillis, 1, List.of()),
 				false))
@@ -33,7 +34,8 @@ class TakeoverRulesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "5, DEFER", "4, POSSIBLE_LOSS" })
-	void instanceYieldsToAPeerWithANewerLogUnlessThatLogBelongsToAnotherDatabase(long dataSet, TakeoverRules.Verdict expected) {
+	void instanceYieldsToAPeerWithANewerLogUnlessThatLogBelongsToAnotherDatabase(long dataSet,
+			TakeoverRules.Verdict expected) {
 		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, END, ExpiryReport.NONE, null);
 		assertThat(TakeoverRules.judge(new Tables(row(dataSet, 36_000), List.of(other), LogPosition.NONE),
 				LocalLog.EMPTY, false))
@@ -48,8 +50,8 @@ class TakeoverRulesTests {
 			"the other log was read during the lease, 2, 5, 29999, false, false, POSSIBLE_LOSS",
 			"a lease was renewed after the report, 2, 5, 30000, true, false, POSSIBLE_LOSS",
 			"only one half of a joint configuration confirms, 2, 5, 30000, false, true, POSSIBLE_LOSS" })
-	void dataLossIsRuledOutOnlyIfAQuorumReportedItsLogPositionsAfterLeaseExpiry(String situation, int otherId, long otherDataSet,
-			long reportedAtMillis, boolean renewed, boolean joint, TakeoverRules.Verdict expected) {
+	void dataLossIsRuledOutOnlyIfAQuorumReportedItsLogPositionsAfterLeaseExpiry(String situation, int otherId,
+			long otherDataSet, long reportedAtMillis, boolean renewed, boolean joint, TakeoverRules.Verdict expected) {
 		List<List<Integer>> voters = joint ? List.of(List.of(1, 2, 3), List.of(1, 2, 3, 4)) : List.of(List.of(1, 2, 3));
 		LogPosition position = new LogPosition(otherDataSet, 2, 99);
 		ExpiryReport report = ExpiryReport.of(new Tables(row(5, 0).withIdleTime(reportedAtMillis), List.of(), null),

@@ -25,7 +25,8 @@ class ListenersGuideTests {
 	private static final Path SOURCES = Path.of("src/test/java/io/submarine/cluster/internal/event");
 
 	/** The page's complete example, which needs Spring Boot and has a separate test. */
-	private static final Path EXAMPLE = Path.of("../src/test-docs/src/test/java/io/submarine/docs/events/PriceCache.java");
+	private static final Path EXAMPLE = Path
+		.of("../src/test-docs/src/test/java/io/submarine/docs/events/PriceCache.java");
 
 	@Test
 	void documentationSnippetsMatchTheTestedSourceCode() throws IOException {

@@ -107,11 +107,9 @@ class ReplacedDataTests {
 		TransportSettings usual = TransportSettings.DEFAULT;
 		GrpcConnector connector = closing(new GrpcConnector(TestCluster.NAME, name, new TransportSettings(
 				usual.limits(), usual.links(), usual.security(), List.of(this.links.of(new ServerAddress(name, 1))))));
-		RoutedClusterClient client = closing(new RoutedClusterClient(
-				new ClientSettings(TestCluster.NAME, name, this.addresses, LIMIT, LIMIT, 1024,
-						ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, 3,
-						new RetryQueueSettings(100, 1 << 20, LIMIT), true),
-				connector, local));
+		RoutedClusterClient client = closing(new RoutedClusterClient(new ClientSettings(TestCluster.NAME, name,
+				this.addresses, LIMIT, LIMIT, 1024, ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, 3,
+				new RetryQueueSettings(100, 1 << 20, LIMIT), true), connector, local));
 		client.start();
 		return client;
 	}
@@ -129,7 +127,8 @@ class ReplacedDataTests {
 
 	@ParameterizedTest
 	@CsvSource({ "200, 0", "0, 200" })
-	void runningClientsResynchronizeAfterTheServerRestartsWithAnEmptyDataDirectory(int oldRevisions, int newRevisions) throws IOException {
+	void runningClientsResynchronizeAfterTheServerRestartsWithAnEmptyDataDirectory(int oldRevisions, int newRevisions)
+			throws IOException {
 		// Restart the server, so that the old data has a higher term than the new data.
 		TestListeners.await().until(() -> this.server.view().status() == ClusterStatus.AVAILABLE);
 		this.server.stop();

@@ -83,8 +83,8 @@ class JobsAfterDataLossTests {
 			cron,     02:06,    ,          0,    1,      03:00
 			cron,     23:00,    ,          1,    0,      03:00
 			""")
-	void runsDueBeforeARecoveryWithPossibleDataLossAreSkippedAndCountedAsMissed(String schedule, String takeover, String requested, int runs,
-			int missed, String next) {
+	void runsDueBeforeARecoveryWithPossibleDataLossAreSkippedAndCountedAsMissed(String schedule, String takeover,
+			String requested, int runs, int missed, String next) {
 		AtomicInteger started = new AtomicInteger();
 		Job job = new Job("job", SCHEDULES.get(schedule), InstantSource.fixed(at("02:05")),
 				(attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)));

@@ -44,8 +44,8 @@ class ClusterMembersTests {
 
 	private final Registrations registrations = new Registrations(this.client);
 
-	private final FeedClusterMembers directory = new FeedClusterMembers(this.client, () -> SERVER,
-			Duration.ofHours(1), Duration.ofSeconds(30));
+	private final FeedClusterMembers directory = new FeedClusterMembers(this.client, () -> SERVER, Duration.ofHours(1),
+			Duration.ofSeconds(30));
 
 	private final RecordingListener listener = new RecordingListener();
 
@@ -71,8 +71,8 @@ class ClusterMembersTests {
 				 "WEB_URI":"https://10.0.0.9:9000/python","ATTRIBUTES":{"gpu":"true"}}""");
 		ClusterMember python = await("python-1");
 		assertThat(python).isEqualTo(new ClusterMember("python-1", ClusterMember.Kind.CLIENT, "submarine-server",
-				"10.0.0.9", 9000, URI.create("https://10.0.0.9:9000/python"), ClusterMember.State.UP,
-				lease, Instant.parse("2026-01-02T03:04:05Z"), Map.of("gpu", "true")));
+				"10.0.0.9", 9000, URI.create("https://10.0.0.9:9000/python"), ClusterMember.State.UP, lease,
+				Instant.parse("2026-01-02T03:04:05Z"), Map.of("gpu", "true")));
 		assertThat(this.directory.list()).extracting(ClusterMember::id).containsExactly("python-1", SERVER);
 		assertThat(this.directory.self()).map(ClusterMember::id).contains(SERVER);
 	}

@@ -103,7 +103,8 @@ class OfflineRecordsAreRemovedTests {
 			assertThat(first.leaseId()).isNotEqualTo(second.leaseId());
 			FeedClusterMembers directory = this.views.get(2);
 			for (int i = 0; i < 2; i++) {
-				var found = directory.await(this.cluster.servers().get(i).address().toString(), TestCluster.TIMEOUT).orElseThrow();
+				var found = directory.await(this.cluster.servers().get(i).address().toString(), TestCluster.TIMEOUT)
+					.orElseThrow();
 				assertThat(found.host()).isEqualTo("127.0.0.1");
 				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
 				assertThat(directory.details(found.kind(), found.id()).orElseThrow())

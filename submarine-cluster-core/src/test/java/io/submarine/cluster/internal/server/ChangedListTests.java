@@ -65,8 +65,7 @@ class ChangedListTests {
 		this.cluster.start("d", "abd");
 		this.cluster.roll("a", "abd");
 		for (char server : List.of('a', 'b', 'c', 'd')) {
-			this.cluster.awaitWaiting(server,
-					"<d> is on", "1 of 3 voters", "restart <b>, <c> with");
+			this.cluster.awaitWaiting(server, "<d> is on", "1 of 3 voters", "restart <b>, <c> with");
 		}
 		this.cluster.awaitVoters("abc");
 		this.cluster.roll("b", "abd");

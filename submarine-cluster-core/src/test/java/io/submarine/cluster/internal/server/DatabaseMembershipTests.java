@@ -55,7 +55,8 @@ class DatabaseMembershipTests {
 		this.cluster.handOver("cd");
 		this.cluster.awaitVoters("e");
 		assertThat(this.cluster.has('e', "first")).isTrue();
-		assertThat(this.cluster.state('e').dataSet()).as("the data set, which a takeover would replace").isEqualTo(dataSet);
+		assertThat(this.cluster.state('e').dataSet()).as("the data set, which a takeover would replace")
+			.isEqualTo(dataSet);
 	}
 
 	@Test
@@ -114,7 +115,8 @@ class DatabaseMembershipTests {
 		this.cluster.awaitVoters("b");
 		this.cluster.handOver("a");
 		assertThat(this.cluster.has('b', "while stopping")).isTrue();
-		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace").isEqualTo(dataSet);
+		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace")
+			.isEqualTo(dataSet);
 	}
 
 	@Test
@@ -140,7 +142,8 @@ class DatabaseMembershipTests {
 		this.cluster.handOver("a");
 		this.cluster.awaitVoters("b");
 		assertThat(this.cluster.has('b', "first")).isTrue();
-		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace").isEqualTo(dataSet);
+		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace")
+			.isEqualTo(dataSet);
 	}
 
 	@Test

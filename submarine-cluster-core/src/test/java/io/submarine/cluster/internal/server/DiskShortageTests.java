@@ -90,8 +90,7 @@ class DiskShortageTests {
 			assertThat(this.cluster.put("k", "v" + i).hasFailure()).isFalse();
 		}
 		assertThat(revision(full)).isEqualTo(last);
-		assertThat(full.view().detail()).contains("only 0 MB", "at " + this.root,
-				"submarine.cluster.min-free-disk");
+		assertThat(full.view().detail()).contains("only 0 MB", "at " + this.root, "submarine.cluster.min-free-disk");
 		assertThat(TestClient.of(full).call(TestClient.get("k", Query.Consistency.LINEARIZABLE)).hasRefusal()).isTrue();
 		setFree(full, PLENTY);
 		TestCluster.awaitStatus(full, ClusterStatus.AVAILABLE);

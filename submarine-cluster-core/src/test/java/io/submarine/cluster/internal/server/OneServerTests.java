@@ -61,11 +61,11 @@ class OneServerTests {
 	}
 
 	private JRaftClusterServer server(String name, Runnable whileItStarts) {
-		JRaftClusterServer server = TestCluster.newServer(
-				ServerSettings.builder(name, ANY_PORT, List.of(ANY_PORT), this.root.resolve(name))
-					.minFreeDisk(0)
-					.customizeNodeOptions((options) -> whileItStarts.run())
-					.build());
+		JRaftClusterServer server = TestCluster
+			.newServer(ServerSettings.builder(name, ANY_PORT, List.of(ANY_PORT), this.root.resolve(name))
+				.minFreeDisk(0)
+				.customizeNodeOptions((options) -> whileItStarts.run())
+				.build());
 		this.servers.add(server);
 		return server;
 	}

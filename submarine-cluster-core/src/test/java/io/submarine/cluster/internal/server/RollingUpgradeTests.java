@@ -55,9 +55,7 @@ class RollingUpgradeTests {
 		this.servers.wipe("c");
 		this.servers.customizer = (settings) -> settings.formatLevel(FormatLevel.NEWEST);
 		this.servers.start("c", "abc");
-		this.servers.awaitWaiting('a',
-				"<c> needs a newer release", "format level "
-						+ NEXT);
+		this.servers.awaitWaiting('a', "<c> needs a newer release", "format level " + NEXT);
 	}
 
 	private int level(char server) {

@@ -80,8 +80,7 @@ class SickServerTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "appendEntries, not completed a write",
-			"onApply, has not applied" })
+	@CsvSource({ "appendEntries, not completed a write", "onApply, has not applied" })
 	void leaderWhoseDiskOrStateMachineHangsIsReplacedAndRejoinsLater(String method, String reason) {
 		JRaftClusterServer sick = leaderOf(3);
 		this.faults.hang(sick, method);
@@ -153,7 +152,8 @@ class SickServerTests {
 		JRaftClusterServer sick = followers.get(0);
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
-						ClientSettings.of(TestCluster.NAME, "process", sick.view().servers()), connector, sick.local())) {
+						ClientSettings.of(TestCluster.NAME, "process", sick.view().servers()), connector,
+						sick.local())) {
 			client.start();
 			this.faults.hang(sick, "setTermAndVotedFor");
 			TestClient.await(leader.transferLeadership(followers.get(1).address(), Duration.ofSeconds(20)));

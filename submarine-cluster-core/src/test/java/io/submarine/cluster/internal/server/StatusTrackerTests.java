@@ -38,8 +38,8 @@ class StatusTrackerTests {
 
 	private final StatusTracker tracker = new StatusTracker(SETTINGS, SELF, PEERS, 0,
 			new Replica(ClusterState.empty("test", DefaultLimits.limits())), this.server, this.clock, List.of(),
-			Runnable::run, new ClusterView("test", SELF.toString(), RaftRole.FOLLOWER, ClusterStatus.STOPPED, null,
-					0, 0, 0, PEERS, Duration.ZERO, null),
+			Runnable::run, new ClusterView("test", SELF.toString(), RaftRole.FOLLOWER, ClusterStatus.STOPPED, null, 0,
+					0, 0, PEERS, Duration.ZERO, null),
 			null, this.readRejections::add);
 
 	@Test

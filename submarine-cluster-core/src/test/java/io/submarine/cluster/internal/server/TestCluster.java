@@ -62,8 +62,8 @@ import static org.awaitility.Awaitility.await;
  * }
  * </pre>
  *
- * Otherwise, create an {@linkplain #TestCluster() empty cluster}. You can then add servers
- * with {@link #start(String, String)}, or instances in database mode with
+ * Otherwise, create an {@linkplain #TestCluster() empty cluster}. You can then add
+ * servers with {@link #start(String, String)}, or instances in database mode with
  * {@link #startInstances}. The package-private fields configure these servers.
  */
 public final class TestCluster implements AutoCloseable {
@@ -178,7 +178,8 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	private JRaftClusterServer launch(char name, ServerSettings.Builder settings) {
-		return launch(name, newServer(settings.build(), withLinks(name, TransportSettings.DEFAULT), DiskMonitor::freeSpace));
+		return launch(name,
+				newServer(settings.build(), withLinks(name, TransportSettings.DEFAULT), DiskMonitor::freeSpace));
 	}
 
 	private JRaftClusterServer launch(char name, JRaftClusterServer server) {
@@ -243,8 +244,10 @@ public final class TestCluster implements AutoCloseable {
 				new DatabaseSettings(NAME, self, "host-" + name, this.lease, Duration.ofSeconds(2)), registry,
 				this.routes);
 		this.pollers.put(name, poller);
-		return launch(name, new JRaftClusterServer(settings(name, self, List.of(self))
-			.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3))).build(), withLinks(name, TransportSettings.DEFAULT), poller));
+		return launch(name,
+				new JRaftClusterServer(settings(name, self, List.of(self))
+					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3)))
+					.build(), withLinks(name, TransportSettings.DEFAULT), poller));
 	}
 
 	/** Shuts down instances in database mode gracefully and simultaneously. */

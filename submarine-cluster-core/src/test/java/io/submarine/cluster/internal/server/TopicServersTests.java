@@ -65,8 +65,7 @@ class TopicServersTests {
 		NumberListener local = new NumberListener().subscribe(server, "t");
 		int count = publishDuring(client("abc"), () -> {
 			this.cluster.stop("ab");
-			TestCluster.eventually()
-				.until(() -> this.cluster.server('c').view().status() == ClusterStatus.READ_ONLY);
+			TestCluster.eventually().until(() -> this.cluster.server('c').view().status() == ClusterStatus.READ_ONLY);
 		});
 		assertReceivesAll(remote, count);
 		server.publish("t", ++count);
@@ -116,8 +115,7 @@ class TopicServersTests {
 		finally {
 			released.complete(null);
 		}
-		TestCluster.eventually()
-			.untilAsserted(() -> assertThat(slow.calls()).contains(NumberListener.GAP).endsWith(8));
+		TestCluster.eventually().untilAsserted(() -> assertThat(slow.calls()).contains(NumberListener.GAP).endsWith(8));
 	}
 
 	@Test

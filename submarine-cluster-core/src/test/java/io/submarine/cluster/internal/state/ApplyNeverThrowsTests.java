@@ -80,8 +80,7 @@ class ApplyNeverThrowsTests {
 	@Test
 	void internalErrorMessageContainsNoServerSpecificDetails() {
 		Reply reply = apply(this.state, FAULTY).replies().get(0);
-		assertThat(FailureText.of(reply.getFailure()))
-			.contains("internal error");
+		assertThat(FailureText.of(reply.getFailure())).contains("internal error");
 	}
 
 }

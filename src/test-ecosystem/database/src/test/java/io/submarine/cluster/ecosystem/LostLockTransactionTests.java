@@ -241,7 +241,8 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void jdbcTransactionThatReadsWithJpaCommitsWhileTheLockIsHeld(@Autowired @Qualifier("third") JdbcTransactionManager third) {
+	void jdbcTransactionThatReadsWithJpaCommitsWhileTheLockIsHeld(
+			@Autowired @Qualifier("third") JdbcTransactionManager third) {
 		this.service.locked("mixed", () -> new TransactionTemplate(third).executeWithoutResult((status) -> {
 			assertThat(this.entities.find(Booking.class, 1)).isNull();
 			write();

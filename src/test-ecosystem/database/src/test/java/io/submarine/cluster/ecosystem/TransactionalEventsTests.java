@@ -156,8 +156,8 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void keyValueTransactionWithAnEventSurvivesADatabaseRollbackAndLogsAWarning(@Autowired ClusterMetadataTemplate metadata,
-			CapturedOutput output) {
+	void keyValueTransactionWithAnEventSurvivesADatabaseRollbackAndLogsAWarning(
+			@Autowired ClusterMetadataTemplate metadata, CapturedOutput output) {
 		this.transactions.executeWithoutResult((status) -> {
 			metadata.commit(Transaction.create().thenPut("price", 1).thenPublish(new Changed("early")));
 			status.setRollbackOnly();

@@ -126,9 +126,10 @@ class SessionSocketTests {
 
 	@Test
 	void emptyNamespaceDefaultsToTheApplicationName() {
-		assertThat(
-				context.getBean(ClusterInstance.class).transientEntries().get("get", key(session("erin")), TIMEOUT).join())
-			.isPresent();
+		assertThat(context.getBean(ClusterInstance.class)
+			.transientEntries()
+			.get("get", key(session("erin")), TIMEOUT)
+			.join()).isPresent();
 	}
 
 	private static String key(Session session) {

@@ -28,7 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MixedVersionsTests {
 
 	@Test
-	void mismatchedJarsFailStartupWithAVersionMessageInsteadOfNoClassDefFoundError(@TempDir Path directory) throws Exception {
+	void mismatchedJarsFailStartupWithAVersionMessageInsteadOfNoClassDefFoundError(@TempDir Path directory)
+			throws Exception {
 		Path core = Path.of(Cluster.class.getProtectionDomain().getCodeSource().getLocation().toURI());
 		Path otherCore = Files.copy(core, directory.resolve("other-core.jar"));
 		makeIncompatible(otherCore);

@@ -33,7 +33,8 @@ class ParallelTestsTests {
 	private static final String PASSED = "the test has a cluster of its own";
 
 	@Test
-	void concurrentSpringBootTestsUseIsolatedClustersAndNeverContactProduction(@TempDir Path folder) throws IOException {
+	void concurrentSpringBootTestsUseIsolatedClustersAndNeverContactProduction(@TempDir Path folder)
+			throws IOException {
 		List<OwnedProcess> processes = new ArrayList<>();
 		try (ServerSocketChannel production = ServerSocketChannel.open()) {
 			production.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);

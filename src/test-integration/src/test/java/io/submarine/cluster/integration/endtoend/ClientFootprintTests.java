@@ -32,7 +32,8 @@ class ClientFootprintTests {
 	}
 
 	@Test
-	void clientStaysWithinThreadAndHeapLimitsLoadsNoServerClassesAndWritesNoFiles(@TempDir Path folder) throws IOException {
+	void clientStaysWithinThreadAndHeapLimitsLoadsNoServerClassesAndWritesNoFiles(@TempDir Path folder)
+			throws IOException {
 		Path temporary = Files.createDirectory(folder.resolve("tmp"));
 		Path home = Files.createDirectory(folder.resolve("home"));
 		Path classes = folder.resolve("classes");

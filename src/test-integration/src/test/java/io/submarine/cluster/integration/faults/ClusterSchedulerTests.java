@@ -33,7 +33,8 @@ class ClusterSchedulerTests {
 	@Test
 	@EnabledIf(value = "io.submarine.cluster.integration.faults.ClockWrongTests#libraryIsThereOrMustBe",
 			disabledReason = "needs libfaketime, of Debian's package faketime")
-	void jobsFailOverWithoutOverlapAfterAShutdownAndACrashDespiteClockSkew(ClusterProcesses cluster) throws IOException {
+	void jobsFailOverWithoutOverlapAfterAShutdownAndACrashDespiteClockSkew(ClusterProcesses cluster)
+			throws IOException {
 		TicketLocks observer = LockingProcess.locksHere(cluster, LockingProcess.LEASE);
 		List<LockingProcess> all = new ArrayList<>();
 		for (String offset : List.of("+0", "+3", "-3")) {

@@ -22,8 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 abstract class DatabaseClusterUnderLoad {
 
-	static final List<String> LEASE = FaultForm.choose(List.of("submarine.cluster.database.lease=10s"),
-			List.of());
+	static final List<String> LEASE = FaultForm.choose(List.of("submarine.cluster.database.lease=10s"), List.of());
 
 	/** The default grace period of Kubernetes. */
 	static final Duration GRACE_PERIOD = Duration.ofSeconds(30);

@@ -25,7 +25,8 @@ class FollowerLeftBehindTests {
 	final ClusterProcesses cluster = ClusterProcesses.listening("--submarine.cluster.feed.max-items=100");
 
 	@Test
-	void followerCatchesUpFromASnapshotVotesAgainAndNotifiesItsListenerOfMissedEvents() throws InterruptedException, IOException {
+	void followerCatchesUpFromASnapshotVotesAgainAndNotifiesItsListenerOfMissedEvents()
+			throws InterruptedException, IOException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);

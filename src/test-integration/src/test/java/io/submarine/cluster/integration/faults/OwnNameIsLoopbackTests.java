@@ -57,8 +57,8 @@ class OwnNameIsLoopbackTests {
 		this.processes.add(load.process());
 		List<Path> logs = List.of(start(0), start(1), start(2));
 		await().atMost(ClusterProcesses.LIMIT)
-			.untilAsserted(() -> logs.forEach(
-					(log) -> assertThat(log).content().contains("all network interfaces", "is AVAILABLE")));
+			.untilAsserted(() -> logs
+				.forEach((log) -> assertThat(log).content().contains("all network interfaces", "is AVAILABLE")));
 		load.awaitProgress();
 		load.endAndCheck();
 		LeaderLog.checkFiles(logs);

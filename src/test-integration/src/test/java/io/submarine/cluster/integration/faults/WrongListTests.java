@@ -44,7 +44,8 @@ class WrongListTests extends ClusterUnderLoad {
 	 */
 	@ParameterizedTest
 	@CsvSource({ "0, 1", "3, 0", "3, 1" })
-	void voterPausedDuringAMembershipChangeHelpsElectALeaderWithinTwoElectionTimeouts(int leader, int other) throws IOException {
+	void voterPausedDuringAMembershipChangeHelpsElectALeaderWithinTwoElectionTimeouts(int leader, int other)
+			throws IOException {
 		this.cluster.process(2).pause();
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(0, 1, 3, 4);
@@ -69,8 +70,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.kill(2);
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(0, 1, 3, 4);
-		this.cluster.awaitAnswer(0, "waiting",
-				"will remove <3>, <4>,", "response from <2>");
+		this.cluster.awaitAnswer(0, "waiting", "will remove <3>, <4>,", "response from <2>");
 		awaitProgress();
 		int leader = this.cluster.leader();
 		this.cluster.wipe(leader);

@@ -1,9 +1,9 @@
 /**
  * Records the results that clients observe during faults, and checks them for
- * linearizability. Any thread can record calls in a {@link
- * io.submarine.cluster.integration.history.HistoryRecorder}. {@link
- * io.submarine.cluster.integration.history.HistoryChecker} then reports each result that
- * a linearizable store could not have returned.
+ * linearizability. Any thread can record calls in a
+ * {@link io.submarine.cluster.integration.history.HistoryRecorder}.
+ * {@link io.submarine.cluster.integration.history.HistoryChecker} then reports each
+ * result that a linearizable store could not have returned.
  */
 @NullMarked
 package io.submarine.cluster.integration.history;

@@ -34,8 +34,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Manages three server processes, numbered from 0, and their clients in this JVM. When
- * registered as an extension, it starts a new cluster for each test. Use {@link
- * SharedCluster} to reuse a cluster across tests.
+ * registered as an extension, it starts a new cluster for each test. Use
+ * {@link SharedCluster} to reuse a cluster across tests.
  */
 public final class ClusterProcesses implements BeforeEachCallback, AfterEachCallback {
 

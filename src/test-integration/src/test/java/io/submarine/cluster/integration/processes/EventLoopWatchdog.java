@@ -19,8 +19,9 @@ import io.submarine.cluster.internal.transport.guard.PortGuard;
  * Reports any event loop of this process that blocks on a lock or a file for 50 ms, which
  * stalls all connections of a server. A loop that is computing, loading classes or
  * starved of CPU is not reported, because that happens to every thread on a busy machine.
- * <p> Each sample pauses the whole JVM. These pauses add up to seconds if many JVMs share
- * few cores, so the instances of a {@link Deployment} are not watched.
+ * <p>
+ * Each sample pauses the whole JVM. These pauses add up to seconds if many JVMs share few
+ * cores, so the instances of a {@link Deployment} are not watched.
  */
 final class EventLoopWatchdog {
 

@@ -24,9 +24,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
 /**
- * A Spring Boot application with a server and three listeners for events of type {@value
- * #TYPE}. One listener prints the events, one never returns, and one always throws. The
- * process exits when the test's JVM exits.
+ * A Spring Boot application with a server and three listeners for events of type
+ * {@value #TYPE}. One listener prints the events, one never returns, and one always
+ * throws. The process exits when the test's JVM exits.
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration(ClusterAutoConfiguration.class)

@@ -61,11 +61,10 @@ final class ClusterDescriptors {
 			VotersView voters = voters(server);
 			Services services = parts.services();
 			String application = (services != null) ? services.applicationName() : null;
-			return new Status(view.cluster(), application, view.self(), view.role().name(),
-					view.status().name(), view.detail(), voters.waitingFor(),
-					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
-					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
-					(server != null) ? Server.of(server.stats()) : null);
+			return new Status(view.cluster(), application, view.self(), view.role().name(), view.status().name(),
+					view.detail(), voters.waitingFor(), (server != null) ? server.failure() : null, text(view.leader()),
+					Quorum.of(view, voters), view.term(), view.revision(), view.staleness(),
+					parts.cluster().isDrained(), (server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}

@@ -1,7 +1,8 @@
 /**
  * The {@code cluster} and {@code clusterbackup} Actuator endpoints, and the cluster's
  * contribution to the {@code info} endpoint. This package requires Actuator on the class
- * path. Start reading at {@link io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint}.
+ * path. Start reading at
+ * {@link io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint}.
  * <p>
  * Read operations use local state and never wait for the cluster, except when creating a
  * backup. Write operations block until they have completed. Over HTTP, a failure is

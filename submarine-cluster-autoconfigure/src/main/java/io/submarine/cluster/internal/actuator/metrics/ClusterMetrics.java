@@ -157,8 +157,7 @@ public final class ClusterMetrics implements MeterBinder {
 		meters.gauge("retry.depth", "Number of submitted changes in the retry queue that are not committed yet",
 				() -> queue.get().depth());
 		meters.bytes()
-			.gauge("retry.size", "Total size of the submitted changes in the retry queue",
-					() -> queue.get().bytes());
+			.gauge("retry.size", "Total size of the submitted changes in the retry queue", () -> queue.get().bytes());
 		meters.time("retry.age", "Age of the oldest submitted change in the retry queue",
 				() -> queue.get().oldestAge());
 		meters.count("retry.rejected",

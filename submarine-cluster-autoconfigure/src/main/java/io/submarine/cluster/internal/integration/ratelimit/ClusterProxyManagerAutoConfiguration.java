@@ -38,8 +38,8 @@ import org.springframework.context.annotation.Configuration;
 final class ClusterProxyManagerAutoConfiguration {
 
 	@Bean("submarine.proxyManager")
-	DefaultClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterInstance> instances, RateLimitProperties properties,
-			WebNamespaceProperties web) {
+	DefaultClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterInstance> instances,
+			RateLimitProperties properties, WebNamespaceProperties web) {
 		ClientSideConfig config = ClientSideConfig.getDefault();
 		SharedBuckets shared = ClusterParts.findServices(cluster, instances)
 			.map((services) -> new SharedBuckets(services.transientEntries(),
@@ -61,11 +61,13 @@ final class ClusterProxyManagerAutoConfiguration {
 		MeterBinder rateLimitMeters(ObjectProvider<DefaultClusterProxyManager> managers, Cluster cluster) {
 			// A test can replace the manager with a mock, which has no counters.
 			return (registry) -> managers.ifAvailable((manager) -> {
-				FunctionCounter.builder("submarine.cluster.buckets.fallbacks", manager, DefaultClusterProxyManager::fallbacks)
+				FunctionCounter
+					.builder("submarine.cluster.buckets.fallbacks", manager, DefaultClusterProxyManager::fallbacks)
 					.tag("cluster", String.valueOf(cluster.name()))
 					.description("Number of calls that used a local bucket because the cluster was unavailable")
 					.register(registry);
-				FunctionCounter.builder("submarine.cluster.buckets.overflows", manager, DefaultClusterProxyManager::overflows)
+				FunctionCounter
+					.builder("submarine.cluster.buckets.overflows", manager, DefaultClusterProxyManager::overflows)
 					.tag("cluster", String.valueOf(cluster.name()))
 					.description(
 							"Number of buckets that were created while their limit had more keys than the cluster can track")

@@ -29,7 +29,8 @@ final class DefaultClusterProxyManager extends ClusterProxyManager {
 
 	private final boolean fallback;
 
-	DefaultClusterProxyManager(ClientSideConfig config, @Nullable SharedBuckets shared, LocalBuckets local, boolean fallback) {
+	DefaultClusterProxyManager(ClientSideConfig config, @Nullable SharedBuckets shared, LocalBuckets local,
+			boolean fallback) {
 		super(config);
 		this.shared = shared;
 		this.local = local;

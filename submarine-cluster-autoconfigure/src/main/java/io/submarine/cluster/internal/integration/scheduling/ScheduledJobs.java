@@ -274,8 +274,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	/**
-	 * Returns the services of the cluster that runs the jobs, or null if there is no cluster or the
-	 * application has replaced it with a mock.
+	 * Returns the services of the cluster that runs the jobs, or null if there is no
+	 * cluster or the application has replaced it with a mock.
 	 */
 	@Nullable Services services() {
 		Cluster cluster = context().getBeanProvider(Cluster.class).getIfUnique();

@@ -31,9 +31,9 @@ import org.springframework.session.security.SpringSessionBackedSessionRegistry;
  * runs before Spring Boot defines its in-memory authorized client service, so that any
  * service that the conditions find belongs to the application.
  */
-@AutoConfiguration(afterName = "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration", beforeName = {
-		"org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
-		"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
+@AutoConfiguration(afterName = "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
+		beforeName = { "org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
+				"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
 @ConditionalOnClass({ Session.class, SessionRegistry.class })
 final class ClusterSessionSecurityAutoConfiguration {
 

@@ -77,17 +77,21 @@ import org.springframework.web.server.session.WebSessionManager;
 final class ClusterSessionAutoConfiguration {
 
 	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
-		Services services = ClusterParts.findServices(context.getBean(Cluster.class), context.getBeanProvider(ClusterInstance.class))
+		Services services = ClusterParts
+			.findServices(context.getBean(Cluster.class), context.getBeanProvider(ClusterInstance.class))
 			.orElseThrow(() -> new IllegalStateException(
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
-		return new SessionStore(services.transientEntries(), services.topics(), new SessionStore.Settings(
-				context.getBean(WebNamespaceProperties.class).namespaceOr(services.applicationName()),
-				timeout(context, binder, serverTimeoutProperty),
-				context.getBean(HttpSessionProperties.class).maxStaleness(),
-				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
-				new AttributeSerializer(format(context)), options(context, binder)), Clock.SYSTEM);
+		return new SessionStore(services.transientEntries(), services.topics(),
+				new SessionStore.Settings(
+						context.getBean(WebNamespaceProperties.class).namespaceOr(services.applicationName()),
+						timeout(context, binder, serverTimeoutProperty),
+						context.getBean(HttpSessionProperties.class).maxStaleness(),
+						context.getBeanProvider(SessionIdGenerator.class)
+							.getIfAvailable(UuidSessionIdGenerator::getInstance),
+						new AttributeSerializer(format(context)), options(context, binder)),
+				Clock.SYSTEM);
 	}
 
 	private static AttributeFormat format(ApplicationContext context) {
@@ -167,7 +171,8 @@ final class ClusterSessionAutoConfiguration {
 		}
 
 		@Bean("submarine.storedSessionAttributes")
-		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances, Cluster cluster) {
+		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances,
+				Cluster cluster) {
 			return new StoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
 		}
 
@@ -256,7 +261,8 @@ final class ClusterSessionAutoConfiguration {
 		}
 
 		@Bean("submarine.storedSessionAttributes")
-		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances, Cluster cluster) {
+		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances,
+				Cluster cluster) {
 			return new StoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
 		}
 

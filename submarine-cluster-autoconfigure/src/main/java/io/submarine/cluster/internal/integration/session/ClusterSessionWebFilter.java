@@ -53,8 +53,8 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 		// tried.
 		response.getCookies().clear();
 		response.beforeCommit(() -> Mono.fromRunnable(() -> response.getCookies().clear()));
-		return response.writeWith(Mono
-			.just(response.bufferFactory().wrap(UnavailableResponse.TEXT.getBytes(StandardCharsets.UTF_8))));
+		return response.writeWith(
+				Mono.just(response.bufferFactory().wrap(UnavailableResponse.TEXT.getBytes(StandardCharsets.UTF_8))));
 	}
 
 }

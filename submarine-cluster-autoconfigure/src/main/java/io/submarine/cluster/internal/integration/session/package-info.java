@@ -1,9 +1,7 @@
 /**
  * Stores HTTP sessions in the cluster, by implementing the repositories of Spring
- * Session. {@code ServletSessionRepository} serves
- * servlet applications, and
- * {@code WebFluxSessionRepository} serves
- * WebFlux applications.
+ * Session. {@code ServletSessionRepository} serves servlet applications, and
+ * {@code WebFluxSessionRepository} serves WebFlux applications.
  * <p>
  * Both repositories delegate to the asynchronous {@code SessionStore}, which keeps each
  * session in one transient entry. A request works on its own {@code ClusterSession},

@@ -208,8 +208,8 @@ class ClusterEndpointTests {
 	}
 
 	private static ClusterMember member(String id) {
-		return new ClusterMember(id, ClusterMember.Kind.SERVER, NAME, "a", 8080, null,
-				ClusterMember.State.UP, 9, TIME, Map.of("zone", "x"));
+		return new ClusterMember(id, ClusterMember.Kind.SERVER, NAME, "a", 8080, null, ClusterMember.State.UP, 9, TIME,
+				Map.of("zone", "x"));
 	}
 
 	@Test

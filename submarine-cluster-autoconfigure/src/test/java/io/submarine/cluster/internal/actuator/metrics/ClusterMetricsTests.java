@@ -45,7 +45,8 @@ class ClusterMetricsTests {
 		given(cluster.view()).willReturn(view);
 		given(cluster.status()).willReturn(view.status());
 		RetryQueueView queue = new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6);
-		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, () -> queue, null)), null).bindTo(this.registry);
+		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, () -> queue, null)), null)
+			.bindTo(this.registry);
 		assertThat(gauge("status", "status", "READ_ONLY")).isOne();
 		assertThat(gauge("status", "status", "AVAILABLE")).isZero();
 		assertThat(gauge("leading")).isOne();
@@ -63,8 +64,8 @@ class ClusterMetricsTests {
 
 	@Test
 	void changeToAnotherLeaderIsCounted() {
-		ClusterMetrics metrics = new ClusterMetrics(List.of(ClusterParts.of(cluster("a"), List.of()),
-				ClusterParts.of(cluster("b"), List.of())), null);
+		ClusterMetrics metrics = new ClusterMetrics(
+				List.of(ClusterParts.of(cluster("a"), List.of()), ClusterParts.of(cluster("b"), List.of())), null);
 		metrics.bindTo(this.registry);
 		for (Integer leader : new @Nullable Integer[] { 1, null, 1, 2, null, 1 }) {
 			metrics.leaderChanged(leader("a", leader));

@@ -123,8 +123,8 @@ class MetricsDocumentationTests {
 
 	private void bind(Optional<MonitoredServer> server) {
 		given(this.cluster.name()).willReturn("submarine-server");
-		ClusterView view = new ClusterView("submarine-server", "a:1", RaftRole.LEADER, ClusterStatus.AVAILABLE, null,
-				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
+		ClusterView view = new ClusterView("submarine-server", "a:1", RaftRole.LEADER, ClusterStatus.AVAILABLE, null, 1,
+				1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
 		given(this.cluster.view()).willReturn(view);
 		ClusterClient client = mock(ClusterClient.class);
 		given(client.scheduler()).willReturn(Scheduler.SYSTEM);
@@ -140,9 +140,8 @@ class MetricsDocumentationTests {
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
 		Services services = new Services("submarine-server", "shop", null, locks, jobs, null, mock(Topics.class), null);
-		new ClusterMetrics(List
-			.of(new ClusterParts(this.cluster, server.orElse(null), this.database, () -> RetryQueueView.EMPTY, services)),
-				null)
+		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), this.database,
+				() -> RetryQueueView.EMPTY, services)), null)
 			.bindTo(this.registry);
 	}
 

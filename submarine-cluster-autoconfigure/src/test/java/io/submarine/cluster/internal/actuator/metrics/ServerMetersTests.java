@@ -85,13 +85,13 @@ class ServerMetersTests {
 		});
 		assertThat(shown).containsExactlyInAnyOrderEntriesOf(Map.ofEntries(Map.entry("index.last", 12.0),
 				Map.entry("index.committed", 10.0), Map.entry("index.applied", 7.0), Map.entry("index.lag", 3.0),
-				Map.entry("servers.reachable", 2.0), Map.entry("replication.lag b:2", 5.0), Map.entry("queue.depth", 4.0),
-				Map.entry("queue.size", 400.0), Map.entry("feed.readers", 6.0), Map.entry("feed.lag", 60.0),
-				Map.entry("store.entries", 20.0), Map.entry("store.size", 2_000.0), Map.entry("store.limit", 9_000.0),
-				Map.entry("leases", 21.0), Map.entry("leases.limit", 900.0), Map.entry("client.sessions", 22.0),
-				Map.entry("members up", 31.0), Map.entry("members suspect", 32.0), Map.entry("disk.free", 40_000.0),
-				Map.entry("server.failed", 0.0), Map.entry("log.size", 41.0), Map.entry("snapshot.size", 42.0),
-				Map.entry("snapshot.age", 0.0), Map.entry("connections", 50.0),
+				Map.entry("servers.reachable", 2.0), Map.entry("replication.lag b:2", 5.0),
+				Map.entry("queue.depth", 4.0), Map.entry("queue.size", 400.0), Map.entry("feed.readers", 6.0),
+				Map.entry("feed.lag", 60.0), Map.entry("store.entries", 20.0), Map.entry("store.size", 2_000.0),
+				Map.entry("store.limit", 9_000.0), Map.entry("leases", 21.0), Map.entry("leases.limit", 900.0),
+				Map.entry("client.sessions", 22.0), Map.entry("members up", 31.0), Map.entry("members suspect", 32.0),
+				Map.entry("disk.free", 40_000.0), Map.entry("server.failed", 0.0), Map.entry("log.size", 41.0),
+				Map.entry("snapshot.size", 42.0), Map.entry("snapshot.age", 0.0), Map.entry("connections", 50.0),
 				Map.entry("connections.refused too-many", 51.0), Map.entry("received", 52.0), Map.entry("sent", 53.0)));
 	}
 

@@ -14,7 +14,8 @@ class LockKeyTests {
 
 	@ParameterizedTest
 	@CsvSource({ "7.00, 7", "700, 700", "7E2, 700", "0.50, 0.5", "1E999999999, 1E+999999999" })
-	void bigDecimalsThatDifferOnlyInScaleProduceTheSameLockKey(BigDecimal id, String expected) throws NoSuchMethodException {
+	void bigDecimalsThatDifferOnlyInScaleProduceTheSameLockKey(BigDecimal id, String expected)
+			throws NoSuchMethodException {
 		LockKey key = new LockKey("#p0", Consumer.class.getMethod("accept", Object.class),
 				new DefaultListableBeanFactory());
 		assertThat(key.evaluate(null, new Object[] { id })).isEqualTo(expected);

@@ -98,7 +98,9 @@ class ClusterProxyManagerAutoConfigurationTests {
 	@Test
 	void timeoutWithoutAUnitIsRejected() {
 		this.mocked.withPropertyValues("submarine.cluster.rate-limits.timeout=2")
-			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("rate-limits.timeout is 2 ms"));
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("rate-limits.timeout is 2 ms"));
 	}
 
 	private ClusterProxyManager start(String property) {

@@ -355,12 +355,12 @@ class ClusterSchedulingTests {
 
 	@Test
 	void missedRunsAreCountedByAMeter() {
-		ClusterInstance instance = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterInstance.class);
+		ClusterInstance instance = this.instances.start(Tasks.class, "spring.application.name=shop")
+			.getBean(ClusterInstance.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(ClusterParts.of(instance, List.of(instance))), null)
-			.bindTo(meters);
-		await().until(
-				() -> !jobs(instance, null).findValues("lastRun").isEmpty() && jobs(instance, null).at("/total").asInt() == 5);
+		new ClusterMetrics(List.of(ClusterParts.of(instance, List.of(instance))), null).bindTo(meters);
+		await().until(() -> !jobs(instance, null).findValues("lastRun").isEmpty()
+				&& jobs(instance, null).at("/total").asInt() == 5);
 		String job = jobs(instance, null).findValuesAsString("name").get(0);
 		assertThat(job).endsWith(".cron");
 		FunctionCounter late = meters.get("submarine.cluster.jobs.missed")

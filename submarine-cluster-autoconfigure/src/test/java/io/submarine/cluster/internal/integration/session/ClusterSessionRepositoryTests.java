@@ -303,8 +303,7 @@ class ClusterSessionRepositoryTests {
 	@Test
 	void sessionIsFoundByTheReactivePrincipalIndexName() {
 		Session session = save(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
-		assertThat(
-				new WebFluxSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
+		assertThat(new WebFluxSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
 			.containsOnlyKeys(session.getId());
 	}
 

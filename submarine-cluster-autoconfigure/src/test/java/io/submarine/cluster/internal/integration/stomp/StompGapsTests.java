@@ -45,7 +45,8 @@ class StompGapsTests {
 			"/topic/news,/topic/room/#,false", "/topic/news/**,/topic/room/#,false",
 			"/user/queue/a,/user/staff%2Falice/queue/a,true", "/user/queue/a,/user/tab/queue/a,true",
 			"/user/queue/a,/user/staff%2Falice/queue/b,false", "/user/queue/a,/user/bob#/queue/a,false" })
-	void connectionIsClosedOnlyIfDroppedMessagesMayMatchItsSubscription(String subscription, String destination, boolean matches) {
+	void connectionIsClosedOnlyIfDroppedMessagesMayMatchItsSubscription(String subscription, String destination,
+			boolean matches) {
 		subscribe(subscription);
 		burst(destination);
 		assertThat(this.closed).isEqualTo(matches ? List.of("tab") : List.of());

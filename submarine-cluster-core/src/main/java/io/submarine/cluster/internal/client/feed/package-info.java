@@ -3,9 +3,9 @@
  * entry change, published event and member change is a
  * {@link io.submarine.cluster.internal.client.feed.FeedItem} with a unique revision.
  * <p>
- * Start reading at {@link io.submarine.cluster.internal.client.feed.FeedFollower}. Watches,
- * event listeners, locks and the member directory use it to follow the change feed.
- * Readers that need the current entries first load them with a
+ * Start reading at {@link io.submarine.cluster.internal.client.feed.FeedFollower}.
+ * Watches, event listeners, locks and the member directory use it to follow the change
+ * feed. Readers that need the current entries first load them with a
  * {@link io.submarine.cluster.internal.client.feed.PrefixReader}.
  * <h2>Delivery and failure handling</h2>
  * <ul>
@@ -23,8 +23,8 @@
  * {@code FeedListener.onReplaced} is called, followed by the subsequent changes. The
  * server detects the replacement from the data set ID in the reader's cursor.</li>
  * <li><b>Client stop</b>: {@code FeedListener.onEnd} is called with the position from
- * which to resume. {@link io.submarine.cluster.internal.client.feed.FeedWatch} resumes the
- * application's watches from that position when the client is restarted.</li>
+ * which to resume. {@link io.submarine.cluster.internal.client.feed.FeedWatch} resumes
+ * the application's watches from that position when the client is restarted.</li>
  * </ul>
  * <p>
  * All types in this package are immutable or thread-safe.

@@ -177,8 +177,8 @@ public final class RetryQueue {
 	}
 
 	/**
-	 * Fails the futures of all writes that are still queued. Writes that were in flight have
-	 * already been failed, together with the client's other pending calls.
+	 * Fails the futures of all writes that are still queued. Writes that were in flight
+	 * have already been failed, together with the client's other pending calls.
 	 */
 	public void close() {
 		for (QueuedWrite write : this.queue.waiting()) {

@@ -8,9 +8,9 @@
  * {@code SubmissionQueue} holds the uncommitted writes in memory. {@code Committer}
  * commits them, one {@code Batch} at a time.
  * <p>
- * The retry queue is thread-safe. It blocks only during shutdown. Futures complete on the commit thread or on the thread of a
- * later submission, and never while a lock is held. They can fail only with a
- * {@link io.submarine.cluster.ClusterException}.
+ * The retry queue is thread-safe. It blocks only during shutdown. Futures complete on the
+ * commit thread or on the thread of a later submission, and never while a lock is held.
+ * They can fail only with a {@link io.submarine.cluster.ClusterException}.
  */
 @NullMarked
 package io.submarine.cluster.internal.client.retry;

@@ -68,7 +68,8 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 			this.lifecycle.host.dataDiscarded();
 		}
 		else if (reason != null) {
-			// The winner of the takeover knows whether writes may be lost, and reports it.
+			// The winner of the takeover knows whether writes may be lost, and reports
+			// it.
 			logger.warn("{} is archiving its local data and joining again because {}.", runtime.description(), reason);
 		}
 		return (files) -> {
@@ -139,10 +140,9 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	private void warnIfRestoreIsIgnored() {
 		Tables tables = this.poller.tables();
 		if (this.settings.restoreFrom() != null && tables != null && !LogPosition.NONE.equals(tables.backup())) {
-			logger.warn(
-					"Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
-							+ "already contains its data. To replace that data, stop all instances and delete the rows of "
-							+ "this cluster from the tables submarine_cluster and submarine_backup.",
+			logger.warn("Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
+					+ "already contains its data. To replace that data, stop all instances and delete the rows of "
+					+ "this cluster from the tables submarine_cluster and submarine_backup.",
 					this.poller.settings().cluster(), this.settings.restoreFrom());
 		}
 	}

@@ -239,8 +239,8 @@ public final class Supervisor<S extends Supervisor.Server> {
 		ServerFailure failure();
 
 		/**
-		 * Runs the watchdog, and returns the reason why the server must be
-		 * restarted, or {@code null} if there is none.
+		 * Runs the watchdog, and returns the reason why the server must be restarted, or
+		 * {@code null} if there is none.
 		 */
 		@Nullable String checkForStall();
 

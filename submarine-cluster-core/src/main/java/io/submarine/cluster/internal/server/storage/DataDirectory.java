@@ -282,8 +282,7 @@ public final class DataDirectory implements AutoCloseable {
 		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
-		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster()))
-				: withoutLog.get();
+		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster())) : withoutLog.get();
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;

@@ -26,9 +26,10 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * other missing file is an error.
  *
  * @param cluster the name of the cluster
- * @param server the address by which the other servers know this server; in database mode, its most recent address
- * @param databaseMode whether the server uses database mode, in which case the other servers
- * identify it only by its ID
+ * @param server the address by which the other servers know this server; in database
+ * mode, its most recent address
+ * @param databaseMode whether the server uses database mode, in which case the other
+ * servers identify it only by its ID
  * @param id the server ID, a random number chosen when the directory is initialized. A
  * server that has lost its disk gets a new ID, so it cannot be mistaken for the server
  * that previously voted and acknowledged writes
@@ -71,8 +72,8 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	 * Creates the identity of a new server without data, with a random server ID.
 	 */
 	public static IdentityFile create(String cluster, ServerAddress server, boolean databaseMode) {
-		return new IdentityFile(cluster, server, databaseMode, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
-				List.of(), List.of(), false);
+		return new IdentityFile(cluster, server, databaseMode,
+				ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0, List.of(), List.of(), false);
 	}
 
 	/**

@@ -44,8 +44,9 @@ record DataSetRules(DatabaseStep step) {
 
 	/**
 	 * Requests a restart into the data set that has replaced the local one, if any, and
-	 * returns whether it did. The local data is discarded only after the new data set has a reachable leader and a
-	 * backup. Until then, the local log is needed if the winner of the takeover crashes.
+	 * returns whether it did. The local data is discarded only after the new data set has
+	 * a reachable leader and a backup. Until then, the local log is needed if the winner
+	 * of the takeover crashes.
 	 */
 	boolean switchesDataSet(Round round) {
 		Tables tables = status(round).tables();
@@ -269,9 +270,9 @@ record DataSetRules(DatabaseStep step) {
 
 	/**
 	 * Returns whether this instance should exit although no leader has released it. That
-	 * is decided only after the application has stopped, because a standby may become ready
-	 * until then. The last voter waits only for a standby that is being promoted, since
-	 * the final backup preserves the data. A voter without a leader waits for an
+	 * is decided only after the application has stopped, because a standby may become
+	 * ready until then. The last voter waits only for a standby that is being promoted,
+	 * since the final backup preserves the data. A voter without a leader waits for an
 	 * election.
 	 */
 	boolean mayStopWithoutHandover(Round round) {
@@ -318,8 +319,8 @@ record DataSetRules(DatabaseStep step) {
 
 	/**
 	 * Returns whether the reports are enough to decide on a higher format level. The
-	 * leader waits until all instances are ready, so that a release that fails to start leaves a
-	 * backup that the previous release can read.
+	 * leader waits until all instances are ready, so that a release that fails to start
+	 * leaves a backup that the previous release can read.
 	 */
 	boolean mayRaiseFormatLevel(Map<ServerAddress, ServerReport> reports) {
 		List<ServerAddress> admitted = this.step.known.admitted();

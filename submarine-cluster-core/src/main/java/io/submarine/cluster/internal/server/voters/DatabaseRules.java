@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A voter is <i>lost</i> if it has not responded for the heartbeat timeout,
  * <i>leaving</i> if it reports that it is shutting down, and <i>staying</i> otherwise. A
- * standby is <i>eligible</i> if it can hold the data and its application has finished starting. A voter whose port is closed is
- * lost as soon as an eligible standby exists or another voter is leaving. The leader makes the first of the following
- * changes that applies:
+ * standby is <i>eligible</i> if it can hold the data and its application has finished
+ * starting. A voter whose port is closed is lost as soon as an eligible standby exists or
+ * another voter is leaving. The leader makes the first of the following changes that
+ * applies:
  * <ol>
  * <li>Remove a lost voter. That is safe even if only two voters remain, because either of
  * them can take over without a loss of data.</li>
@@ -152,7 +153,7 @@ final class DatabaseRules {
 			// standby, because a rolling update is about to stop the older instances.
 			after.add(PeerIds.of((random != null) ? fit.get(Math.floorMod(random, fit.size()))
 					: Collections.max(fit, Comparator.comparingLong((ServerReport standby) -> -votersInZoneOf(standby))
-								.thenComparingLong(ServerReport::getStartedMillis))));
+						.thenComparingLong(ServerReport::getStartedMillis))));
 		}
 		else if (this.staying.size() > this.settings.voters()) {
 			after.remove(Collections.min(this.staying,

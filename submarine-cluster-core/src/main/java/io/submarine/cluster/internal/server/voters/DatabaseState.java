@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The state that an instance needs in database mode, in addition to the
  * {@link VoterState} that every server has. It is immutable, and only
  * {@link DatabaseStep} computes the next state.
+ *
  * @param settings the settings, which never change
  * @param known the known addresses of the other instances
  * @param contact what this instance knows about the Raft leader
  * @param progress the progress towards running with a data set
  * @param lifecycle the startup and shutdown of the application
- * @param transferWantedNanos since when this leader has failed to renew
- * its lease while another voter has succeeded
+ * @param transferWantedNanos since when this leader has failed to renew its lease while
+ * another voter has succeeded
  */
 record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderContact contact, Progress progress,
 		Lifecycle lifecycle, @Nullable Long transferWantedNanos) implements VoterState.Mode {
@@ -57,8 +58,8 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 		}
 
 		LeaderContact withLeader(boolean known, long nanos) {
-			return new LeaderContact(this.reportedVoters, known,
-					known ? Long.valueOf(nanos) : this.leaderNanos, this.asksAllNanos);
+			return new LeaderContact(this.reportedVoters, known, known ? Long.valueOf(nanos) : this.leaderNanos,
+					this.asksAllNanos);
 		}
 
 		LeaderContact askingAllSince(@Nullable Long nanos) {
@@ -69,6 +70,7 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 
 	/**
 	 * The progress of an instance that has to find or create a data set.
+	 *
 	 * @param refusal the reason why the Raft node must not start until the server is
 	 * restarted, if any
 	 * @param restarting whether the server is about to restart with different files in

@@ -24,13 +24,15 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link VoterStep} for database mode. On the Raft leader, it
- * applies {@link DatabaseRules} to choose the voters. {@link DataSetRules} decides which data set the instance joins, and when it takes over.
+ * The {@link VoterStep} for database mode. On the Raft leader, it applies
+ * {@link DatabaseRules} to choose the voters. {@link DataSetRules} decides which data set
+ * the instance joins, and when it takes over.
  * <p>
  * The leader polls every instance for its report. Each request carries the leader's own
  * report, which tells the instance who the voters are and at which addresses they can be
- * reached. A standby therefore needs only one connection. An instance other than the leader polls all other instances
- * only at startup and when it has been without a leader for some time.
+ * reached. A standby therefore needs only one connection. An instance other than the
+ * leader polls all other instances only at startup and when it has been without a leader
+ * for some time.
  */
 final class DatabaseStep extends VoterStep {
 
@@ -177,7 +179,8 @@ final class DatabaseStep extends VoterStep {
 		}
 		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
-				Overviews.ofInstances(shown, this.known, dataSets.unresponsive(round), reports, dataSet()), waitingFor));
+				Overviews.ofInstances(shown, this.known, dataSets.unresponsive(round), reports, dataSet()),
+				waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 

@@ -19,8 +19,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * The addresses of the instances, as far as this instance knows them from the database and from
- * reports. Used only in database mode. Immutable.
+ * The addresses of the instances, as far as this instance knows them from the database
+ * and from reports. Used only in database mode. Immutable.
  *
  * @param admitted the sorted addresses of this instance and of the instances that it has
  * admitted, or {@code null} until they have been read for the first time
@@ -34,8 +34,7 @@ record KnownInstances(@Nullable List<ServerAddress> admitted, long admittedNanos
 		PSortedMap<ServerAddress, Contact> contacts, PSortedMap<Integer, ServerAddress> addresses,
 		Map<Integer, Long> answered) {
 
-	static final KnownInstances NONE = new KnownInstances(null, 0, TreePMap.empty(),
-			TreePMap.empty(), Map.of());
+	static final KnownInstances NONE = new KnownInstances(null, 0, TreePMap.empty(), TreePMap.empty(), Map.of());
 
 	/**
 	 * How long an address is still polled after it was last mentioned or last responded.
@@ -52,15 +51,14 @@ record KnownInstances(@Nullable List<ServerAddress> admitted, long admittedNanos
 	}
 
 	/**
-	 * Returns a copy that also polls the given addresses, which were obtained from the database or
-	 * from another instance.
+	 * Returns a copy that also polls the given addresses, which were obtained from the
+	 * database or from another instance.
 	 */
 	KnownInstances with(Collection<ServerAddress> mentioned, long now) {
 		PSortedMap<ServerAddress, Contact> next = this.contacts;
 		for (ServerAddress address : mentioned) {
 			Contact before = next.get(address);
-			next = next.plus(address,
-					new Contact(now, (before != null) ? before.silentNanos : now));
+			next = next.plus(address, new Contact(now, (before != null) ? before.silentNanos : now));
 		}
 		return new KnownInstances(this.admitted, this.admittedNanos, next, this.addresses, this.answered);
 	}
@@ -158,8 +156,8 @@ record KnownInstances(@Nullable List<ServerAddress> admitted, long admittedNanos
 	/**
 	 * The timestamps that are kept for one polled address.
 	 *
-	 * @param knownNanos when the address was last mentioned by the database or another instance,
-	 * or last responded
+	 * @param knownNanos when the address was last mentioned by the database or another
+	 * instance, or last responded
 	 * @param silentNanos when the address last responded, or when it was first mentioned
 	 * if it has never responded
 	 */

@@ -113,7 +113,8 @@ sealed interface Observation {
 	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
-	 * @param database what is known about the database, or {@code null} with a server list
+	 * @param database what is known about the database, or {@code null} with a server
+	 * list
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed,
 			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * The settings with which the Raft leader promotes and removes voters in database mode.
+ *
  * @param voters the desired number of voters, which is reached if enough instances are
  * running
  * @param zone the machine or availability zone of this instance, or an empty string if it

@@ -83,8 +83,8 @@ public final class ServerReports {
 	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
 
 	/**
-	 * The responses of servers that use database mode although this server has a server list. These
-	 * servers are treated as not responding.
+	 * The responses of servers that use database mode although this server has a server
+	 * list. These servers are treated as not responding.
 	 */
 	private final Map<ServerAddress, Received> otherMode = new ConcurrentHashMap<>();
 
@@ -310,8 +310,8 @@ public final class ServerReports {
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
-				report.getReady(), report.getLeaving(), report.getReleasedList(),
-				report.getReplacesList(), report.getRenewsLease());
+				report.getReady(), report.getLeaving(), report.getReleasedList(), report.getReplacesList(),
+				report.getRenewsLease());
 	}
 
 	/**
@@ -345,9 +345,9 @@ public final class ServerReports {
 
 	/**
 	 * Returns hints about addresses at which a server with a different address or a
-	 * different mode responds. Each hint starts with a period and a space, so the
-	 * result can be appended to another message. The result is empty if there is nothing
-	 * to report.
+	 * different mode responds. Each hint starts with a period and a space, so the result
+	 * can be appended to another message. The result is empty if there is nothing to
+	 * report.
 	 * @param withAliases whether to report servers that are reached through an address
 	 * other than their own, which is an error only with a server list
 	 */

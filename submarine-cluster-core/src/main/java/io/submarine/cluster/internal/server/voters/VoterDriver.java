@@ -134,8 +134,8 @@ public final class VoterDriver {
 	 * of the Raft node
 	 */
 	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, VoterHost host,
-			@Nullable DatabaseDriver database, ServerReports reports, Executor loop, Executor blocking,
-			Clock clock, RandomGenerator random) {
+			@Nullable DatabaseDriver database, ServerReports reports, Executor loop, Executor blocking, Clock clock,
+			RandomGenerator random) {
 		this.run = run;
 		this.state = VoterState.initial(run, identity,
 				(database != null) ? DatabaseState.initial(Objects.requireNonNull(run.promotion()), run.createdNanos())
@@ -292,7 +292,8 @@ public final class VoterDriver {
 	/**
 	 * Returns the highest format level that all instances support, including the
 	 * standbys, because a standby that runs an older release must remain able to take
-	 * over. Returns the given current level if an instance is not responding or is not ready. With a server list, returns {@link Integer#MAX_VALUE}.
+	 * over. Returns the given current level if an instance is not responding or is not
+	 * ready. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
 		return rules().formatLevelOfInstances(present, this.reports::answers);
@@ -382,9 +383,8 @@ public final class VoterDriver {
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
 		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
-		step(new Observation.Survey(down, absent, closed,
-				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
-				this.reports.unlistedCaller(), this.host.timeoutExtension(),
+		step(new Observation.Survey(down, absent, closed, this.reports.answers(), this.host.data(), this.host.store(),
+				this.host.status(), this.host.connected(), this.reports.unlistedCaller(), this.host.timeoutExtension(),
 				this.random.nextInt(), (this.database != null) ? this.database.status(localLog()) : null), now);
 	}
 
@@ -640,8 +640,7 @@ public final class VoterDriver {
 
 	/**
 	 * Checks whether this server may recover the cluster and continue as its only voter.
-	 * Blocks until fresh reports have arrived
-	 * or timed out.
+	 * Blocks until fresh reports have arrived or timed out.
 	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
@@ -692,8 +691,8 @@ public final class VoterDriver {
 	 * @param hasFreePort whether the server binds to an arbitrary free port, in which
 	 * case it always remains a single-server cluster
 	 * @param restores whether the server is configured to restore a backup
-	 * @param promotion the settings for database mode, or {@code null} with a server list.
-	 * In database mode, {@code listed} contains only this server
+	 * @param promotion the settings for database mode, or {@code null} with a server
+	 * list. In database mode, {@code listed} contains only this server
 	 */
 	public record Run(ServerAddress address, List<ServerAddress> listed, boolean hasFreePort, boolean restores,
 			Duration electionTimeout, long createdNanos, @Nullable PromotionSettings promotion) {

@@ -174,8 +174,7 @@ public interface VoterHost {
 	void cancelCopy(List<PeerId> newcomers);
 
 	/**
-	 * Logs an error about data that was lost, and counts it for
-	 * the alert rules.
+	 * Logs an error about data that was lost, and counts it for the alert rules.
 	 */
 	void reportDataLoss(String message);
 

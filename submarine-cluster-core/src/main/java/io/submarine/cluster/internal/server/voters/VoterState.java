@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, Mode mode) {
 
 	static VoterState initial(VoterDriver.Run run, IdentityFile identity, Mode mode) {
-		return new VoterState(run,
-				new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING, Voters.of(identity.voters()),
-						List.of()),
+		return new VoterState(
+				run, new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING,
+						Voters.of(identity.voters()), List.of()),
 				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), mode);
 	}
 
@@ -70,8 +70,8 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	}
 
 	/**
-	 * Returns the sorted addresses of the given servers. In database mode, the
-	 * addresses are looked up by server ID.
+	 * Returns the sorted addresses of the given servers. In database mode, the addresses
+	 * are looked up by server ID.
 	 */
 	List<ServerAddress> addresses(List<PeerId> peers) {
 		return PeerIds.addresses(peers, this.mode.addresses());

@@ -87,8 +87,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	// The driver calls the following queries on a step that it then discards.
 
 	/**
-	 * Returns how often the other servers are polled in the current
-	 * state.
+	 * Returns how often the other servers are polled in the current state.
 	 * @param stable the result of {@link #isStable}
 	 * @param serving whether this server is the leader and is ready to serve clients
 	 */

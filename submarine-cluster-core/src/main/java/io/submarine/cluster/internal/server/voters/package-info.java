@@ -11,11 +11,12 @@
  * Two identifiers appear throughout the package. A <i>server ID</i> is chosen when a data
  * directory is created, so a server that loses its disk comes back with a different ID. A
  * <i>data set</i> is the data of one bootstrapped cluster and is identified by its data
- * set ID. A recovery or a takeover creates a new data set that <i>replaces</i> the old one.
+ * set ID. A recovery or a takeover creates a new data set that <i>replaces</i> the old
+ * one.
  * <p>
- * There are two modes, and {@code VoterDriver} selects one of them when it is created. With a <b>server list</b>, every
- * voter has a fixed address, and the list specifies which servers should be voters.
- * {@code ServerListStep} applies the following rules:
+ * There are two modes, and {@code VoterDriver} selects one of them when it is created.
+ * With a <b>server list</b>, every voter has a fixed address, and the list specifies
+ * which servers should be voters. {@code ServerListStep} applies the following rules:
  * <ul>
  * <li>{@code Bootstrapping} decides whether a server without data joins an existing
  * cluster or bootstraps a new one.</li>

@@ -217,8 +217,8 @@ public final class GroupCommit {
 		// Check the limits before the flow. A client whose flow is rejected resends the
 		// remaining commands, which would add to the overload.
 		if (this.pending >= this.limits.maxPending()) {
-			return RequestRefusals.queueFull("the leader already has %s pending writes, which is the limit"
-				.formatted(this.pending));
+			return RequestRefusals
+				.queueFull("the leader already has %s pending writes, which is the limit".formatted(this.pending));
 		}
 		if (this.pending > 0 && this.pendingBytes + command.bytes() > this.limits.maxPendingBytes()) {
 			return RequestRefusals

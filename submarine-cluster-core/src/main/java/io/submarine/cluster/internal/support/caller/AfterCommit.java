@@ -16,9 +16,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>
  * The actions run in {@code afterCompletion}, because Spring skips the remaining
  * {@code afterCommit} callbacks if one of them fails, and because those callbacks may add
- * actions. Failures are logged, because a
- * caller that received an exception would assume a rollback and might repeat a committed
- * transaction.
+ * actions. Failures are logged, because a caller that received an exception would assume
+ * a rollback and might repeat a committed transaction.
  */
 public final class AfterCommit implements TransactionSynchronization {
 

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 public final class CallSiteWarning {
 
 	private static final List<String> INFRASTRUCTURE = List.of("io.submarine.cluster.internal.",
-			"io.submarine.cluster.metadata.", "org.springframework.",
-			"net.javacrumbs.shedlock.", "java.");
+			"io.submarine.cluster.metadata.", "org.springframework.", "net.javacrumbs.shedlock.", "java.");
 
 	private final Set<String> callers = ConcurrentHashMap.newKeySet();
 

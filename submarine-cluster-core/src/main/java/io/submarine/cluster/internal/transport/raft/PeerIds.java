@@ -55,8 +55,8 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Creates the JRaft peer for a server in database mode, which is identified by its
-	 * ID alone.
+	 * Creates the JRaft peer for a server in database mode, which is identified by its ID
+	 * alone.
 	 * @param id the server ID, which was chosen when the server's data directory was
 	 * created
 	 * @return the peer, whose endpoint contains the ID in place of a host name
@@ -90,7 +90,8 @@ public final class PeerIds {
 	 * Returns the address of a peer. In database mode, the address is looked up by the
 	 * server ID.
 	 * @param peer the peer
-	 * @param instances the addresses of the instances in database mode, keyed by server ID
+	 * @param instances the addresses of the instances in database mode, keyed by server
+	 * ID
 	 * @return the address, or a placeholder for which {@link #isKnown} returns
 	 * {@code false} if the ID is not in the map
 	 */
@@ -113,7 +114,8 @@ public final class PeerIds {
 	 * Returns the addresses of the given peers. In database mode, the addresses are
 	 * looked up by server ID.
 	 * @param peers the peers
-	 * @param instances the addresses of the instances in database mode, keyed by server ID
+	 * @param instances the addresses of the instances in database mode, keyed by server
+	 * ID
 	 * @return the sorted addresses
 	 */
 	public static List<ServerAddress> addresses(Collection<PeerId> peers, Map<Integer, ServerAddress> instances) {

@@ -96,13 +96,12 @@ class RetryQueueTests {
 
 	@Test
 	void queueContinuesAfterAnErrorWhileCommitting() {
-		this.queue = new RetryQueue(new RetryQueueSettings(100, 100_000, Duration.ZERO),
-				(what, command, limit) -> {
-					if (what.contains("first")) {
-						throw new OutOfMemoryError("of the test");
-					}
-					return this.cluster.submit(what, command, limit);
-				}, this.timer, this.commitThread);
+		this.queue = new RetryQueue(new RetryQueueSettings(100, 100_000, Duration.ZERO), (what, command, limit) -> {
+			if (what.contains("first")) {
+				throw new OutOfMemoryError("of the test");
+			}
+			return this.cluster.submit(what, command, limit);
+		}, this.timer, this.commitThread);
 		assertThat(failure(put("first", "1"))).isInstanceOf(OutcomeUnknownException.class);
 		CompletableFuture<Long> next = put("next", "1");
 		this.cluster.apply();

@@ -45,7 +45,8 @@ class AdviceSimulationTests {
 			cluster.start(2);
 			cluster.messages.clear();
 			Runnable advice = provoke(reason, cluster, cluster.leader(), cluster.followers().get(0));
-			cluster.await(() -> cluster.messages.stream().anyMatch((text) -> fixedParts.stream().allMatch(text::contains)));
+			cluster.await(
+					() -> cluster.messages.stream().anyMatch((text) -> fixedParts.stream().allMatch(text::contains)));
 			advice.run();
 			cluster.settle();
 			assertThat(cluster.lostWrites).isZero();
@@ -53,7 +54,8 @@ class AdviceSimulationTests {
 	}
 
 	/** Causes the wait in a cluster of two voters, and returns the advised remedy. */
-	private static Runnable provoke(Reason reason, DatabaseSimulation cluster, DatabaseProcess leader, DatabaseProcess follower) {
+	private static Runnable provoke(Reason reason, DatabaseSimulation cluster, DatabaseProcess leader,
+			DatabaseProcess follower) {
 		return switch (reason) {
 			case CHECKING_OTHER_INSTANCES -> {
 				follower.crash();

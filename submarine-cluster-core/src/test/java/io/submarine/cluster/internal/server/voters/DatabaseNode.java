@@ -125,7 +125,8 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 
 	@Override
 	public Store store() {
-		return (appliedIndex() == 0) ? super.store() : new Store(true, state().formatLevel(), this.simulation.storeBytes, state().revision());
+		return (appliedIndex() == 0) ? super.store()
+				: new Store(true, state().formatLevel(), this.simulation.storeBytes, state().revision());
 	}
 
 	@Override
@@ -174,7 +175,8 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 
 	@Override
 	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
-		return !isLeading() ? null : new DatabaseHost.Snapshot(new LogPosition(this.driver.dataSet(), status().term(), appliedIndex()), state());
+		return !isLeading() ? null : new DatabaseHost.Snapshot(
+				new LogPosition(this.driver.dataSet(), status().term(), appliedIndex()), state());
 	}
 
 	@Override

@@ -202,9 +202,11 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 			throw new ServerStartException(Problem.DIRECTORY_LOCKED, "the data directory is in use", null);
 		}
 		LogId end = this.disk.lastLogId();
-		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY : this.disk.voters()
-			.describe(this.disk.identity.peer(), new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
-					stopped.leaderlessMillis()));
+		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY
+				: this.disk.voters()
+					.describe(this.disk.identity.peer(),
+							new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
+							stopped.leaderlessMillis()));
 	}
 
 	/** Makes the server fail, as a stalled disk does. The process keeps running. */
@@ -332,7 +334,8 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 	@Override
 	public DatabaseNode start() {
 		endThreadIfCrashed();
-		VoterNetwork.require(this.node == null && !this.filesAreOpen, () -> this + " starts while its files are in use");
+		VoterNetwork.require(this.node == null && !this.filesAreOpen,
+				() -> this + " starts while its files are in use");
 		if (this.portIsInUse || (this.hasStarted && this.simulation.mishap(10))) {
 			note("cannot restart its server");
 			throw new ServerStartException(Problem.PORT_UNAVAILABLE, "the port is in use", null);

@@ -21,9 +21,9 @@ class DatabaseRulesTests {
 	private int wanted = 3;
 
 	private DatabaseRules rules(String voters) {
-		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9)), Voters.of(peers(voters)),
-				InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0), this.reports.build().values(),
-				(voter) -> true, (voter) -> false);
+		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9)),
+				Voters.of(peers(voters)), InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0),
+				this.reports.build().values(), (voter) -> true, (voter) -> false);
 	}
 
 	private @Nullable List<PeerId> next(String voters) {
@@ -44,7 +44,7 @@ class DatabaseRulesTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> new PromotionSettings(3, "z".repeat(254), timeout))
 			.withMessageContaining("zone is 254");
 	}
-	
+
 	@Test
 	void completeClusterChangesNothingAndWaitsForNothing() {
 		this.reports.answer("abcd");

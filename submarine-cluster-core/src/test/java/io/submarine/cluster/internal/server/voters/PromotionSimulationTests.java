@@ -150,7 +150,8 @@ class PromotionSimulationTests {
 			cluster.run(Duration.ofMillis(500));
 			stop(cluster, followers);
 			cluster.await(() -> !leader.isRunning());
-			followers.forEach((voter) -> assertThat(cluster.events).noneMatch((event) -> event.endsWith(" " + voter + " leads")));
+			followers.forEach(
+					(voter) -> assertThat(cluster.events).noneMatch((event) -> event.endsWith(" " + voter + " leads")));
 		});
 	}
 
@@ -299,7 +300,7 @@ class PromotionSimulationTests {
 			stop(cluster, twins.subList(1, 2));
 		});
 	}
-	
+
 	@Test
 	void takeoverPrefersTheLatestTermToALongerUncommittedLog() {
 		losesNothing((cluster) -> {

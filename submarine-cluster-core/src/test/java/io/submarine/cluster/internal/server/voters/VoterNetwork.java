@@ -85,8 +85,8 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	/** Makes a server the only voter of a new data set. */
 	IdentityFile newDataSet(IdentityFile server, List<Long> replaces) {
 		this.dataSets.add(new DataSet(!replaces.isEmpty()));
-		return new IdentityFile("test", server.server(), false, server.id(), this.dataSets.size(),
-				replaces, List.of(server.peer()), false);
+		return new IdentityFile("test", server.server(), false, server.id(), this.dataSets.size(), replaces,
+				List.of(server.peer()), false);
 	}
 
 	DataSet dataSet(Disk disk) {

@@ -31,8 +31,9 @@ import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
  * Simulates a server from startup to shutdown. It runs the real {@link VoterDriver},
  * {@link VoterStep} and {@link ServerReports} on a model of a Raft node, and checks each
  * action against the global state of the simulation.
- * <p> In the model, an election and the replication of a log each take one step. As in
- * JRaft, a node is identified by its ID regardless of its data set, uses the newest
+ * <p>
+ * In the model, an election and the replication of a log each take one step. As in JRaft,
+ * a node is identified by its ID regardless of its data set, uses the newest
  * configuration in its log, changes membership by joint consensus, and becomes the leader
  * at startup if it is the only voter.
  */
@@ -115,8 +116,8 @@ abstract class VoterNode implements VoterHost {
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
 				new VoterDriver.Run(address, listed, false, false, Duration.ofSeconds(1), this.createdNanos, settings),
-				disk.identity, disk.knowsDataNanos != null, this, database, this.reports, this.loop::add, this.loop::add, network,
-				network.random);
+				disk.identity, disk.knowsDataNanos != null, this, database, this.reports, this.loop::add,
+				this.loop::add, network, network.random);
 	}
 
 	/**
@@ -253,8 +254,7 @@ abstract class VoterNode implements VoterHost {
 			return isNodeRunning() ? this : null;
 		}
 		ServerAddress at = addressOf(id);
-		VoterNode other = (at != null && this.network.reaches(this.address, at)) ? this.network.servers.get(at)
-				: null;
+		VoterNode other = (at != null && this.network.reaches(this.address, at)) ? this.network.servers.get(at) : null;
 		return (other != null && other.peer.getIdx() == id.getIdx() && other.isNodeRunning()) ? other : null;
 	}
 
@@ -263,8 +263,7 @@ abstract class VoterNode implements VoterHost {
 			this.following = null;
 			this.status = new Status(false, null, this.status.term());
 			Voters voters = this.disk.voters();
-			if (voters != null && !this.holdsElections && voters.all().contains(this.peer)
-					&& !this.network.mishap(2)) {
+			if (voters != null && !this.holdsElections && voters.all().contains(this.peer) && !this.network.mishap(2)) {
 				elect(voters);
 			}
 		}

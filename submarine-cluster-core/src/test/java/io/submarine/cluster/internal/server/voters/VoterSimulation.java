@@ -18,9 +18,8 @@ import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /**
  * The run of one seed: a cluster begins, suffers faults, and must settle when they end.
- * {@link ServerListNode} checks safety at each step. A cluster that has kept the disks
- * of a majority must settle by itself and with all its data; any other may need an
- * operator.
+ * {@link ServerListNode} checks safety at each step. A cluster that has kept the disks of
+ * a majority must settle by itself and with all its data; any other may need an operator.
  */
 final class VoterSimulation {
 
