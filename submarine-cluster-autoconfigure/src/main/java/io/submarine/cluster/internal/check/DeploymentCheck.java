@@ -15,8 +15,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Checks at startup the requirements of the deployment guide that an instance can
- * observe. A mistake is only logged, because a pod that fails to start could not take
- * over the data of a pod that is shutting down.
+ * observe. A mistake is only logged, because the cluster still works, and a failed startup
+ * would block the rollout.
  */
 public final class DeploymentCheck {
 

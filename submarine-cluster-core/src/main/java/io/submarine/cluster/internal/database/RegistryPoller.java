@@ -312,7 +312,7 @@ public final class RegistryPoller {
 	}
 
 	/**
-	 * Generates a data set ID from the current time, as the other modes do. The ID
+	 * Generates a data set ID from the current time, as a listed server does. The ID
 	 * exceeds the given ID even if the clock of this machine is behind.
 	 */
 	long newDataSet(long above) {

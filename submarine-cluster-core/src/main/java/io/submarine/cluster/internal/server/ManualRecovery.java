@@ -12,7 +12,6 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.VoterRules;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -23,6 +22,8 @@ final class ManualRecovery {
 
 	private static final Logger logger = Loggers.get(ManualRecovery.class);
 
+	private static final String INTERRUPTED = "this server was restarted or shut down during the recovery";
+
 	private ManualRecovery() {
 	}
 
@@ -30,19 +31,27 @@ final class ManualRecovery {
 	 * Recovers the cluster, and returns the next steps for the operator.
 	 */
 	static String run(ServerLifecycle<ServerRuntime> lifecycle, Collection<ServerAddress> lost) {
+		ServerRuntime server = lifecycle.runtime();
+		if (server == null) {
+			throw new IllegalStateException("this server is not running");
+		}
+		check(server, lost);
 		// A recovery releases all locks, but the lost servers may have confirmed a lock
 		// just before they were lost. Wait until no holder can still consider its lock
 		// valid.
-		long delay = check(lifecycle.runtime(), lost).reports.recoveryDelay().toNanos();
+		long delay = server.reports.recoveryDelay().toNanos();
 		long end = Clock.SYSTEM.nanoTime() + delay;
 		for (long left = delay; left > 0; left = end - Clock.SYSTEM.nanoTime()) {
 			LockSupport.parkNanos(left);
 		}
-		ServerRuntime server = check(lifecycle.runtime(), lost);
+		if (lifecycle.runtime() != server) {
+			throw new IllegalStateException(INTERRUPTED);
+		}
+		check(server, lost);
 		List<Long> replaces = server.voters.dataSetsToReplace();
 		try {
 			if (!lifecycle.tryRestartWith(server, (files) -> files.recover(replaces))) {
-				throw new IllegalStateException("this server is restarting or shutting down");
+				throw new IllegalStateException(INTERRUPTED);
 			}
 		}
 		catch (ServerStartException ex) {
@@ -58,10 +67,7 @@ final class ManualRecovery {
 		return advice;
 	}
 
-	private static ServerRuntime check(@Nullable ServerRuntime server, Collection<ServerAddress> lost) {
-		if (server == null) {
-			throw new IllegalStateException("this server is not running");
-		}
+	private static void check(ServerRuntime server, Collection<ServerAddress> lost) {
 		if (server.failure.hasHappened()) {
 			throw new IllegalStateException("this server has failed because " + server.failure.reason());
 		}
@@ -69,7 +75,6 @@ final class ManualRecovery {
 		if (refusal != null) {
 			throw new IllegalStateException(refusal);
 		}
-		return server;
 	}
 
 }

@@ -63,6 +63,11 @@ public final class ClusterPort implements AutoCloseable {
 
 	private final List<ServerServiceDefinition> services = new CopyOnWriteArrayList<>();
 
+	/**
+	 * The open outgoing connections. The set is also the lock that orders
+	 * {@link #connect} and {@link #close}. The monitor of the port would cause a deadlock,
+	 * because callers connect while they hold a lock that their close callback needs.
+	 */
 	private final Set<GrpcConnection> outgoing = ConcurrentHashMap.newKeySet();
 
 	private final List<Runnable> closing = new CopyOnWriteArrayList<>();
@@ -151,16 +156,17 @@ public final class ClusterPort implements AutoCloseable {
 	 * @return the connection, which is closed with this port at the latest. If the port
 	 * is already closed, all calls on the connection fail
 	 */
-	public synchronized Connection connect(ServerAddress self, ServerAddress server) {
+	public Connection connect(ServerAddress self, ServerAddress server) {
 		GrpcConnection connection = new GrpcConnection(server, new Identity(this.cluster, self.toString(), false),
 				this.loops.next(), this.settings, this.outgoing::remove);
-		if (this.closed) {
-			connection.close();
+		synchronized (this.outgoing) {
+			if (!this.closed) {
+				this.outgoing.add(connection);
+				connection.open();
+				return connection;
+			}
 		}
-		else {
-			this.outgoing.add(connection);
-			connection.open();
-		}
+		connection.close();
 		return connection;
 	}
 
@@ -265,7 +271,9 @@ public final class ClusterPort implements AutoCloseable {
 	public synchronized void close() {
 		// There is no early return if the port is already marked as closed, because an
 		// error may have aborted an earlier call. Every step is idempotent.
-		this.closed = true;
+		synchronized (this.outgoing) {
+			this.closed = true;
+		}
 		this.closing.forEach(Runnable::run);
 		// gRPC logs an error if a channel outlives its event loop.
 		this.outgoing.forEach(GrpcConnection::close);

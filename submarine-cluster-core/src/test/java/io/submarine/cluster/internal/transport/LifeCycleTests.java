@@ -5,10 +5,13 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
+import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +92,17 @@ class LifeCycleTests {
 		port.close();
 		port.close();
 		assertThatIllegalStateException().isThrownBy(port::start).withMessageContaining("closed");
+	}
+
+	@Test
+	void connectingDoesNotWaitForTheCloseCallbacksOfThePort() {
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
+		CompletableFuture<Connection> connected = new CompletableFuture<>();
+		port.servePeers(ServerServiceDefinition.builder("test").build(),
+				() -> assertThat(connected.completeAsync(() -> port.connect(Loopback.ANY_PORT, Loopback.ANY_PORT)))
+					.succeedsWithin(Duration.ofSeconds(30)));
+		port.close();
+		assertThat(connected).isCompleted();
 	}
 
 	@Test

@@ -241,8 +241,10 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 				return tryRestartWith(runtime, change) || runtime != healthyRuntime();
 			}
 			catch (RuntimeException ex) {
-				logger.error("{} could not join the other servers and will try again. Cause: {}",
-						this.host.description(), ex.toString());
+				// A failed startup has already been logged.
+				if (runtime() != null) {
+					logger.error("{} could not replace its files and will try again", this.host.description(), ex);
+				}
 				return true;
 			}
 		}, POLL_INTERVAL);

@@ -29,10 +29,6 @@ sealed interface Decision {
 		return this instanceof Proceed;
 	}
 
-	default boolean waitsFor(Reason reason) {
-		return this instanceof Wait wait && wait.reason() == reason;
-	}
-
 	/**
 	 * Returns this decision if it is to wait, and applies the next rule otherwise.
 	 */

@@ -358,11 +358,11 @@ public final class ServerReports {
 			.map((server) -> (". The server at %s identifies itself as %s. Use the same address for that server in all "
 					+ "server lists (submarine.server.addr)")
 				.formatted(server.getKey(), server.getValue().report.getAddress()));
-		Stream<String> modes = this.otherMode.keySet()
+		Stream<String> modes = this.otherMode.entrySet()
 			.stream()
-			.map((server) -> (". The server at %s is ignored because it uses database mode. All servers of a "
+			.map((server) -> (". The server at %s is ignored because it uses %s. All servers of a "
 					+ "cluster must use the same setting in submarine.server.addr")
-				.formatted(server));
+				.formatted(server.getKey(), server.getValue().report.getUsesDatabase() ? "database mode" : "a server list"));
 		return Stream.concat(aliases, modes).sorted().collect(Collectors.joining());
 	}
 
