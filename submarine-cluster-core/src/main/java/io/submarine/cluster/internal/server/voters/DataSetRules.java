@@ -287,14 +287,16 @@ record DataSetRules(DatabaseStep step) {
 					|| this.step.actions.stream().anyMatch(Action.ChangeVoters.class::isInstance);
 			boolean late = this.step.now.nanos()
 					- this.step.lifecycle.leavingNanos() >= PromotionSettings.HANDOVER_TIMEOUT.toNanos();
-			boolean informed = round.survey()
+			// A promotion needs a report from after the last membership change, so an
+			// older report does not show that no standby can be promoted.
+			boolean informed = this.step.leadership.proposed().isEmpty() && round.survey()
 				.answers()
 				.areComplete(
 						Objects.requireNonNullElse(this.step.known.admitted(), List.<ServerAddress>of())
 							.stream()
 							.filter((other) -> !other.equals(this.step.run.address()))
 							.toList(),
-						round.survey().down(), this.step.lifecycle.leavingNanos(), this.step.now.nanos());
+						round.survey().down(), this.step.lastChangeOrStopNanos(round.survey()), this.step.now.nanos());
 			boolean copyIsLong = !this.step.before.newcomers().isEmpty()
 					&& this.step.now.nanos() - this.step.leadership.proposedNanos() > DatabaseStep.SHORT_COPY_NANOS;
 			return this.step.voters().all().size() == 1

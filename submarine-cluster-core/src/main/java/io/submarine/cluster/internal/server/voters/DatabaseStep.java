@@ -403,7 +403,7 @@ final class DatabaseStep extends VoterStep {
 	 * since then may have crashed, in which case removing another voter would lose the
 	 * quorum.
 	 */
-	private long lastChangeOrStopNanos(Survey survey) {
+	long lastChangeOrStopNanos(Survey survey) {
 		return Stream
 			.concat(survey.answers().others().values().stream(),
 					Stream.of(new Received(survey.answers().own(), this.now.nanos())))

@@ -98,10 +98,19 @@ class PromotionSimulationTests {
 			List<DatabaseProcess> newer = List.of(cluster.add(), cluster.add(), cluster.add());
 			newer.forEach((process) -> process.formatLevel = 2);
 			cluster.runSeconds(10);
-			cluster.shuffledVoters().forEach((voter) -> stop(cluster, List.of(voter)));
+			stop(cluster, cluster.shuffledVoters());
 			cluster.settle();
 			assertThat(cluster.shuffledVoters()).hasSameElementsAs(newer);
-			newer.forEach((voter) -> stop(cluster, List.of(voter)));
+			stop(cluster, newer);
+		});
+	}
+
+	@Test
+	void standbysReplaceVotersThatShutDownSimultaneously() {
+		keepsDataSet((cluster) -> {
+			cluster.start(5);
+			cluster.runSeconds(10);
+			stop(cluster, cluster.shuffledVoters());
 		});
 	}
 
@@ -141,8 +150,7 @@ class PromotionSimulationTests {
 
 	@Test
 	void leaderDoesNotHandOverToAVoterThatIsStoppedAMomentLater() {
-		// The last voter may store a final backup instead of promoting a standby.
-		losesNothing((cluster) -> {
+		keepsDataSet((cluster) -> {
 			cluster.start(5);
 			DatabaseProcess leader = cluster.leader();
 			List<DatabaseProcess> followers = cluster.votingFollowers();
