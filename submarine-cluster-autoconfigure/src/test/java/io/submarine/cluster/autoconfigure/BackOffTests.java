@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
+import io.submarine.cluster.internal.setup.ClusterCloser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,7 +52,7 @@ class BackOffTests {
 			LazyInitializationExcludeFilter.class);
 
 	/** Internal bean types that are public only because several packages use them. */
-	private static final Set<Class<?>> WIRING = Set.of(ClusterEventListeners.class, LocalStateReport.class);
+	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class, WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")
