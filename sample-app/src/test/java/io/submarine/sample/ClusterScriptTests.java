@@ -65,7 +65,7 @@ class ClusterScriptTests {
 	}
 
 	@Test
-	void instancesNeverRunBesideListedServers() throws Exception {
+	void switchingToDatabaseModeStopsTheServerListClusterAndKeepsItsData() throws Exception {
 		build("one");
 		start();
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
@@ -95,7 +95,7 @@ class ClusterScriptTests {
 	}
 
 	@Test
-	void databaseModeRunsALoopbackDatabaseThatStopDeletesWithTheInstances() throws Exception {
+	void scriptStartsALoopbackDatabaseInDatabaseModeAndDeletesItOnStop() throws Exception {
 		build("one");
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
 		Path instance = Files.createDirectories(this.app.resolve(".cluster/instance-1"));

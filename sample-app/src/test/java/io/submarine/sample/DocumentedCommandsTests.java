@@ -37,7 +37,7 @@ class DocumentedCommandsTests {
 	 * commands. All other commands must invoke an executable script, Maven or Java.
 	 */
 	@Test
-	void commandsRun(@TempDir Path folder) throws Exception {
+	void shellCommandsInTheGuidesSucceedAgainstTheSampleApplication(@TempDir Path folder) throws Exception {
 		try (SampleServer server = SampleServer.start("management.endpoint.cluster.access=unrestricted",
 				"management.endpoint.cluster.show-entries=keys",
 				"management.endpoint.clusterbackup.access=read-only")) {

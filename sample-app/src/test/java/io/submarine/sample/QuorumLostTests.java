@@ -52,7 +52,7 @@ class QuorumLostTests {
 				"management.endpoint.clusterbackup.access=read-only");
 		assertThat(status()).as("without a quorum since the start").isEqualTo("STARTING");
 		assertThat(server.get("/actuator/health/readiness").statusCode()).isEqualTo(503);
-		answerBeforeThereWasALeader = ForeignPagesTests.answer(server, "GET /api/cluster", "localhost");
+		answerBeforeThereWasALeader = CrossOriginProtectionTests.answer(server, "GET /api/cluster", "localhost");
 		List<SampleServer> others = SampleServer.startTogether(SampleApplication.class, ports.subList(1, 3), list);
 		try (SampleServer second = others.get(0); SampleServer third = others.get(1)) {
 			Awaitility.await()

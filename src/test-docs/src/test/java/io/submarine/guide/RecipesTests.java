@@ -40,7 +40,7 @@ class RecipesTests {
 
 	// @formatter:off
 	@Test
-	void skipsWhileAnotherInstanceImports() {
+	void importIsSkippedWhileItsLockIsHeldElsewhere() {
 		ClusterLock other = this.locks.acquire("import");
 		assertThat(this.jobs.importAll()).isFalse();
 		other.close();
@@ -48,7 +48,7 @@ class RecipesTests {
 	}
 
 	@Test
-	void stopsWhenLeadershipIsLost() {
+	void consumerStopsWhenTheInstanceLosesLeadership() {
 		await().until(this.jobs::isConsuming);
 		this.cluster.drain(Duration.ofSeconds(5)); // returns after the listeners
 		assertThat(this.jobs.isConsuming()).isFalse();
@@ -63,7 +63,7 @@ class RecipesTests {
 	}
 
 	@Test
-	void takesOverFromAnInstanceThatNeverReleased() {
+	void importRunsAfterTheLockHolderStopsWithoutReleasingTheLock() {
 		try (var second = startSecondInstance("--submarine.cluster.heartbeat-interval=300ms",
 				"--submarine.cluster.heartbeat-timeout=1s")) {
 			second.getBean(ClusterLocks.class).acquire("import"); // not closed, as after a crash

@@ -99,7 +99,7 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void clientReadsWhatTheOnlyServerWroteInAConstructor() {
+	void valueWrittenInABeanConstructorOnTheServerIsVisibleToAClient() {
 		DataSource dataSource = h2();
 		ApplicationContextRunner application = application().withBean(DataSource.class, () -> dataSource);
 		application.withBean(Writer.class)

@@ -289,7 +289,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void backsOffFromTheUsersBeans() {
+	void customClusterMembersAndClusterLocksBeansReplaceTheDefaults() {
 		ClusterMembers own = mock(ClusterMembers.class);
 		ClusterLocks locks = mock(ClusterLocks.class);
 		server(FreePorts.next()).withBean(ClusterMembers.class, () -> own)
@@ -308,7 +308,7 @@ class MemberAutoConfigurationTests {
 	}
 
 	@Test
-	void usersStrategyPlaces() {
+	void interpreterStarterUsesACustomPlacementStrategyBean() {
 		PlacementStrategy strategy = mock(PlacementStrategy.class);
 		given(strategy.rank(any())).willReturn(List.of());
 		server(FreePorts.next()).withBean(PlacementStrategy.class, () -> strategy).run((context) -> {

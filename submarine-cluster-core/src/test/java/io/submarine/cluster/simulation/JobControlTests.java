@@ -112,7 +112,7 @@ class JobControlTests {
 	}
 
 	@Test
-	void instanceThatDisablesAJobDoesNotPreventCatchingUpAfterAFailover() {
+	void missedRunIsCaughtUpAfterAFailoverEvenIfOneInstanceHasTheJobDisabled() {
 		startDisabled();
 		this.simulation.jumpTo(ONE.minusSeconds(23));
 		Instance leader = start(HOURLY);

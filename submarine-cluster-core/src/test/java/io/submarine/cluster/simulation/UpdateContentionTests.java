@@ -28,7 +28,7 @@ class UpdateContentionTests {
 
 	@ParameterizedTest(name = "{0} callers on the instance with the lowest latency")
 	@ValueSource(ints = { 1, 32 })
-	void noCallFailsAlthoughOneInstanceIsCloserToTheLeader(int closeCallers) {
+	void contendedUpdatesAllSucceedEvenIfOneInstanceHasLowerLatencyToTheLeader(int closeCallers) {
 		SimulatedScheduler time = new SimulatedScheduler(1);
 		SimulatedCluster cluster = new SimulatedCluster(time, new History(time));
 		for (int instance = 0; instance < 3; instance++) {

@@ -19,7 +19,7 @@ class JobsTests {
 	private Jobs jobs;
 
 	@Test
-	void skipsWhileAnotherInstanceImports() {
+	void importIsSkippedWhileItsLockIsHeldElsewhere() {
 		ClusterLock other = this.locks.acquire("import");
 		assertThat(this.jobs.importAll()).isFalse();
 		other.close();

@@ -124,7 +124,7 @@ class StompBridgeTests {
 	}
 
 	@Test
-	void replyToOneSessionIsNotForwarded() throws InterruptedException {
+	void replyToOneStompSessionReachesNoOtherSession() throws InterruptedException {
 		this.alice.send("/app/tab");
 		assertReceivedOnlyBy(this.alice);
 		this.anonymous.send("/app/tabs");
@@ -142,7 +142,7 @@ class StompBridgeTests {
 	}
 
 	@Test
-	void sockJsClientWithACopiedIdDoesNotReceiveTheMessagesForThatConnection() throws InterruptedException {
+	void sockJsClientCannotReceiveAnotherUsersMessagesByReusingTheirSessionId() throws InterruptedException {
 		// These messages follow the announcement of Alice's ID.
 		assertReceivedOnlyBy();
 		try (BrowserSocket copy = new BrowserSocket(second, "/sockjs/1/" + this.alice.session + "/websocket",

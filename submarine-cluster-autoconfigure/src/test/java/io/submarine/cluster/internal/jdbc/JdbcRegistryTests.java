@@ -463,7 +463,7 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void migrationThatDropsExistingTablesRunsBeforeTheyAreChecked() {
+	void applicationMigrationsRunBeforeTheClusterTablesAreChecked() {
 		open("shop");
 		Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
 				() -> this.admin.batchUpdate("DROP TABLE submarine_cluster", "CREATE TABLE orders (id INT)"));

@@ -120,7 +120,7 @@ class PostgresTests {
 	}
 
 	@Test
-	void nothingIsInsertedBeforeARestoreHasAddedThePrimaryKeys() {
+	void insertsFailWhileADatabaseRestoreHasNotYetAddedThePrimaryKeys() {
 		Registry registry = open("shop", this.url);
 		Stream.of("cluster", "instance", "backup")
 			.forEach((table) -> this.admin
@@ -192,7 +192,7 @@ class PostgresTests {
 	}
 
 	@Test
-	void droppedTableIsNotRecreatedWhenTheOnlyUnrelatedTablesBelongToAnExtension() {
+	void clusterTablesAreNotRecreatedInAWipedSchemaThatHasOnlyExtensionTables() {
 		this.admin
 			.execute("CREATE TABLE orders (id INT); CREATE TABLE geo (id INT); ALTER EXTENSION plpgsql ADD TABLE geo");
 		Registry registry = open("shop", this.url);

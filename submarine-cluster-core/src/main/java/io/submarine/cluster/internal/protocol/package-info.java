@@ -27,7 +27,7 @@
  * {@code internal.client.ClusterClient}, and give it a name for metrics and traces in
  * {@code internal.client.observation.ObservedClient}.</li>
  * <li>Test the command with a new trace file in {@code internal/state/traces}, which
- * {@code TraceTests} runs. Also add the command to {@code ReferenceCommands} and
+ * {@code StateMachineTraceTests} runs. Also add the command to {@code ReferenceCommands} and
  * {@code RandomCommands}.</li>
  * </ol>
  * <h2>The write protocol</h2> The protocol provides three guarantees. A write is never

@@ -54,7 +54,7 @@ class DatabaseDataSetChoiceTests {
 	}
 
 	@Test
-	void lockValidityIsCappedAtTheLimitStoredForTheSelectedDataSet() {
+	void lockValidityIsCappedAtTheLimitStoredInTheDatabaseForTheCurrentCluster() {
 		read(7, 2000);
 		respond(7);
 		read(8, 20_000);

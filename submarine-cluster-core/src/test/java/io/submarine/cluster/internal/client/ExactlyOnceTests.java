@@ -118,7 +118,7 @@ class ExactlyOnceTests {
 	}
 
 	@Test
-	void withoutFaultsEveryChangeIsSentOnce() {
+	void eachWriteIsSentOnlyOnceWhenNoFaultsOccur() {
 		try (ScriptedServers servers = new ScriptedServers(3);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of("flock", "m", servers.addresses()), servers, null)) {

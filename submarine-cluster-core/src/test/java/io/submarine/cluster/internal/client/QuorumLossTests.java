@@ -134,7 +134,7 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void directWriteFailsFastWhileAWriteInTheRetryQueueWaitsForAQuorum() {
+	void synchronousWriteFailsFastWhileAQueuedWriteWaitsForAQuorum() {
 		loseQuorum();
 		CompletableFuture<Long> submitted = this.client.enqueue("put 'b'",
 				Operation.newBuilder()

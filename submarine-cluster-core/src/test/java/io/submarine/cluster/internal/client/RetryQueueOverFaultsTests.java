@@ -39,7 +39,7 @@ class RetryQueueOverFaultsTests {
 
 	@ParameterizedTest(name = "seed {0}")
 	@ValueSource(longs = { 1, 2, 3, 4, 5 })
-	void queuedAndDirectWritesAreAppliedOnceAndInOrderPerKey(long seed) {
+	void queuedAndSynchronousWritesAreAppliedOnceAndInOrderPerKey(long seed) {
 		Random random = new Random(seed);
 		Random faults = new Random(seed * 31);
 		try (ScriptedServers servers = new ScriptedServers(3);

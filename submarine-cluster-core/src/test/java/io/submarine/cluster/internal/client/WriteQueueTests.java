@@ -92,7 +92,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void connectionFailureOfATimedOutWriteHoldsBackNewWritesUntilInFlightWritesFinish() {
+	void newWritesWaitForInFlightWritesAfterAConnectionFailure() {
 		Attempt first = this.queue.admit(write("a"));
 		Attempt second = this.queue.admit(write("b"));
 		this.queue.abandon(first.write);
@@ -104,7 +104,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void writesUseANewFlowIdAfterReconnectingToTheSameLeader() {
+	void writesSentAfterAReconnectAreMarkedAsNewerThanWritesOnTheOldConnection() {
 		Attempt first = this.queue.admit(write("a"));
 		this.queue.abandon(first.write);
 		ServerRoute reconnected = ServerRoute.over(mock(Connector.class), this.leader.identity(), () -> 0);
@@ -114,7 +114,7 @@ class WriteQueueTests {
 	}
 
 	@Test
-	void expiringSessionIsKeptWhileOneOfItsWritesCanStillArrive() {
+	void clientSessionIsNotClosedWhileAnAbandonedWriteIsStillInFlight() {
 		Attempt sent = this.queue.admit(write("a"));
 		this.queue.abandon(sent.write);
 		assertThat(this.queue.endSessionIfUnused(SESSION)).isFalse();

@@ -124,7 +124,7 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void stalledInstanceReportsTheOverdueRunAndResignsUntilItResponds(CapturedOutput output) {
+	void stalledInstanceReportsItsJobAsOverdueAndGivesUpJobLeadershipUntilItRecovers(CapturedOutput output) {
 		Instance stalled = new Instance("stalled");
 		CompletableFuture<Void> blocked = new CompletableFuture<>();
 		stalled.start(InstantSource.system(), (attempt) -> {
@@ -152,7 +152,7 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void overdueRunKeepsItsDueTimeWhenItsAttemptIsRetried() {
+	void jobStaysOverdueWhileTheTaskSchedulerKeepsRejectingIt() {
 		Instance instance = new Instance("a");
 		List<Duration> overdue = new CopyOnWriteArrayList<>();
 		instance.start(InstantSource.system(), (attempt) -> {

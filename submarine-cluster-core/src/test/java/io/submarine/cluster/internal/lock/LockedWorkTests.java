@@ -208,7 +208,7 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void threadThatWaitsForItselfIsWarnedOnce(CapturedOutput output) {
+	void warningIsLoggedOnceWhenAThreadWaitsForALockItAlreadyHolds(CapturedOutput output) {
 		this.a.acquire("x");
 		assertThat(this.a.tryAcquire("x", Duration.ZERO)).isNull();
 		assertThat(CompletableFuture.supplyAsync(() -> this.a.tryAcquire("x", Duration.ofMillis(1))).join()).isNull();
@@ -216,7 +216,7 @@ class LockedWorkTests {
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(output.getAll()).containsOnlyOnce("Lock 'x' was requested by a thread that already holds it")
-			.contains("threadThatWaitsForItselfIsWarnedOnce");
+			.contains("warningIsLoggedOnceWhenAThreadWaitsForALockItAlreadyHolds");
 	}
 
 	@Test

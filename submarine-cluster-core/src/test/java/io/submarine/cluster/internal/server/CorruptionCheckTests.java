@@ -64,7 +64,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void idleServerComputesAChecksumAtStartupAndThenOnePeriodAfterTheIndexChanges() {
+	void idleServerRecomputesItsStateChecksumOnlyAfterTheLogIndexChanges() {
 		this.a.apply(1, "v");
 		this.a.check.tick(2, 1000);
 		this.a.check.tick(2, 1000);
@@ -116,7 +116,7 @@ class CorruptionCheckTests {
 	}
 
 	@Test
-	void serverThatLagsIsComparedAtItsOwnIndex() {
+	void checksumOfALaggingServerIsComparedAtTheLogIndexItHasReached() {
 		diverge();
 		List.of(this.b, this.c).forEach((server) -> server.apply(2 * PERIOD, "later"));
 		assertThat(this.a.compare(this.b.report(), this.c.report())).contains("at log index 2");

@@ -75,7 +75,7 @@ class DatabaseMembershipTests {
 	}
 
 	@Test
-	void instancesWithIpv6AddressesCopyTheirData() {
+	void dataIsReplicatedBetweenInstancesWithIpv6Addresses() {
 		assumeTrue(hasIpv6Loopback(), "this machine has no IPv6 loopback address");
 		this.cluster.useHost("::1");
 		bootstrap("a");

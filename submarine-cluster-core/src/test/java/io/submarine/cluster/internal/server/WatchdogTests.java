@@ -112,7 +112,7 @@ class WatchdogTests {
 	}
 
 	@Test
-	void leaderWithAStalledDiskIsRestartedIfAllWritesAreCommittedAndItAcceptsNoMore() {
+	void leaderIsRestartedIfOnlyItsOwnStalledDiskBlocksNewWrites() {
 		this.server.last += 1024;
 		this.server.commitAll();
 		this.server.acceptsWrites = false;

@@ -79,7 +79,7 @@ class EvictionTests {
 	}
 
 	@Test
-	void sixteenUpperBoundsCoverTheTokenUsageOfAllDiscardedRateLimitKeys() {
+	void tokenUsageOfEvictedRateLimitKeysIsSummarizedInFixedSpaceWithoutUndercounting() {
 		Map<String, QuotaUse> uses = new HashMap<>();
 		for (int tokens = 500; tokens > 0; tokens--) {
 			String key = Keys.BUCKETS + "shop/" + tokens;

@@ -135,7 +135,7 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void sessionsAreKeptOnlyInShutdownBackupsAndWhenRestoringAStateWithoutDataLoss() {
+	void httpSessionsSurviveOnlyShutdownBackupsAndLosslessRestores() {
 		apply(put("a", Quota.SESSIONS, 10));
 		apply(put("b", Quota.ANONYMOUS_SESSIONS, 10));
 		assertThat(names(this.state.restored(2, this.time))).isEmpty();

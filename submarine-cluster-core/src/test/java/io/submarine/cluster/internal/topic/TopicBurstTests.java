@@ -96,7 +96,7 @@ class TopicBurstTests {
 	}
 
 	@Test
-	void manyLossesOnALongDestinationNameAreNotReportedForOtherDestinations() {
+	void messageLossOnAStompDestinationWithALongNameIsNotReportedForOtherDestinations() {
 		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
 		TopicItem.Builder small = TopicItem.newBuilder().setTopic(STOMP).setDestination("/topic/a");
 		TopicItem.Builder large = TopicItem.newBuilder()
@@ -116,7 +116,7 @@ class TopicBurstTests {
 
 	@ParameterizedTest
 	@CsvSource({ "36,true,1", "240,true,1", "240,false,1", "36,true,5000" })
-	void manyLossesOnTwoUnrelatedDestinationsAreNotReportedForAThirdDestination(int padding, boolean sameTopic,
+	void messageLossOnTwoDestinationsIsNotReportedForAThirdDestination(int padding, boolean sameTopic,
 			int rooms) {
 		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
 		String suffix = "x".repeat(padding);

@@ -129,7 +129,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void serverThatReplaysItsLogCausesAGapOnlyForSessionsThatEndedAfterTheSubscription() {
+	void logReplayReportsMissedSessionEventsOnlyIfTheyOccurredAfterSubscribing() {
 		this.cluster.advance(1);
 		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
 		});
@@ -235,7 +235,7 @@ class TopicsTests {
 	}
 
 	@Test
-	void rejectedMessagesCauseNoGap() {
+	void rejectedPublishIsNotReportedToSubscribersAsMessageLoss() {
 		for (String name : List.of("", "_cluster/sessions", "x".repeat(256), "a\0b", String.valueOf((char) 0xd800))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> this.a.topics.publish(name, 1));
 			assertThatIllegalArgumentException().isThrownBy(() -> this.listener.subscribe(this.a.topics, name));

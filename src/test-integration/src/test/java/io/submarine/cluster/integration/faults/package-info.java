@@ -9,11 +9,11 @@
  * <caption>Faults and their tests</caption>
  * <tr>
  * <td>two processes of one interpreter group</td>
- * <td>{@code TwoProcessesOfOneGroupTests}, {@code SampleClusterTests}</td>
+ * <td>{@code ConcurrentInterpreterStartTests}, {@code SampleClusterTests}</td>
  * </tr>
  * <tr>
  * <td>a lost quorum looked like "no data"</td>
- * <td>{@code QuorumLostIsNotNoDataTests}, {@code QuorumLossTests},
+ * <td>{@code MemberDirectoryWithoutQuorumTests}, {@code QuorumLossTests},
  * {@code QuorumLostAndBackTests}</td>
  * </tr>
  * <tr>

@@ -59,7 +59,7 @@ class MetricsDocumentationTests {
 	private Supplier<DatabaseView> database;
 
 	@Test
-	void tablesListTheMetersOfDatabaseMode() throws IOException {
+	void documentationListsExactlyTheMetersRegisteredInDatabaseMode() throws IOException {
 		this.database = () -> new DatabaseView("The database is read-only", Duration.ofSeconds(7), null);
 		bind(Optional.empty());
 		Map<String, String> documented = documented("All instances");
@@ -70,7 +70,7 @@ class MetricsDocumentationTests {
 	}
 
 	@Test
-	void tablesListTheMetersOfAServer() throws IOException {
+	void documentationListsExactlyTheMetersRegisteredOnAServer() throws IOException {
 		ReplicaView replica = mock(ReplicaView.class);
 		given(replica.quotas()).willReturn(
 				List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
@@ -84,7 +84,7 @@ class MetricsDocumentationTests {
 	}
 
 	@Test
-	void tablesListTheMetersOfAClient() throws IOException {
+	void documentationListsExactlyTheMetersRegisteredOnAClient() throws IOException {
 		bind(Optional.empty());
 		assertThat(registered()).isEqualTo(documented("All instances"));
 		bindListener();

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class HibernateRegionsTests {
 
 	@Test
-	void allNamesStartWithTheRegionPrefix() {
+	void cacheRegionNamesIncludeTheConfiguredHibernateRegionPrefix() {
 		Model model = new Model(List.of(new Entity(String.class, List.of())));
 		Map<String, String> properties = Map.of("hibernate.cache.region_prefix", "shop");
 		Factory factory = new Factory(new Regions(List.of("colors")), model, properties);

@@ -179,7 +179,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void evictedBucketStaysOverdrawnButLoweringItsCapacityDoesNotOverdrawIt() {
+	void evictedBucketHasANegativeTokenBalanceOnlyIfItWasReallyOverdrawn() {
 		useQuota(20_000);
 		take(this.manager, "lowered", limit(1_000), 500);
 		allowed(List.of(this.manager.asAsync()
@@ -212,7 +212,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void keyFloodWithoutFallbackBlocksOnlyTheFloodedBucketConfigurationUntilRefill(CapturedOutput log) {
+	void floodOfKeysOnOneRateLimitDoesNotAffectOtherLimitsWhenFallbackIsDisabled(CapturedOutput log) {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		take(strict, "victim", limit(5), 5);
@@ -255,7 +255,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void newKeyInheritsTheHighestEvictedConsumptionPerBandwidthAfterAQuotaOverflow() {
+	void newBucketAssumesTheHighestUsageOfEvictedBucketsWhenStorageOverflows() {
 		useQuota(8_000);
 		DefaultClusterProxyManager strict = this.manager.withoutFallback();
 		BucketConfiguration limits = BucketConfiguration.builder()

@@ -47,7 +47,7 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void instancesStartedInQuickSuccessionReceiveTheReservedIdsWithoutDelay() throws Exception {
+	void newlyStartedInstancesImmediatelyLearnWhichStompSessionIdsAreInUse() throws Exception {
 		this.a.connect();
 		this.cluster.advance(20);
 		for (int i = 0; i < 3; i++) {
@@ -58,14 +58,14 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void idWithAWildcardIsReplaced() throws Exception {
+	void clientChosenSessionIdIsReplacedIfItContainsAWildcard() throws Exception {
 		for (String id : List.of("*", "chose?", "{any}")) {
 			assertThat(this.a.connect(id).getId()).isNotEqualTo(id);
 		}
 	}
 
 	@Test
-	void idStaysReservedUntilItsInstanceStopsRenewingIt() throws Exception {
+	void stompSessionIdCanBeReusedOnlyAfterItsInstanceStopsRenewingTheReservation() throws Exception {
 		this.a.connect();
 		this.cluster.advance(1200);
 		assertThat(this.b.connect().getId()).isNotEqualTo("chosen");
@@ -75,7 +75,7 @@ class StompSessionIdsTests {
 	}
 
 	@Test
-	void burstOfReservedIdQueriesGetsOneImmediateAndOneDelayedResponse() throws Exception {
+	void responsesToRepeatedQueriesForStompSessionIdsInUseAreThrottled() throws Exception {
 		this.a.connect();
 		this.cluster.advance(20);
 		String topic = "_cluster/connections/shop";

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PrefixReaderTests {
 
 	@Test
-	void resultHasTheNewDataSetIdWhenTheDataIsReplacedBeforeTheFallbackScan() {
+	void listingDescribesTheNewDataIfTheClusterIsRestoredDuringTheRead() {
 		QueryReply tooLarge = QueryReply.newBuilder()
 			.setDataSet(1)
 			.setRevision(27)

@@ -41,7 +41,7 @@ class TracingDocumentationTests {
 	private final Map<String, String> observed = new TreeMap<>();
 
 	@Test
-	void tableListsAllObservationsWithTheirTags() throws IOException {
+	void documentationListsAllObservationsWithTheirTags() throws IOException {
 		ObservationRegistry registry = ObservationRegistry.create();
 		registry.observationConfig().observationHandler(new ObservationHandler<>() {
 

@@ -83,7 +83,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionsAreCommittedInTheirOrderAndCompleteWithTheirRevisions() {
+	void queuedWritesAreCommittedInOrderAndReturnTheirRevisions() {
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("b", "1");
 		CompletableFuture<Long> third = this.queue.enqueue("delete 'first'", ScriptedSubmitter.delete("first"), true);
@@ -166,7 +166,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void newerSubmissionDoesNotReplaceOneInFlight() {
+	void newerWriteToTheSameKeyDoesNotReplaceAWriteThatIsAlreadyInFlight() {
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("first", "2");
 		assertThat(first).isNotDone();
@@ -177,7 +177,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionsThatAreNotReplaceableAreAllCommitted() {
+	void queuedWritesToOneKeyAreAllCommittedWhenCoalescingIsDisabled() {
 		occupy();
 		List<CompletableFuture<Long>> each = IntStream.range(0, 3)
 			.mapToObj((i) -> this.queue.enqueue("put 'a'", ScriptedSubmitter.put("a", "" + i), false))
@@ -187,7 +187,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void directWriteDoesNotOvertakeSubmissionsOfItsKey() {
+	void synchronousWriteWaitsForQueuedWritesToTheSameKey() {
 		occupy();
 		put("a", "old");
 		CompletableFuture<Reply> direct = direct("a", "new", Duration.ofMinutes(1));
@@ -198,7 +198,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void incrementDoesNotOvertakeSubmissionsOfItsKey() {
+	void incrementWaitsForQueuedWritesToTheSameKey() {
 		occupy();
 		put("a", "10");
 		Command increment = Command.newBuilder().setIncrement(Increment.newBuilder().setKey("a").setDelta(1)).build();
@@ -208,7 +208,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void queuedWritesAreNotCoalescedAcrossADirectWriteToTheSameKey() {
+	void queuedWritesToAKeyAreNotCoalescedIfASynchronousWriteLiesBetweenThem() {
 		occupy();
 		CompletableFuture<Long> before = put("a", "1");
 		direct("a", "2", Duration.ofMinutes(1));
@@ -220,14 +220,14 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void directWriteOfAnotherKeyDoesNotWait() {
+	void synchronousWriteDoesNotWaitForQueuedWritesToOtherKeys() {
 		occupy();
 		direct("b", "1", Duration.ofMinutes(1));
 		assertThat(this.cluster.seen).containsExactly(List.of("first=1"), List.of("b=1"));
 	}
 
 	@Test
-	void directWriteDoesNotOvertakeAnEarlierBlockedDirectWrite() {
+	void synchronousWriteDoesNotOvertakeAnEarlierWaitingSynchronousWrite() {
 		occupy();
 		direct("first", "2", Duration.ofMinutes(1));
 		direct("b", "1", Duration.ofMinutes(1));
@@ -236,7 +236,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void directWriteThatTimesOutBehindAQueuedWriteIsNeverSent() {
+	void synchronousWriteIsNeverSentIfItTimesOutBehindAQueuedWrite() {
 		occupy();
 		assertThat(failure(direct("first", "2", Duration.ofMillis(20)))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessageContaining("put 'first' timed out after 20 ms and was not applied");
@@ -247,7 +247,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void submissionIsRetriedUntilALeaderAcceptsIt() {
+	void queuedWriteIsRetriedUntilALeaderAcceptsIt() {
 		CompletableFuture<Long> result = occupy();
 		this.cluster.fail(this.noQuorum);
 		this.cluster.fail(new NotAppliedException(Reason.QUEUE_FULL, "full", null));
@@ -258,7 +258,7 @@ class RetryQueueTests {
 	}
 
 	@Test
-	void rejectedSubmissionFailsAloneAndTheRestIsCommitted() {
+	void rejectionOfOneQueuedWriteDoesNotFailTheRestOfItsBatch() {
 		occupy();
 		CompletableFuture<Long> good = put("a", "1");
 		CompletableFuture<Long> bad = put("b", "1");

@@ -63,7 +63,7 @@ class EntryExpiryTests {
 	}
 
 	@Test
-	void nextTickIsDueWhenTheFirstEntryExpires() {
+	void nextExpiryCheckIsScheduledForTheEarliestExpiringEntry() {
 		assertThat(this.expiries.nanosUntilDue()).isEqualTo(Long.MAX_VALUE);
 		put("late", 5_000);
 		put("early", 1_000);

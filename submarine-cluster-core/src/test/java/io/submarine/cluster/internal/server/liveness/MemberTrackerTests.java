@@ -121,7 +121,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void nextTickIsDueWhenAMemberIsNewOrWouldBecomeSuspect() {
+	void livenessCheckIsScheduledWhenAMemberJoinsOrItsHeartbeatBecomesOverdue() {
 		pass(TICK);
 		assertThat(this.tracker.nanosUntilDue()).isEqualTo(INTERVAL.minus(TICK).toNanos());
 		heartbeat(KEY, join(KEY), "usage");
@@ -132,7 +132,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void heartbeatsAreReportedOncePerIntervalInOneCommand() {
+	void heartbeatsOfAllMembersAreReplicatedInOneRaftCommandPerInterval() {
 		List<String> keys = IntStream.range(0, 50).mapToObj((i) -> KEY + i).toList();
 		List<Long> leases = keys.stream().map(this::join).toList();
 		for (int round = 0; round < 10; round++) {
@@ -146,7 +146,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void nothingIsReportedWithoutHeartbeats() {
+	void noMemberStatusIsReplicatedWhenNoHeartbeatsArrive() {
 		pass(INTERVAL.multipliedBy(5));
 		assertThat(this.reports).isEmpty();
 	}
@@ -167,7 +167,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void manyMembersThatBecomeSuspectTogetherAreInOneReport() {
+	void membersThatMissHeartbeatsTogetherAreMarkedSuspectInOneRaftCommand() {
 		IntStream.range(0, 100).forEach((i) -> heartbeat(KEY + i, join(KEY + i), ""));
 		pass(HEARTBEAT.multipliedBy(3));
 		assertThat(this.reports).hasSize(1);
@@ -175,7 +175,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void memberReportThatWasNotAppliedIsRetried() {
+	void memberStatusUpdateIsRetriedIfItWasNotApplied() {
 		long lease = join(KEY);
 		heartbeat(KEY, lease, "{}");
 		this.refusing = true;
@@ -289,7 +289,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void memberReportIsRetriedIfProposingItThrows() {
+	void memberStatusUpdateIsRetriedIfTheRaftProposalThrows() {
 		List<MemberReport> proposed = new ArrayList<>();
 		MemberTracker failing = new MemberTracker(() -> this.state, this.time, INTERVAL.toNanos(), () -> this.wall,
 				(command, applied, failed) -> {
@@ -308,7 +308,7 @@ class MemberTrackerTests {
 	}
 
 	@Test
-	void membersAreReportedInRotationIfTheyDoNotFitInOneCommand() {
+	void memberStatusesAreReplicatedInTurnsIfTheyDoNotFitInOneRaftCommand() {
 		String usage = "x".repeat(16 * 1024);
 		List<Long> leases = IntStream.range(0, 100).mapToObj((i) -> join(KEY + i)).toList();
 		for (int interval = 1; interval <= 4; interval++) {

@@ -137,7 +137,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void secondEarlyExpiryStartsAnotherElectionAfterTheFirstElectionFails() throws Exception {
+	void triggeringTheElectionTimeoutEarlyTwiceStartsASecondElectionIfTheFirstFails() throws Exception {
 		begin();
 		this.timer.take();
 		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
@@ -174,7 +174,7 @@ class ElectionTimerTests {
 	}
 
 	@Test
-	void factoryIsFoundByJRaft() {
+	void jraftServiceLoaderFindsTheCustomElectionTimerFactory() {
 		assertThat(JRaftServiceLoader.load(RaftTimerFactory.class).first()).isInstanceOf(ElectionTimer.Factory.class);
 	}
 

@@ -153,7 +153,7 @@ class RaftLogCrashTests {
 	 * new space after them.
 	 */
 	@Test
-	void smallFramesAfterALargeOneSurviveALossOfPower() throws IOException {
+	void smallLogEntriesAppendedAfterALargeEntrySurviveAPowerLoss() throws IOException {
 		this.fileBytes = RaftLog.FILE_BYTES;
 		open();
 		append(1);

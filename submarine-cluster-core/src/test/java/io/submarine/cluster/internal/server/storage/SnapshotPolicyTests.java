@@ -71,7 +71,7 @@ class SnapshotPolicyTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 10", "1000, 50", "60000, 120" })
-	void replayCostTriggersTheNextSnapshotOnlyAfterAPause(long snapshotMillis, long pauseSeconds) {
+	void snapshotsTriggeredByALongLogAreSeparatedByAMinimumInterval(long snapshotMillis, long pauseSeconds) {
 		this.snapshotTime = Duration.ofMillis(snapshotMillis);
 		this.policy.applied(1, 50, 1);
 		this.clock.advance(Duration.ofSeconds(pauseSeconds).minusMillis(1));
@@ -83,7 +83,7 @@ class SnapshotPolicyTests {
 	}
 
 	@Test
-	void snapshotAtShutdownRequiresASmallStateAndALogThatIsLongInComparison() {
+	void snapshotIsTakenAtShutdownOnlyIfTheStateIsSmallAndTheLogIsLong() {
 		this.policy.applied(1, 3, 1);
 		assertThat(this.policy.isWorthTakingAtShutdown(1000)).isFalse();
 		this.policy.applied(0, 1, 1);

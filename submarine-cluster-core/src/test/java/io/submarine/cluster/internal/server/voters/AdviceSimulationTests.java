@@ -39,7 +39,7 @@ class AdviceSimulationTests {
 
 	@ParameterizedTest
 	@MethodSource("reasons")
-	void followingTheAdviceEndsTheWaitWithoutLosingData(Reason reason) {
+	void followingTheAdviceInEachLogMessageUnblocksTheClusterWithoutDataLoss(Reason reason) {
 		List<String> fixedParts = List.of(Messages.template(reason).split("%s", -1));
 		DatabaseSimulation.simulate(Seeds.count(15) / 5, (cluster) -> {
 			cluster.start(2);

@@ -46,7 +46,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void completeClusterChangesNothingAndWaitsForNothing() {
+	void membershipIsUnchangedWhenTheClusterHasEnoughHealthyVoters() {
 		this.reports.answer("abcd");
 		assertThat(next("abc")).isNull();
 		assertThat(waitingFor("abc")).isNull();
@@ -77,7 +77,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void leavingLeaderGoesLastAndHandsOverToAVoterWithDiskSpace() {
+	void stoppingLeaderIsRemovedLastAndTransfersLeadershipToAVoterWithDiskSpace() {
 		this.reports.of('a').setLeaving(true);
 		this.reports.of('b').setLeaving(true);
 		this.reports.of('c').setDiskProblem("full").setStartedMillis(2);
@@ -87,7 +87,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void newVoterComesFromAnotherZoneAndElseIsTheLatestStart() {
+	void promotionPrefersAStandbyInAnotherZoneAndThenTheNewestStandby() {
 		this.reports.of('a').setZone("west");
 		this.reports.of('b').setZone("west").setStartedMillis(3);
 		this.reports.of('c').setZone("east").setStartedMillis(1);
@@ -96,7 +96,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void surplusVoterGoesFromTheZoneWithMostVoters() {
+	void surplusVoterIsRemovedFromTheZoneWithTheMostVoters() {
 		this.reports.of('a').setZone("west");
 		this.reports.of('b').setZone("east");
 		this.reports.of('c').setZone("west");
@@ -105,7 +105,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void standbysThatAreNotFitAreNamedWithWhatTheyLack() {
+	void statusMessageExplainsWhyEachStandbyCannotBePromoted() {
 		this.reports.answer("a");
 		this.reports.of('b').setReady(false);
 		this.reports.of('c').setFormatLevel(0);
@@ -129,7 +129,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void oneLeavingVoterKeepsItsVoteDuringTheCopyToAStandbyForHalfOfItsTime() {
+	void removalOfAStoppingVoterWaitsUpToFiveSecondsForAStandbyToBePromoted() {
 		this.reports.answer("ab");
 		this.reports.of('c').setLeaving(true).setLeavingMillis(4_999);
 		assertThat(next("abc")).isEqualTo(peers("ab"));
@@ -143,7 +143,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void ofTheLastTwoVotersTheLeaderStaysUnlessItHasClearlyLessTimeLeft() {
+	void leaderIsKeptWhenBothVotersStopUnlessItsShutdownBeganMuchEarlier() {
 		this.reports.of('a').setLeaving(true).setLeavingMillis(20_000);
 		this.reports.of('b').setLeaving(true).setLeavingMillis(19_000);
 		assertThat(next("ab")).isEqualTo(peers("a"));
@@ -154,7 +154,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void instancesWithOneIdGetNoVoteAndAreNamed() {
+	void instancesWithTheSameServerIdAreReportedAndNotPromoted() {
 		this.reports.answer("ab");
 		this.reports.of('c').setId('b');
 		assertThat(next("a")).isNull();
@@ -163,7 +163,7 @@ class DatabaseRulesTests {
 	}
 
 	@Test
-	void instanceOfAnotherDataSetIsNotPromoted() {
+	void instanceWithDataFromADifferentClusterIsNotPromoted() {
 		this.reports.answer("a");
 		this.reports.of('b').setDataSet(3);
 		assertThat(next("a")).isNull();

@@ -151,7 +151,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void takeoverByOneOfTwoVotersWaitsForLocksRenewedWhileTheDatabaseWasUnreachable() {
+	void takeoverWaitsForLocksThatTheOldLeaderRenewedWhileThePartitionBrieflyHealed() {
 		scenario((cluster) -> {
 			cluster.start(2);
 			DatabaseProcess leader = cluster.leader();
@@ -171,7 +171,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void newInstanceWaitsForThePartitionedVotersLeaseIfTheOtherVoterCrashesMidTakeover() {
+	void takeoverAfterACrashedTakeoverStillWaitsUntilAPartitionedVotersLeaseExpires() {
 		scenario((cluster) -> {
 			DatabaseProcess patient = cluster.add();
 			patient.lease = Duration.ofSeconds(150);
@@ -477,7 +477,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void newInstanceDoesNotTakeOverAReleasedLeaseWhileStaleReadsHideTheFinalBackup() {
+	void newInstanceWaitsForTheShutdownBackupIfDatabaseReadsAreStale() {
 		scenario((cluster) -> {
 			cluster.start(1);
 			InMemoryRegistry stale = cluster.tables.dump();
@@ -785,7 +785,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void secretThatAnOperatorReplacesIsNotMistakenForEmptiedTables() {
+	void changingTheSecretInTheDatabaseIsNotMistakenForADatabaseWipe() {
 		scenario((cluster) -> {
 			DatabaseProcess server = cluster.start(1).get(0);
 			ClusterRow row = cluster.tables.readCluster();

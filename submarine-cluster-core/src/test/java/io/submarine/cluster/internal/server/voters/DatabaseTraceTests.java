@@ -46,7 +46,7 @@ class DatabaseTraceTests {
 
 	@ParameterizedTest
 	@MethodSource("names")
-	void instancesBehaveAsRecorded(String name) throws IOException {
+	void simulatedInstancesProduceTheEventsRecordedInTheTraceFile(String name) throws IOException {
 		Path file = FOLDER.resolve(name);
 		List<String> lines = Files.readAllLines(file);
 		List<String> played = new ArrayList<>();

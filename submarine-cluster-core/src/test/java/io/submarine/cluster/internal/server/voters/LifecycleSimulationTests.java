@@ -89,7 +89,7 @@ class LifecycleSimulationTests {
 	}
 
 	@Test
-	void changeThatWasDecidedBeforeARestartIsNotAppliedAfterIt() {
+	void staleDecisionToDiscardTheLocalDataIsIgnoredAfterTheServerRestarts() {
 		scenario((cluster) -> {
 			DatabaseProcess server = cluster.start(1).get(0);
 			DatabaseNode earlier = server.node;

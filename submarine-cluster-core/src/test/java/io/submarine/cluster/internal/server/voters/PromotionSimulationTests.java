@@ -78,7 +78,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void releaseThatCrashesBeforeItIsReadyDoesNotInterruptTheService() {
+	void newInstancesThatCrashBeforeBecomingReadyDoNotInterruptTheService() {
 		keepsDataSet((cluster) -> {
 			cluster.start(cluster.random.nextInt(1, 3));
 			List<DatabaseProcess> broken = List.of(cluster.add(), cluster.add());
@@ -92,7 +92,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void releaseThatRunsOnAllVotersButNotOnAStandbyCanBeRolledBack() {
+	void upgradeOfAllVotersCanBeRolledBackWhileAStandbyStillRunsTheOldVersion() {
 		keepsDataSet((cluster) -> {
 			cluster.start(4);
 			List<DatabaseProcess> newer = List.of(cluster.add(), cluster.add(), cluster.add());
@@ -128,7 +128,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void standbysThatRestartBeforeTheVotersWaitForThem() {
+	void standbysWaitForTheVotersToRestartAfterAllInstancesCrash() {
 		keepsDataSet((cluster) -> {
 			List<DatabaseProcess> all = cluster.start(5);
 			List<DatabaseProcess> voters = cluster.shuffledVoters();
@@ -149,7 +149,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void leaderDoesNotHandOverToAVoterThatIsStoppedAMomentLater() {
+	void stoppingLeaderDoesNotTransferLeadershipToAVoterThatIsAlsoAboutToStop() {
 		keepsDataSet((cluster) -> {
 			cluster.start(5);
 			DatabaseProcess leader = cluster.leader();
@@ -202,7 +202,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void slowCopyIsCanceledSoThatTwoStoppingVotersCanBeRemoved() {
+	void slowCatchUpOfAStandbyIsCanceledSoThatTwoStoppingVotersCanBeRemoved() {
 		keepsDataSet((cluster) -> {
 			cluster.start(4);
 			cluster.copyTime = Duration.ofSeconds(45);
@@ -228,7 +228,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void stoppingVotersWaitForAPausedVoterThatStays() {
+	void clusterKeepsItsDataWhenTwoVotersShutDownWhileTheThirdIsPaused() {
 		keepsDataSet((cluster) -> {
 			cluster.start(3);
 			List<DatabaseProcess> voters = cluster.shuffledVoters();
@@ -250,7 +250,7 @@ class PromotionSimulationTests {
 	}
 
 	@Test
-	void clusterContinuesIfOnlyTheRemovedVoterHasTheLastLogEntryOfItsRemoval() {
+	void noWriteIsLostIfTheLeaderCrashesAfterReplicatingARemovalOnlyToTheRemovedVoter() {
 		losesNothing((cluster) -> {
 			cluster.voters = cluster.random.nextInt(3, 6);
 			cluster.start(cluster.voters);

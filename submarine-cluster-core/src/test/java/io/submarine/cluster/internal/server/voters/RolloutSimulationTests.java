@@ -22,7 +22,7 @@ class RolloutSimulationTests {
 	private static final long SEEDS = Seeds.count(15);
 
 	@Test
-	void deploymentIsSafeUnderRandomFaultsAndSettlesAfterThem() {
+	void safetyInvariantsHoldUnderRandomFaultsAndTheDeploymentRecoversAfterward() {
 		DatabaseSimulation.simulate(SEEDS, (cluster) -> {
 			Random random = cluster.random;
 			cluster.voters = List.of(1, 2, 3, 3, 3, 5).get(random.nextInt(6));
@@ -48,7 +48,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rollingUpdateLosesNothingWithAnyStrategy() {
+	void rollingUpdateLosesNoWritesWithAnyDeploymentStrategy() {
 		losesNothing(1, 4, (cluster, deployment) -> {
 			deployment.chooseRandomStrategy();
 			deployment.roll();
@@ -56,7 +56,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rollingUpdateThatReusesAddressesKeepsTheDataSet() {
+	void rollingUpdateThatReusesPodAddressesNeedsNoRecovery() {
 		keepsDataSet(1, 4, (cluster, deployment) -> {
 			deployment.reusesAddresses = true;
 			deployment.roll();
@@ -66,7 +66,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rollbackToAnOlderFormatLevelHaltsBeforeItStopsAVoter() {
+	void rollbackToAVersionThatCannotReadTheDataStallsWithoutStoppingAVoter() {
 		keepsDataSet(1, 3, (cluster, deployment) -> {
 			Release newer = new Release(2, 2);
 			deployment.release = newer;
@@ -81,7 +81,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rolloutWithTooSmallAHeapHaltsBeforeItStopsAVoter() {
+	void rolloutOfPodsWithTooLittleHeapStallsWithoutStoppingAVoter() {
 		keepsDataSet(1, 4, (cluster, deployment) -> {
 			List<DatabaseProcess> voters = cluster.shuffledVoters();
 			cluster.storeBytes = 1;
@@ -93,7 +93,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rolloutLosesNothingIfACopyOutlastsTheHandoverTimeout() {
+	void rolloutLosesNoWritesIfANewPodNeedsLongerToCatchUpThanTheOldPodWaits() {
 		losesNothing(1, 3, (cluster, deployment) -> {
 			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(35, 45));
 			deployment.roll();
@@ -101,7 +101,7 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void rolloutWithSlowCopiesNeverLeavesTheDataOnOneDisk() {
+	void rolloutKeepsTheDataOnAtLeastTwoDisksEvenIfNewPodsCatchUpSlowly() {
 		keepsDataSet(3, 3, (cluster, deployment) -> {
 			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(10, 30));
 			// A pod that joins just before a copy starts does not wait for that copy.
@@ -115,14 +115,14 @@ class RolloutSimulationTests {
 	}
 
 	@Test
-	void simultaneousEvictionOfAllPodsLosesNothing() {
+	void evictingAllPodsAtOnceLosesNoWrites() {
 		losesNothing(1, 4, (cluster, deployment) -> {
 			cluster.processes.forEach(deployment::evict);
 		});
 	}
 
 	@Test
-	void evictionOfTheReplacementDuringItsCopyLosesNothing() {
+	void evictingAllPodsWhileTheNewPodCatchesUpLosesNoWrites() {
 		losesNothing(1, 1, (cluster, deployment) -> {
 			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(3, 30));
 			deployment.roll();

@@ -52,7 +52,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void isCopyingIsTrueOnlyForALeaderThatReportsADataCopyAndIsNotShuttingDown() {
+	void leaderCountsAsSendingDataToANewServerOnlyUntilItBeginsToShutDown() {
 		ServerReport.Builder leader = report(OTHER, STORE).toBuilder().setOverview(Overview.getDefaultInstance());
 		this.reports.answer(leader.build());
 		assertThat(this.reports.isCopying(OTHER)).isFalse();
@@ -65,7 +65,7 @@ class ServerReportsTests {
 
 	/** A server that does not respond may be running an older release. */
 	@Test
-	void clusterWideMinimumRisesOnlyAfterAllServersHaveReported() {
+	void clusterWideLimitRisesOnlyAfterAllServersHaveReportedTheirOwnLimits() {
 		assertThat(minimum(50)).isEqualTo(50);
 		this.answers.put(OTHER, report(OTHER, 70));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
@@ -75,21 +75,21 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void nonVoterAtAVotersAddressDoesNotLowerTheClusterWideMinimum() {
+	void limitReportedByANonVoterDoesNotLowerTheClusterWideLimit() {
 		this.answers.put(OTHER, report(OTHER, 1).toBuilder().setHasVote(false).build());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(minimum(50)).isEqualTo(50);
 	}
 
 	@Test
-	void reportIsIgnoredIfItsAddressDiffersFromTheQueriedAddress() {
+	void peerStatusIsIgnoredIfItNamesADifferentAddressThanTheOneQueried() {
 		this.answers.put(OTHER, report(SELF, 70));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
 	}
 
 	@Test
-	void emptyReportFromAStartingServerIsIgnored() {
+	void emptyStatusResponseFromAStartingServerIsIgnored() {
 		this.answers.put(OTHER, ServerReport.getDefaultInstance());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
@@ -97,7 +97,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void callerMissingFromTheServerListIsRecordedOnlyIfItIsAVoter() {
+	void peerIsFlaggedAsMissingFromTheServerListOnlyIfItIsAVoter() {
 		this.reports.answer(report(OTHER, 1));
 		this.reports.answer(report(new ServerAddress("removed", 1), 1).toBuilder().setHasVote(false).build());
 		assertThat(this.reports.unlistedCaller()).isNull();
@@ -106,7 +106,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void voterWhoseCertificateMatchesNoListedServerIsRecordedAsAnUnlistedCaller() {
+	void voterRejectedForItsCertificateIsFlaggedAsMissingFromTheServerList() {
 		this.reports.answerRejected(false);
 		assertThat(this.reports.unlistedCaller()).isNull();
 		this.reports.answerRejected(true);
@@ -114,7 +114,7 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void changedReportFromACallerIsFlaggedAsNewButStoredOnlyAfterQueryingThatServer() {
+	void statusPushedByAPeerIsStoredOnlyAfterAQueryToThatPeerConfirmsIt() {
 		ServerReport joined = report(OTHER, 1).toBuilder().setDataSet(7).build();
 		this.answers.put(OTHER, report(OTHER, 1));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);

@@ -133,7 +133,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void listedServerOfAnotherClusterIsNotToldToDropItsData() {
+	void listingAServerOfAnotherClusterYieldsAdviceToFixTheListInsteadOfDeletingData() {
 		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
 		reportVoters(C, foreign, foreign);
 		report(A, 1, 8, true);
@@ -271,7 +271,7 @@ class VoterRulesTests {
 	}
 
 	@Test
-	void serverExpectsToBecomeAVoterUntilHalfOfTheVotersReportAListWithoutIt() {
+	void serverStopsExpectingPromotionWhenHalfOfTheVotersOmitItFromTheirServerLists() {
 		report(A, 1, DATA_SET, true);
 		assertThat(rules(voters(1, 2)).mayList(C)).isTrue();
 		report(B, 2, DATA_SET, true, List.of(A, B));

@@ -108,7 +108,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void commandsThatArriveWhileAnEntryIsInFlightShareTheNextOne() {
+	void commandsAreBatchedIntoTheNextLogEntryWhileALogEntryIsInFlight() {
 		GroupCommit commits = commits();
 		List.of("a", "b", "c", "d").forEach((key) -> submit(commits, key));
 		assertThat(this.log).hasSize(1);
@@ -134,7 +134,7 @@ class GroupCommitTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 1", "999, 1", "1000, 2", "2500, 3", "80000, 4" })
-	void eachMillisecondOfTheRoundTripAllowsOneMoreEntryInFlight(long micros, int entries) {
+	void numberOfPipelinedLogEntriesGrowsWithTheRoundTripTime(long micros, int entries) {
 		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
 		commits.setRoundTrip(TimeUnit.MICROSECONDS.toNanos(micros));
 		for (String key : List.of("a", "b", "c", "d", "e")) {
@@ -207,7 +207,7 @@ class GroupCommitTests {
 	// If the rejection is lost, the client retries the rejected command, which must still
 	// be applied before its later commands.
 	@Test
-	void commandDoesNotOvertakeAnEarlierCommandOfItsClientThatAFullQueueRejected() {
+	void queueFullRejectionAlsoRejectsTheClientsLaterWritesToPreserveTheirOrder() {
 		GroupCommit commits = commits(new GroupCommit.Limits(1, 1 << 20, 1 << 16, 1));
 		List.of("a", "b", "c").forEach((key) -> submitInFlow(commits, key, 1));
 		apply(this.log.get(0));
@@ -291,7 +291,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void commandDoesNotOvertakeARejectedCommandOfItsClientAfterAFailedLeadershipTransfer() {
+	void writesOfAClientStayInOrderAfterAFailedLeadershipTransfer() {
 		GroupCommit commits = commits();
 		List.of("a", "b").forEach((key) -> submitInFlow(commits, key, 1));
 		commits.stopLeading();

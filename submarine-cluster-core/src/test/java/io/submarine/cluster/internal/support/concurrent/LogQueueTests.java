@@ -127,7 +127,7 @@ class LogQueueTests {
 	}
 
 	@Test
-	void delayedMessageStatesItsAge() {
+	void delayedLogMessageSaysHowLongAgoItWasLogged() {
 		this.queue.add(new LogMessage(this.logger, Level.INFO, null, "late", List.of(), null, "caller", Map.of(),
 				System.nanoTime() - Duration.ofSeconds(100).toNanos()));
 		assertThat(drain()).singleElement().asString().matches("late \\[logged 1\\d\\d s ago]");

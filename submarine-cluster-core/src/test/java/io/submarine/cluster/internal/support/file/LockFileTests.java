@@ -52,7 +52,7 @@ class LockFileTests {
 	}
 
 	@Test
-	void failedAttemptDoesNotBlockTheNext() throws IOException {
+	void fileCanBeLockedAfterAnEarlierAttemptFailedWithAnIoError() throws IOException {
 		Path inTheWay = Files.createDirectory(this.directory.resolve("lock"));
 		assertThatIOException().isThrownBy(() -> LockFile.tryLock(this.directory, "lock"));
 		Files.delete(inTheWay);

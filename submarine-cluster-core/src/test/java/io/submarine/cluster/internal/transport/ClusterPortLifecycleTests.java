@@ -1,0 +1,147 @@
+package io.submarine.cluster.internal.transport;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+import io.grpc.ServerServiceDefinition;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Connection;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+/** Ports and connectors release their threads and sockets. */
+@Tag("server")
+class ClusterPortLifecycleTests {
+
+	private final Loopback loopback = new Loopback();
+
+	@AfterEach
+	void closeAll() {
+		this.loopback.close();
+	}
+
+	@Test
+	void closeStopsTheThreadsAndReleasesThePort() throws IOException {
+		Set<Thread> before = threads();
+		ClusterPort port = this.loopback.port(ScriptedService.answering());
+		int number = port.port();
+		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
+		Loopback.ask(connector.connect(Loopback.address(port)));
+		Set<Thread> during = threads();
+		during.removeAll(before);
+		assertThat(during).anyMatch((thread) -> thread.getName().startsWith("submarine-cluster-io"));
+		connector.close();
+		port.close();
+		during.removeIf((thread) -> !thread.getName().startsWith("submarine"));
+		Loopback.soon().until(() -> during.stream().noneMatch(Thread::isAlive));
+		new ServerSocket(number, 1, InetAddress.getLoopbackAddress()).close();
+	}
+
+	@Test
+	void threadsDoNotKeepTheJvmAlive() {
+		Loopback.ask(this.loopback.connect(this.loopback.port(ScriptedService.answering())));
+		assertThat(threads()).filteredOn((thread) -> thread.getName().startsWith("submarine"))
+			.isNotEmpty()
+			.allMatch(Thread::isDaemon);
+	}
+
+	@Test
+	void portListensOnlyOnTheConfiguredAddress() throws IOException {
+		ClusterPort port = this.loopback.port(ScriptedService.answering());
+		assertThat(port.start()).isEqualTo(Loopback.address(port));
+		assertThatExceptionOfType(ConnectException.class)
+			.isThrownBy(() -> new Socket("127.0.0.2", port.port()).close());
+	}
+
+	@Test
+	void startupFailureReportsTheAddressWhenThePortIsInUse() {
+		ServerAddress taken = Loopback.address(this.loopback.port(ScriptedService.answering()));
+		ClusterPort second = new ClusterPort(Loopback.CLUSTER, taken, TransportSettings.DEFAULT);
+		this.loopback.atEnd(second::close);
+		assertThatIllegalStateException().isThrownBy(second::start)
+			.withMessageContaining(taken.toString())
+			.withMessageContaining("in use")
+			.withCauseInstanceOf(IOException.class);
+		assertThat(second.port()).isEqualTo(-1);
+	}
+
+	@Test
+	void startupFailureReportsTheHostNameWhenTheHostIsUnknown() {
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, new ServerAddress("no-such-host.invalid", 0),
+				TransportSettings.DEFAULT);
+		this.loopback.atEnd(port::close);
+		assertThatIllegalStateException().isThrownBy(port::start).withMessageContaining("no-such-host.invalid");
+	}
+
+	@Test
+	void closedPortCannotBeRestarted() {
+		ClusterPort port = this.loopback.port(ScriptedService.answering());
+		port.close();
+		port.close();
+		assertThatIllegalStateException().isThrownBy(port::start).withMessageContaining("closed");
+	}
+
+	@Test
+	void connectDoesNotDeadlockWhileACloseCallbackRuns() {
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
+		CompletableFuture<Connection> connected = new CompletableFuture<>();
+		port.servePeers(ServerServiceDefinition.builder("test").build(),
+				() -> assertThat(connected.completeAsync(() -> port.connect(Loopback.ANY_PORT, Loopback.ANY_PORT)))
+					.succeedsWithin(Duration.ofSeconds(30)));
+		port.close();
+		assertThat(connected).isCompleted();
+	}
+
+	@Test
+	void closedPortLeavesNoOutgoingConnectionOpen() {
+		ServerAddress leader = Loopback.address(this.loopback.port(ScriptedService.answering()));
+		ClusterPort port = this.loopback.port(ScriptedService.answering());
+		ServerAddress self = Loopback.address(port);
+		Connection before = port.connect(self, leader);
+		Loopback.ask(before);
+		port.close();
+		for (Connection connection : List.of(before, port.connect(self, leader))) {
+			Inbox inbox = new Inbox();
+			connection.call(Loopback.request(1), inbox);
+			assertThat(inbox.failures).singleElement().asString().contains("closed by this instance");
+		}
+	}
+
+	@Test
+	void closedConnectorDoesNotConnect() {
+		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
+		connector.close();
+		connector.close();
+		assertThatIllegalStateException().isThrownBy(() -> connector.connect(Loopback.ANY_PORT));
+	}
+
+	@Test
+	void portNumberCanBeReusedInTheSameJvmAfterClose() {
+		for (int round = 0; round < 3; round++) {
+			ClusterPort port = this.loopback.port(ScriptedService.answering());
+			ServerAddress address = Loopback.address(port);
+			port.close();
+			ClusterPort again = this.loopback.port(ScriptedService.answering(), address, TransportSettings.DEFAULT);
+			this.loopback.connected(again);
+			again.close();
+		}
+	}
+
+	private static Set<Thread> threads() {
+		return new HashSet<>(Thread.getAllStackTraces().keySet());
+	}
+
+}
