@@ -6,7 +6,7 @@ package io.submarine.cluster;
  * the first attempt.
  *
  * @param session the ID of the session of the instance that sent the write
- * @param number the sequence number of the write within the session, starting at 1
+ * @param number the request number of the write within the session, starting at 1
  */
 public record RequestId(long session, long number) {
 

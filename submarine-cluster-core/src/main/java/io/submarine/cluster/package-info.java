@@ -36,14 +36,18 @@
  * <h2>Guide to the implementation</h2>
  * <p>
  * Most features are implemented in the package of the same name below {@code internal}.
- * In the auto-configuration module, {@code internal.integration} connects the features to
- * Spring and to other libraries, and {@code internal.actuator} provides health, metrics
- * and the endpoints. The page {@code docs/architecture.md} lists all layers, and
- * describes a write, a session save, a job run and a takeover step by step.
+ * The entries themselves are in {@code internal.state} on the servers. Applications
+ * access them through {@code metadata}, and {@code internal.store} is the client for HTTP
+ * sessions and rate limits. In the auto-configuration module,
+ * {@code internal.integration} connects the features to Spring and to other libraries,
+ * and {@code internal.actuator} provides health, metrics and the endpoints. The page
+ * {@code docs/architecture.md} lists all layers, and describes a write, a session save, a
+ * job run and a takeover step by step.
  * <p>
  * <b>Writes.</b> {@code ClusterMetadataTemplate} passes a write to
- * {@code internal.client.WriteDispatcher}, which assigns it a sequence number within the
- * instance's session and sends it to the Raft leader. On the leader,
+ * {@code internal.client.retry.RetryQueue}, where it waits for earlier background writes
+ * to the same keys. {@code internal.client.WriteDispatcher} then assigns it a request
+ * number within the instance's session and sends it to the Raft leader. On the leader,
  * {@code internal.server.write.GroupCommit} batches the pending writes into a single Raft
  * log entry. Once a majority of the servers has stored the log entry on disk,
  * {@code internal.state.ClusterStateMachine} applies it on every server, and the leader
@@ -54,7 +58,7 @@
  * {@code internal.integration.session}, where {@code SessionStore} converts the changes
  * of a request into a conditional transaction. {@code internal.store.TransientEntries}
  * limits the number of such transactions in flight, and passes each of them to the client
- * as a write.
+ * as a write. An unchanged session is written only to renew its expiry.
  * <p>
  * <b>Events and the change feed.</b> Publishing an event is also a write. Applied changes
  * and events form the change feed, a single sequence ordered by revision
@@ -77,8 +81,9 @@
  * <p>
  * <b>Jobs.</b> {@code internal.integration.scheduling} registers the scheduled methods
  * with {@code internal.job.Jobs}. On the elected instance, {@code JobTimer} waits until
- * the time that {@code JobPlanner} has computed, and then dispatches an {@code Attempt}.
- * The attempt acquires the job's lock, records the start of the run in the key-value
+ * the time that {@code JobPlanner} has computed, and then dispatches an {@code Attempt}
+ * to the application's task scheduler. The attempt tries to acquire the job's lock
+ * without waiting. If it succeeds, it records the start of the run in the key-value
  * store, calls the method, and records the outcome.
  * <p>
  * <b>Raft membership.</b> The {@code internal.server.voters} package decides which
@@ -91,7 +96,8 @@
  * {@code internal.database.DatabaseDriver}, which runs {@code Takeover}.
  * {@code internal.server.lifecycle.ServerLifecycle} stops the server, lets
  * {@code Takeover} claim the cluster's row and install the data, and starts the server
- * again.
+ * again. If the data may lack acknowledged writes, {@code Takeover} reports a possible
+ * loss.
  * <p>
  * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
  * instance, and starts, drains and stops them in the required order. Before that,

@@ -132,7 +132,7 @@ public final class DatabaseDriver {
 	/**
 	 * Requests a takeover, which checks all conditions again. Never blocks.
 	 */
-	public void takeOver() {
+	public void requestTakeover() {
 		this.takeoverRequested = true;
 	}
 

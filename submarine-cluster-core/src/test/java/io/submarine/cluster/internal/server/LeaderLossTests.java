@@ -45,7 +45,7 @@ class LeaderLossTests {
 	}
 
 	/**
-	 * Retries a put with the same session and sequence number until the outcome is known,
+	 * Retries a put with the same session and request number until the outcome is known,
 	 * as a client does.
 	 */
 	private Reply putOnce(long session, long number, String key, String value) {

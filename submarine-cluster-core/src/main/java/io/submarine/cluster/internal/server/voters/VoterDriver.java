@@ -511,7 +511,7 @@ public final class VoterDriver {
 			case RESTART_AS_NEW -> this.host.restartAsNew();
 			case ELECT_NOW -> this.host.electNow();
 
-			case TAKE_OVER -> Objects.requireNonNull(this.database).takeOver();
+			case TAKE_OVER -> Objects.requireNonNull(this.database).requestTakeover();
 			case RETIRE -> this.host.retire();
 			case VOTE_WITH_LOGGED -> voteWithLogged();
 			case STORE_IDENTITY -> this.host.storeIdentity(this.state.identity());
