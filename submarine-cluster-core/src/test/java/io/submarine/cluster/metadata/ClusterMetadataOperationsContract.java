@@ -298,12 +298,12 @@ abstract class ClusterMetadataOperationsContract {
 
 	@Test
 	void keyWatchFromARevisionDeliversOnlyLaterChangesOfThatKey() {
-		MetadataEntry<Integer> first = metadata().put("watch/after", 1);
-		metadata().put("watch/after", 2);
-		metadata().put("watch/after/all", 7);
-		metadata().put("watch/after", 3);
+		MetadataEntry<Integer> first = metadata().put("watch-after", 1);
+		metadata().put("watch-after", 2);
+		metadata().put("watch-after/all", 7);
+		metadata().put("watch-after", 3);
 		List<Integer> seen = new CopyOnWriteArrayList<>();
-		try (Watch watch = metadata().watchKey("watch/after", Integer.class,
+		try (Watch watch = metadata().watchKey("watch-after", Integer.class,
 				(change) -> seen.add(change.value().orElseThrow()), WatchOptions.after(first.modRevision()))) {
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isGreaterThan(first.modRevision());
