@@ -13,6 +13,9 @@
  * Integration</li>
  * <li>{@code localstate}: the report of state that the instances do not share</li>
  * </ul>
+ * <p>
+ * The adapters that applications inject, such as the session repositories, are not final,
+ * because Spring creates a subclass of a bean to apply an application's aspect.
  */
 @NullMarked
 package io.submarine.cluster.internal.integration;

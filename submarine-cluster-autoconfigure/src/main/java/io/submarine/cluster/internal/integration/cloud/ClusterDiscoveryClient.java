@@ -24,7 +24,7 @@ import org.springframework.core.Ordered;
  * name. A member is returned as a service instance if it has a web server, is ready to
  * accept traffic, and is not suspected of having failed.
  */
-final class ClusterDiscoveryClient implements DiscoveryClient {
+class ClusterDiscoveryClient implements DiscoveryClient {
 
 	private final Cluster cluster;
 

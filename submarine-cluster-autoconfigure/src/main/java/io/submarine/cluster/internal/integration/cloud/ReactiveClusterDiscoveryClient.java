@@ -14,7 +14,13 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
  * and gateways. Because the first lookup can block, all lookups run on Reactor's bounded
  * elastic scheduler instead of the caller's thread.
  */
-record ReactiveClusterDiscoveryClient(ClusterDiscoveryClient blocking) implements ReactiveDiscoveryClient {
+class ReactiveClusterDiscoveryClient implements ReactiveDiscoveryClient {
+
+	private final ClusterDiscoveryClient blocking;
+
+	ReactiveClusterDiscoveryClient(ClusterDiscoveryClient blocking) {
+		this.blocking = blocking;
+	}
 
 	@Override
 	public int getOrder() {

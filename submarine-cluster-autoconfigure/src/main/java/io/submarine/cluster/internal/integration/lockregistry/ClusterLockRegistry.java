@@ -27,7 +27,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * threads. A thread acquires a local lock before it acquires the cluster lock, so the
  * threads of this instance still exclude each other if the cluster lock is lost.
  */
-final class ClusterLockRegistry implements LockRegistry<Lock> {
+class ClusterLockRegistry implements LockRegistry<Lock> {
 
 	private final ClusterLocks locks;
 

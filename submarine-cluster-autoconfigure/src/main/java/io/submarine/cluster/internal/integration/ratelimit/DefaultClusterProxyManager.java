@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Runs Bucket4j's commands on the {@link SharedBuckets}, and falls back to the
  * {@link LocalBuckets} if the cluster fails.
  */
-final class DefaultClusterProxyManager extends ClusterProxyManager {
+class DefaultClusterProxyManager extends ClusterProxyManager {
 
 	/**
 	 * The buckets in the cluster, or {@code null} if a test has replaced the cluster with

@@ -23,7 +23,7 @@ import org.springframework.util.function.SingletonSupplier;
  * Keeps the tokens of the authorization code grant in the servlet session, and leaves all
  * other grants to Spring Security's default repository.
  */
-final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientRepository {
+class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientRepository {
 
 	private final Supplier<ClientRegistrationRepository> registrations;
 

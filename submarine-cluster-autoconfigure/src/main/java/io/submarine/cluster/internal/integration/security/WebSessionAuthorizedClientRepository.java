@@ -24,7 +24,7 @@ import org.springframework.web.server.ServerWebExchange;
  * Keeps the tokens of the authorization code grant in the WebFlux session, and leaves all
  * other grants to Spring Security's default repository.
  */
-final class WebSessionAuthorizedClientRepository implements ServerOAuth2AuthorizedClientRepository {
+class WebSessionAuthorizedClientRepository implements ServerOAuth2AuthorizedClientRepository {
 
 	private final Supplier<ReactiveClientRegistrationRepository> registrations;
 

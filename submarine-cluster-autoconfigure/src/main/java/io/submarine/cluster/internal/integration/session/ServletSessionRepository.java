@@ -17,7 +17,7 @@ import org.springframework.session.Session;
  * Adapts the asynchronous {@link SessionStore} to the blocking calls of a servlet
  * application.
  */
-final class ServletSessionRepository implements ClusterSessionRepository {
+class ServletSessionRepository implements ClusterSessionRepository {
 
 	private final SessionStore store;
 

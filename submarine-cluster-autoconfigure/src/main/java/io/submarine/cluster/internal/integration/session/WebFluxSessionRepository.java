@@ -14,7 +14,7 @@ import org.springframework.session.Session;
 /**
  * Adapts the futures of the {@link SessionStore} to Reactor.
  */
-final class WebFluxSessionRepository implements ReactiveClusterSessionRepository {
+class WebFluxSessionRepository implements ReactiveClusterSessionRepository {
 
 	private final SessionStore store;
 

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * expires is stored before the task starts, in a key-value entry named after the lock, so
  * that the minimum lock time is honored even after a crash.
  */
-final class ClusterLockProvider implements ExtensibleLockProvider {
+class ClusterLockProvider implements ExtensibleLockProvider {
 
 	private static final Logger logger = Loggers.get(ClusterLockProvider.class);
 
