@@ -235,6 +235,15 @@ class DatabaseModeConfigurationTests {
 		}
 	}
 
+	@Test
+	void sharedPropertyIsNotReportedAsIgnoredIfTheOtherClusterUsesIt(CapturedOutput log) {
+		application().withUserConfiguration(Qualified.class)
+			.withPropertyValues("workbench.server.addr=localhost:" + FreePorts.next(), "submarine.cluster.zone=east",
+					"submarine.cluster.await-quorum=0")
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(log).doesNotContain("Ignoring submarine.cluster");
+	}
+
 	private ApplicationContextRunner application() {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.data-dir=" + this.directory,

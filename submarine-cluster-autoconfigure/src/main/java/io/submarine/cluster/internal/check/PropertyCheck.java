@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -10,7 +11,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.properties.ClusterName;
@@ -98,6 +98,9 @@ public final class PropertyCheck {
 	 * the reference unchanged if the variable is not defined.
 	 */
 	private static final Pattern KUBERNETES_REFERENCE = Pattern.compile("\\$\\([A-Z_][A-Z0-9_]*\\)");
+
+	private static final Pattern LINK_VARIABLE = Pattern
+		.compile("((?:submarine|workbench)(?:\\.[a-z0-9]+)*?)\\.(?:name|env\\..+)");
 
 	private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
 
@@ -234,7 +237,7 @@ public final class PropertyCheck {
 			if (source instanceof IterableConfigurationPropertySource names) {
 				boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
 				names.stream()
-					.filter((name) -> !(variables && isServiceVariable(source, name)))
+					.filter((name) -> !(variables && (isServiceVariable(source, name) || isLinkVariable(name))))
 					.map(ConfigurationPropertyName::toString)
 					.map((name) -> name.replaceFirst("(\\[\\d+]|\\.\\d+)$", ""))
 					.filter((name) -> resemblesOurs(name) && !isKnown(name, variables) && !isEmptyGroup(name))
@@ -243,15 +246,42 @@ public final class PropertyCheck {
 		}
 		if (!unknown.isEmpty()) {
 			// A name is not a mistake if a placeholder refers to it, as in "secret:
-			// ${SUBMARINE_CLUSTER_SECRET}". This includes placeholders in values that
-			// another property source overrides.
-			StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
-				.flatMap(
-						(source) -> KNOWN.stream().flatMap((property) -> rawValues(List.of(source), property).stream()))
-				.flatMap((value) -> PLACEHOLDER.matcher(value).results())
-				.forEach((used) -> unknown.removeIf((name) -> letters(name).equals(letters(used.group(1)))));
+			// ${SUBMARINE_CLUSTER_SECRET}".
+			Set<String> referenced = new HashSet<>();
+			KNOWN.forEach((property) -> collectReferences(property, referenced));
+			referenced.forEach((used) -> unknown.removeIf((name) -> letters(name).equals(letters(used))));
 		}
 		return unknown;
+	}
+
+	/**
+	 * Collects the names to which the placeholders of a property refer, directly or
+	 * through other properties. This includes placeholders in values that another
+	 * property source overrides.
+	 */
+	private void collectReferences(String property, Set<String> referenced) {
+		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(this.environment)) {
+			for (String value : rawValues(List.of(source), property)) {
+				Matcher placeholder = PLACEHOLDER.matcher(value);
+				while (placeholder.find()) {
+					String name = placeholder.group(1).replace('_', '.').toLowerCase(Locale.ROOT);
+					if (referenced.add(name) && ConfigurationPropertyName.isValid(name)) {
+						collectReferences(name, referenced);
+					}
+				}
+			}
+		}
+	}
+
+	/**
+	 * Returns whether Docker has defined the variable for a linked container. Docker sets
+	 * {@code ALIAS_NAME} to "/container/alias", and copies the variables of the linked
+	 * container to {@code ALIAS_ENV_*}.
+	 */
+	private boolean isLinkVariable(ConfigurationPropertyName name) {
+		Matcher link = LINK_VARIABLE.matcher(name.toString());
+		return link.matches()
+				&& rawValues(link.group(1) + ".name").stream().anyMatch((value) -> value.matches("/.+/.+"));
 	}
 
 	/**

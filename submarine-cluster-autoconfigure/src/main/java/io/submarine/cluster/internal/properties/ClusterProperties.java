@@ -113,6 +113,14 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		self = StringUtils.hasText(self) ? self : null;
 		zone = StringUtils.hasText(zone) ? zone : null;
 		environment = StringUtils.hasText(environment) ? environment : null;
+		if (heartbeatInterval == null && heartbeatTimeout.toSeconds() < 1) {
+			throw new ClusterStartException(
+					"%s.heartbeat-timeout is %s ms, so even a short pause would release the locks of this instance."
+						.formatted(PREFIX, heartbeatTimeout.toMillis()),
+					("Specify a duration with a unit, such as '9s'. If you need less than one second, also set "
+							+ "%s.heartbeat-interval.")
+						.formatted(PREFIX));
+		}
 	}
 
 	public Duration effectiveHeartbeatInterval() {

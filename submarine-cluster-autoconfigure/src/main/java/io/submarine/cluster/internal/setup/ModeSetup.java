@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.setup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
@@ -30,6 +31,16 @@ public interface ModeSetup {
 		String database = databaseName(environment, property);
 		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
 				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
+	}
+
+	/**
+	 * Returns whether any cluster of this instance uses database mode, whose properties
+	 * both clusters share.
+	 */
+	static boolean anyClusterUsesDatabase(Environment environment) {
+		return Stream.of(ClusterName.values())
+			.filter((name) -> name.isEnabled(environment))
+			.anyMatch((name) -> databaseName(environment, name.addressProperty()) != null);
 	}
 
 	/**

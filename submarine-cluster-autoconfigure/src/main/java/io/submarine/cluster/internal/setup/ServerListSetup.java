@@ -77,7 +77,7 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 			.map(this.name::property)
 			.filter(this.environment::containsProperty)
 			.toList();
-		if (!ignored.isEmpty()) {
+		if (!ignored.isEmpty() && !ModeSetup.anyClusterUsesDatabase(this.environment)) {
 			log.warn(
 					"Ignoring {} because {} is a server list, in which all listed servers vote. Such settings only "
 							+ "apply to database mode, which you enable with a value such as 'database:shop'.",

@@ -201,6 +201,24 @@ class PropertyCheckTests {
 			.withMessageContainingAll("jobs.long-run-threshold", "must be positive");
 	}
 
+	@Test
+	void variableThatReachesAPropertyThroughOtherPlaceholdersIsAccepted() {
+		variables(Map.of("SUBMARINE_CLUSTER_REGION", "east", "SHOP_REGION", "${SUBMARINE_CLUSTER_REGION}"));
+		this.environment.setProperty("shop.homeZone", "${SHOP_REGION}-1");
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
+		this.environment.setProperty("submarine.cluster.zone", "${shop.homeZone}");
+		assertThat(bind().zone()).isEqualTo("east-1");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "SUBMARINE_CLUSTER", "SUBMARINE_CLUSTER_DB", "SUBMARINE_SERVER" })
+	void variablesOfALinkedDockerContainerAreIgnored(String alias) {
+		variables(Map.of(alias + "_NAME", "/shop/alias", alias + "_ENV_SUBMARINE_SERVER_ADDR", "a"));
+		assertThatNoException().isThrownBy(this::bind);
+		variables(Map.of("SUBMARINE_CLUSTER_NAME", "shop"));
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
+	}
+
 	private void variables(Map<String, Object> variables) {
 		this.environment.getPropertySources()
 			.addFirst(new SystemEnvironmentPropertySource(variables.keySet() + "-systemEnvironment", variables));

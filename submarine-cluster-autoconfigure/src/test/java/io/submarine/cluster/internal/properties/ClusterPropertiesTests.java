@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 class ClusterPropertiesTests {
 
@@ -65,6 +66,16 @@ class ClusterPropertiesTests {
 	void messagesAboutTheWorkbenchClusterNameOnlyPropertiesThatExist() {
 		assertThat(ClusterName.WORKBENCH.property("self")).isEqualTo("workbench.cluster.self");
 		assertThat(ClusterName.WORKBENCH.property("security.secret")).isEqualTo("submarine.cluster.security.secret");
+	}
+
+	@Test
+	void heartbeatTimeoutBelowOneSecondRequiresAnExplicitInterval() {
+		this.environment.setProperty("submarine.cluster.heartbeat-timeout", "30");
+		assertThatException().isThrownBy(this::submarine)
+			.havingRootCause()
+			.withMessageContaining("heartbeat-timeout is 30 ms");
+		this.environment.setProperty("submarine.cluster.heartbeat-interval", "10ms");
+		assertThat(submarine().heartbeatTimeout()).hasMillis(30);
 	}
 
 	private ClusterProperties submarine() {
