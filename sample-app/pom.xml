@@ -110,6 +110,7 @@
 						<dependency>org.springframework.boot:spring-boot-starter-*</dependency>
 					</ignoredUnusedDeclaredDependencies>
 					<ignoredUsedUndeclaredDependencies>
+						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.submarine:submarine-cluster-core</dependency>
 						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
@@ -125,6 +126,7 @@
 						<dependency>tools.jackson.core:*</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
+						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>
 					</ignoredNonTestScopedDependencies>

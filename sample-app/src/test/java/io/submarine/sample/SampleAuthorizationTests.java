@@ -84,7 +84,8 @@ class SampleAuthorizationTests {
 	void anyHostHeaderIsAcceptedButTheApiStillRequiresAuthentication() throws IOException {
 		assertThat(CrossOriginProtectionTests.answer(server, "GET /actuator/health/liveness", "notes.example"))
 			.startsWith("HTTP/1.1 200");
-		assertThat(CrossOriginProtectionTests.answer(server, "GET /api/notes", "notes.example")).startsWith("HTTP/1.1 401");
+		assertThat(CrossOriginProtectionTests.answer(server, "GET /api/notes", "notes.example"))
+			.startsWith("HTTP/1.1 401");
 	}
 
 	@Test

@@ -48,8 +48,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Runs the code examples of the README and of the guides to the key-value store, events
  * and members.
  */
-@SpringBootTest(classes = { Visits.class, GuideExamplesTests.Listeners.class }, webEnvironment = WebEnvironment.RANDOM_PORT,
-		properties = "submarine.cluster.feed.max-items=1000")
+@SpringBootTest(classes = { Visits.class, GuideExamplesTests.Listeners.class },
+		webEnvironment = WebEnvironment.RANDOM_PORT, properties = "submarine.cluster.feed.max-items=1000")
 class GuideExamplesTests {
 
 	@Autowired

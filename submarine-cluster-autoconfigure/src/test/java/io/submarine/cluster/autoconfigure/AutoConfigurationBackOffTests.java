@@ -52,7 +52,8 @@ class AutoConfigurationBackOffTests {
 			LazyInitializationExcludeFilter.class);
 
 	/** Internal bean types that are public only because several packages use them. */
-	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class, WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class);
+	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class,
+			WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")

@@ -15,8 +15,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Checks at startup the requirements of the deployment guide that an instance can
- * observe. A mistake is only logged, because the cluster still works, and a failed startup
- * would block the rollout.
+ * observe. A mistake is only logged, because the cluster still works, and a failed
+ * startup would block the rollout.
  */
 public final class DeploymentCheck {
 

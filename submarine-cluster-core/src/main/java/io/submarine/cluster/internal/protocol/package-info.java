@@ -27,8 +27,8 @@
  * {@code internal.client.ClusterClient}, and give it a name for metrics and traces in
  * {@code internal.client.observation.ObservedClient}.</li>
  * <li>Test the command with a new trace file in {@code internal/state/traces}, which
- * {@code StateMachineTraceTests} runs. Also add the command to {@code ReferenceCommands} and
- * {@code RandomCommands}.</li>
+ * {@code StateMachineTraceTests} runs. Also add the command to {@code ReferenceCommands}
+ * and {@code RandomCommands}.</li>
  * </ol>
  * <h2>The write protocol</h2> The protocol provides three guarantees. A write is never
  * applied more than once, even if responses are lost or the leader changes. Writes from

@@ -65,8 +65,9 @@ public final class ClusterPort implements AutoCloseable {
 
 	/**
 	 * The open outgoing connections. The set is also the lock that orders
-	 * {@link #connect} and {@link #close}. The monitor of the port would cause a deadlock,
-	 * because callers connect while they hold a lock that their close callback needs.
+	 * {@link #connect} and {@link #close}. The monitor of the port would cause a
+	 * deadlock, because callers connect while they hold a lock that their close callback
+	 * needs.
 	 */
 	private final Set<GrpcConnection> outgoing = ConcurrentHashMap.newKeySet();
 

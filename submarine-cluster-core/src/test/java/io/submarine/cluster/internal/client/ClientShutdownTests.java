@@ -99,8 +99,8 @@ class ClientShutdownTests {
 			@Override
 			public void onFailure(LinkException failure) {
 				ClientShutdownTests.this.client.watchers()
-					.execute(() -> waits
-						.set(ClientShutdownTests.this.client.atStart("watch", () -> CompletableFuture.completedFuture(null))));
+					.execute(() -> waits.set(ClientShutdownTests.this.client.atStart("watch",
+							() -> CompletableFuture.completedFuture(null))));
 			}
 
 		});

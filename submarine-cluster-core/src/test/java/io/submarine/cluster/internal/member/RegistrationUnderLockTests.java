@@ -130,7 +130,7 @@ class RegistrationUnderLockTests {
 	}
 
 	@Test
-	void deregisteredProcessCanRejoinWithoutItsLaunchLockUnlessASuccessorRegistered() {
+	void memberCanRegisterAgainAfterItsStartupLockHasExpiredUnlessItWasReplaced() {
 		long starter = lease();
 		String key = lock(starter);
 		MemberRegistration first = registration(key);

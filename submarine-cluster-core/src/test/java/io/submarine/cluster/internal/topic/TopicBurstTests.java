@@ -116,8 +116,7 @@ class TopicBurstTests {
 
 	@ParameterizedTest
 	@CsvSource({ "36,true,1", "240,true,1", "240,false,1", "36,true,5000" })
-	void messageLossOnTwoDestinationsIsNotReportedForAThirdDestination(int padding, boolean sameTopic,
-			int rooms) {
+	void messageLossOnTwoDestinationsIsNotReportedForAThirdDestination(int padding, boolean sameTopic, int rooms) {
 		TopicLog log = new TopicLog(TopicLog.DEFAULT_BYTES);
 		String suffix = "x".repeat(padding);
 		TopicItem large = TopicItem.newBuilder()

@@ -49,7 +49,7 @@ class JobOperationsTests {
 	final Instances instances = new Instances(TaskSchedulingAutoConfiguration.class, ScheduledJobsRegistrar.class);
 
 	@Test
-	void jobHoldsItsLockAndUsesTheTaskDecoratorAndErrorHandlerWhileAnotherJobHangs() {
+	void hangingJobIsReportedWhileAnotherJobRunsWithItsLockDecoratorAndErrorHandler() {
 		ConfigurableApplicationContext context = this.instances.start(Work.class, NAME);
 		Work work = context.getBean(Work.class);
 		assertThat(ClusterDescriptors.Status.of(parts(context)).application()).isEqualTo("shop");

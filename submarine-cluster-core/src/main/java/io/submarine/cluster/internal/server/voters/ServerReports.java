@@ -362,7 +362,8 @@ public final class ServerReports {
 			.stream()
 			.map((server) -> (". The server at %s is ignored because it uses %s. All servers of a "
 					+ "cluster must use the same setting in submarine.server.addr")
-				.formatted(server.getKey(), server.getValue().report.getUsesDatabase() ? "database mode" : "a server list"));
+				.formatted(server.getKey(),
+						server.getValue().report.getUsesDatabase() ? "database mode" : "a server list"));
 		return Stream.concat(aliases, modes).sorted().collect(Collectors.joining());
 	}
 

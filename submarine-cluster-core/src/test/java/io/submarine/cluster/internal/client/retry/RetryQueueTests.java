@@ -146,7 +146,7 @@ class RetryQueueTests {
 	 * This limit bounds the memory usage when a caller keeps submitting during an outage.
 	 */
 	@Test
-	void oldestSupersededWritesFailWithQueueFullWhenTooManyAreWaiting() {
+	void oldestWritesFailWithQueueFullWhenTooManyAreQueuedForTheSameKey() {
 		this.queue = queue(new RetryQueueSettings(3, 100_000, Duration.ZERO));
 		CompletableFuture<Long> first = occupy();
 		List<CompletableFuture<Long>> results = IntStream.range(0, 10).mapToObj((i) -> put("a", "" + i)).toList();

@@ -117,8 +117,8 @@ class DataDirectoryCorruptionTests {
 
 	@Test
 	void sampleDataDirectoryContainsEveryKindOfFile() {
-		assertThat(files().map(DataDirectoryCorruptionTests::kind)).contains("identity", "meta/raft_meta", "log/control", "log/end",
-				"log/log-", "snapshot/snapshot_/state", "snapshot/snapshot_/manifest",
+		assertThat(files().map(DataDirectoryCorruptionTests::kind)).contains("identity", "meta/raft_meta",
+				"log/control", "log/end", "log/log-", "snapshot/snapshot_/state", "snapshot/snapshot_/manifest",
 				"snapshot/snapshot_/__raft_snapshot_meta");
 	}
 
