@@ -11,7 +11,7 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.setup.ClusterCloser;
-import io.submarine.cluster.internal.setup.DatabaseSetup;
+import io.submarine.cluster.internal.setup.DatabaseRuntimeHints;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -64,7 +64,7 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnCluster
 @Import(ClusterPropertiesConfiguration.class)
-@ImportRuntimeHints(DatabaseSetup.Hints.class)
+@ImportRuntimeHints(DatabaseRuntimeHints.class)
 public final class ClusterAutoConfiguration {
 
 	private static final String SUBMARINE = "submarine.cluster";

@@ -18,7 +18,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.setup.DatabaseSetup;
+import io.submarine.cluster.internal.setup.DatabaseRuntimeHints;
 import io.submarine.cluster.internal.test.IsolatedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
@@ -209,7 +209,7 @@ class DatabaseModeConfigurationTests {
 	@Test
 	void runtimeHintsIncludeTheSchemaFiles() {
 		RuntimeHints hints = new RuntimeHints();
-		new DatabaseSetup.Hints().registerHints(hints, getClass().getClassLoader());
+		new DatabaseRuntimeHints().registerHints(hints, getClass().getClassLoader());
 		assertThat(RuntimeHintsPredicates.resource().forResource("io/submarine/cluster/jdbc/schema-h2.sql"))
 			.accepts(hints);
 	}

@@ -38,9 +38,6 @@ import io.submarine.cluster.internal.support.file.LockFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.aot.hint.MemberCategory;
-import org.springframework.aot.hint.RuntimeHints;
-import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -264,23 +261,6 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		catch (IOException ex) {
 			return false;
 		}
-	}
-
-	/**
-	 * Registers the hints unconditionally, because the mode is chosen at run time.
-	 */
-	public static final class Hints implements RuntimeHintsRegistrar {
-
-		@Override
-		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-			hints.resources().registerPattern("io/submarine/cluster/jdbc/*");
-			hints.reflection()
-				.registerTypeIfPresent(classLoader, "com.zaxxer.hikari.HikariConfig",
-						MemberCategory.ACCESS_DECLARED_FIELDS);
-			Stream.of("com.zaxxer.hikari.util.Credentials", "org.springframework.jdbc.datasource.DelegatingDataSource")
-				.forEach((type) -> hints.reflection().registerTypeIfPresent(classLoader, type));
-		}
-
 	}
 
 }
