@@ -52,7 +52,7 @@ class InvalidListenerTests {
 
 	@Test
 	void listenerForAnUnregisteredEventTypeFailsStartup() {
-		assertRefused(Unregistered.class, "Listener 'refusedListenerTests.Unregistered.on' would never be called");
+		assertRefused(Unregistered.class, "Listener 'invalidListenerTests.Unregistered.on' would never be called");
 	}
 
 	static class Unregistered {
