@@ -126,7 +126,60 @@
 						<groupId>net.java.dev.jna</groupId>
 						<artifactId>jna</artifactId>
 					</exclusion>
+					<!-- JRaft's versions of these libraries are old, and could replace newer ones in an application. The core
+					     declares current versions, because this dependency management does not apply to applications. -->
+					<exclusion>
+						<groupId>com.lmax</groupId>
+						<artifactId>disruptor</artifactId>
+					</exclusion>
+					<exclusion>
+						<groupId>commons-io</groupId>
+						<artifactId>commons-io</artifactId>
+					</exclusion>
+					<exclusion>
+						<groupId>io.dropwizard.metrics</groupId>
+						<artifactId>metrics-core</artifactId>
+					</exclusion>
+					<exclusion>
+						<groupId>org.jctools</groupId>
+						<artifactId>jctools-core</artifactId>
+					</exclusion>
+					<exclusion>
+						<groupId>org.ow2.asm</groupId>
+						<artifactId>asm</artifactId>
+					</exclusion>
 				</exclusions>
+			</dependency>
+			<!-- Disruptor 3 uses sun.misc.Unsafe, which causes a warning from JDK 24 on. -->
+			<dependency>
+				<groupId>com.lmax</groupId>
+				<artifactId>disruptor</artifactId>
+				<version>4.0.0</version>
+			</dependency>
+			<dependency>
+				<groupId>commons-io</groupId>
+				<artifactId>commons-io</artifactId>
+				<version>2.22.0</version>
+			</dependency>
+			<dependency>
+				<groupId>io.dropwizard.metrics</groupId>
+				<artifactId>metrics-core</artifactId>
+				<version>4.2.40</version>
+			</dependency>
+			<dependency>
+				<groupId>org.jctools</groupId>
+				<artifactId>jctools-core</artifactId>
+				<version>4.0.7</version>
+			</dependency>
+			<dependency>
+				<groupId>org.ow2.asm</groupId>
+				<artifactId>asm</artifactId>
+				<version>9.11.1</version>
+			</dependency>
+			<dependency>
+				<groupId>com.google.guava</groupId>
+				<artifactId>guava</artifactId>
+				<version>33.7.2-jre</version>
 			</dependency>
 			<dependency>
 				<groupId>org.pcollections</groupId>

@@ -35,6 +35,27 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
+		<!-- JRaft needs these five libraries. The parent excludes the old versions that JRaft declares. -->
+		<dependency>
+			<groupId>com.lmax</groupId>
+			<artifactId>disruptor</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>commons-io</groupId>
+			<artifactId>commons-io</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>io.dropwizard.metrics</groupId>
+			<artifactId>metrics-core</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.jctools</groupId>
+			<artifactId>jctools-core</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.ow2.asm</groupId>
+			<artifactId>asm</artifactId>
+		</dependency>
 		<!-- Micrometer's observation API is not optional, because spring-context also requires it. -->
 		<dependency>
 			<groupId>io.micrometer</groupId>
@@ -57,15 +78,15 @@
 			<artifactId>grpc-api</artifactId>
 			<exclusions>
 				<exclusion>
-					<groupId>com.google.j2objc</groupId>
-					<artifactId>j2objc-annotations</artifactId>
+					<groupId>com.google.guava</groupId>
+					<artifactId>guava</artifactId>
 				</exclusion>
 			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>io.grpc</groupId>
 			<artifactId>grpc-netty</artifactId>
-			<!-- For proxies and configuration by DNS, both switched off here, and annotations that nothing reads. -->
+			<!-- Proxies and configuration by DNS are disabled, nothing reads the annotations, and Guava is declared below. -->
 			<exclusions>
 				<exclusion>
 					<groupId>com.google.android</groupId>
@@ -76,8 +97,8 @@
 					<artifactId>gson</artifactId>
 				</exclusion>
 				<exclusion>
-					<groupId>com.google.j2objc</groupId>
-					<artifactId>j2objc-annotations</artifactId>
+					<groupId>com.google.guava</groupId>
+					<artifactId>guava</artifactId>
 				</exclusion>
 				<exclusion>
 					<groupId>io.netty</groupId>
@@ -86,6 +107,26 @@
 				<exclusion>
 					<groupId>org.codehaus.mojo</groupId>
 					<artifactId>animal-sniffer-annotations</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<!-- gRPC declares Guava's Android flavor, which lacks methods that an application's other libraries may need. -->
+		<dependency>
+			<groupId>com.google.guava</groupId>
+			<artifactId>guava</artifactId>
+			<scope>runtime</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>com.google.errorprone</groupId>
+					<artifactId>error_prone_annotations</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>com.google.j2objc</groupId>
+					<artifactId>j2objc-annotations</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>org.jspecify</groupId>
+					<artifactId>jspecify</artifactId>
 				</exclusion>
 			</exclusions>
 		</dependency>
@@ -312,10 +353,17 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
 				<configuration>
+					<!-- Only JRaft uses these libraries. -->
+					<ignoredUnusedDeclaredDependencies>
+						<dependency>com.lmax:disruptor</dependency>
+						<dependency>commons-io:commons-io</dependency>
+						<dependency>io.dropwizard.metrics:metrics-core</dependency>
+						<dependency>org.jctools:jctools-core</dependency>
+						<dependency>org.ow2.asm:asm</dependency>
+					</ignoredUnusedDeclaredDependencies>
 					<!-- They come with Jackson and JRaft, and tests use them. -->
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
-						<dependency>io.dropwizard.metrics:metrics-core</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>

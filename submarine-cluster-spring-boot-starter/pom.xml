@@ -18,13 +18,35 @@
 	</properties>
 
 	<dependencies>
+		<!-- The exclusions let an application pass Maven Enforcer's rule dependencyConvergence. Protobuf is declared below,
+		     and Error Prone's annotations are not needed at run time. -->
 		<dependency>
 			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-core</artifactId>
+			<exclusions>
+				<exclusion>
+					<groupId>com.google.errorprone</groupId>
+					<artifactId>error_prone_annotations</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>com.google.protobuf</groupId>
+					<artifactId>protobuf-java</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
+			<exclusions>
+				<exclusion>
+					<groupId>com.google.errorprone</groupId>
+					<artifactId>error_prone_annotations</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>com.google.protobuf</groupId>
+					<artifactId>protobuf-java</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>

@@ -31,6 +31,32 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
+		<!-- JRaft needs these five libraries. They have the same versions as in the product. -->
+		<dependency>
+			<groupId>com.lmax</groupId>
+			<artifactId>disruptor</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>commons-io</groupId>
+			<artifactId>commons-io</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.dropwizard.metrics</groupId>
+			<artifactId>metrics-core</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.jctools</groupId>
+			<artifactId>jctools-core</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.ow2.asm</groupId>
+			<artifactId>asm</artifactId>
+			<scope>runtime</scope>
+		</dependency>
 		<!-- These two as JRaft itself depends on them. The parent keeps them out of every other module. -->
 		<dependency>
 			<groupId>org.rocksdb</groupId>
