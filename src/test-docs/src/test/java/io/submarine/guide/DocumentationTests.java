@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -45,6 +46,11 @@ class DocumentationTests {
 		.compile("`((?:submarine|workbench|management)\\.[a-z.-]*[a-z])(?:=\\w+)?`");
 
 	private static final Pattern CLASS = Pattern.compile("\\b(?:[A-Z][a-z]+){2,}\\b");
+
+	private static final Pattern TEST_AND_FAULT = Pattern
+		.compile("`(\\w+)` \\| \\[([\\w-]+)]\\(\\.\\./src/planted-faults/\\2\\.patch\\)");
+
+	private static final Pattern TEST_AND_MODULE = Pattern.compile("`(\\w+)` \\| `([\\w/-]+)`");
 
 	/** These pages contain meter and observation names that look like property names. */
 	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
@@ -135,13 +141,38 @@ class DocumentationTests {
 		}
 	}
 
+	@Test
+	void trustPageNamesTheTestThatDetectsEachPlantedFault() throws IOException {
+		List<String> rows = Files.readAllLines(ROOT.resolve("docs/trust.md"))
+			.stream()
+			.filter((line) -> line.contains(".patch)"))
+			.toList();
+		assertThat(rows).isNotEmpty().allSatisfy((row) -> {
+			assertThat(row).containsPattern(TEST_AND_FAULT);
+			MatchResult cells = TEST_AND_FAULT.matcher(row).results().findFirst().orElseThrow();
+			assertThat(Files.readString(ROOT.resolve("src/planted-faults/" + cells.group(2) + ".patch")))
+				.containsPattern("(?m)^Tests:.*\\b" + cells.group(1) + "\\b");
+		});
+	}
+
 	/**
-	 * The troubleshooting page quotes each message as a blockquote line, with {@code ...}
-	 * for variable parts. The fixed parts must occur in order in a single string.
+	 * Maven succeeds if a name matches no test, so a reader would not notice an error.
 	 */
 	@Test
-	void troubleshootingQuotesMessagesThatExist() throws IOException {
-		List<String> quotes = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"))
+	void trustPageNamesTheModuleOfEachOtherTest() throws IOException {
+		assertThat(TEST_AND_MODULE.matcher(Files.readString(ROOT.resolve("docs/trust.md"))).results()).isNotEmpty()
+			.allSatisfy((cells) -> assertThat(ROOT.resolve(cells.group(2)).resolve("src/test/java"))
+				.isDirectoryRecursivelyContaining("glob:**/" + cells.group(1) + ".java"));
+	}
+
+	/**
+	 * A troubleshooting page quotes each message as a blockquote line, with {@code ...}
+	 * for variable parts. The fixed parts must occur in order in a single string.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "docs/troubleshooting.md", "docs/server-list-troubleshooting.md" })
+	void troubleshootingQuotesMessagesThatExist(String page) throws IOException {
+		List<String> quotes = Files.readAllLines(ROOT.resolve(page))
 			.stream()
 			.filter((line) -> line.startsWith(">"))
 			.map((line) -> line.substring(1).strip())

@@ -47,7 +47,7 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
  * Verifies that MockMvc tests written for container sessions or for another Spring
  * Session store keep working.
  */
-@SpringBootTest(classes = MockMvcSessionTests.Application.class,
+@SpringBootTest(classes = { MockMvcSessionTests.Application.class, LanguageController.class },
 		webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
 		properties = { "server.address=127.0.0.1", "submarine.cluster.operation-timeout=30s",
 				"spring.security.oauth2.client.registration.github.client-id=shop" })
@@ -99,6 +99,13 @@ class MockMvcSessionTests {
 			.andReturn()
 			.getRequest()
 			.getSession();
+	}
+
+	@Test
+	void exampleOfTheSessionsGuideStoresItsAttributeInTheCluster() throws Exception {
+		MvcResult result = this.mvc.perform(post("/language").param("language", "fr").with(csrf())).andReturn();
+		String id = result.getRequest().getSession().getId();
+		assertThat(this.sessions.findById(id).<String>getAttribute("language")).isEqualTo("fr");
 	}
 
 	@Test
