@@ -58,3 +58,39 @@ jobs:
             **/target/surefire-reports
             src/test-integration/target/faults/**/*.log
             src/**/target/screenshots
+
+  other-systems:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - name: Convert line endings, as Git for Windows does by default
+        run: git config --global core.autocrlf true
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: mvn --batch-mode --no-transfer-progress verify
+      - name: Test the storage and the transfer of snapshots
+        run: >-
+          mvn --batch-mode --no-transfer-progress test -pl submarine-cluster-core -am -Dtests.forks=2
+          -Dtest='io.submarine.cluster.internal.server.storage.*Tests,LockFileTests,OneServerTests,SnapshotTests'
+      - run: .ci/try-it
+      - name: Keep reports and logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports-${{ matrix.os }}
+          retention-days: 14
+          path: |
+            **/target/surefire-reports

@@ -108,6 +108,47 @@ jobs:
       - name: Check that the tests have run
         run: grep -q '<testcase ' src/test-ecosystem/spring-boot/target/surefire-reports/TEST-*-${{ matrix.version }}.xml
 
+  wine:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends wine wine64
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/windows
+      - name: Keep reports and logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: wine
+          retention-days: 14
+          path: |
+            */target/windows.log
+            */target/surefire-reports
+
+  gradle:
+    # The runner's image contains Gradle.
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn --batch-mode --no-transfer-progress package -DskipTests -pl submarine-cluster-spring-boot-starter -am
+      - run: .ci/consumers gradle
+
   vulnerabilities:
     runs-on: ubuntu-latest
     timeout-minutes: 20

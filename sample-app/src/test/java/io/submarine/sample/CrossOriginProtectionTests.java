@@ -7,6 +7,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +71,7 @@ class CrossOriginProtectionTests {
 	 * on only one. The test therefore uses 127.0.0.2 in place of an external address.
 	 */
 	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 	void unsecuredServerAcceptsOtherAddressesAndOriginsOnlyWhenConfigured() throws IOException {
 		InetAddress other = InetAddress.getByAddress(new byte[] { 127, 0, 0, 2 });
 		assertThatExceptionOfType(ConnectException.class)

@@ -38,6 +38,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMembers;
 import org.jspecify.annotations.NullMarked;
@@ -177,6 +178,28 @@ final class ArchitectureRules {
 		return target.getOwner().isEquivalentTo(Executors.class)
 				|| (target.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)
 						&& THREAD_SOURCES.stream().anyMatch(target.getOwner()::isEquivalentTo));
+	}
+
+	ArchRule fileOperationsAreRetried() {
+		return noClasses().that(not(equivalentTo(RetryingFiles.class)))
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("opens, creates, renames or deletes a file",
+					(access) -> needsExclusiveAccess(access.getTarget())))
+			.because("on Windows, the operation fails while a virus scanner holds the file; use RetryingFiles");
+	}
+
+	private static boolean needsExclusiveAccess(AccessTarget target) {
+		String name = target.getName();
+		return switch (target.getOwner().getSimpleName()) {
+			case "Files" -> name.matches(
+					"move|copy|lines|delete.*|write.*|read(All.*|String)|create(?!Temp).*|new(?!DirectoryStream).*");
+			case "File" -> name.matches("renameTo|delete|createNewFile|mkdirs?");
+			case "FileChannel", "AsynchronousFileChannel" -> name.equals("open");
+			case "RandomAccessFile", "FileInputStream", "FileOutputStream", "FileReader", "FileWriter" ->
+				name.equals(JavaConstructor.CONSTRUCTOR_NAME);
+			case "FileSystemUtils", "FileUtils", "ProtoBufFile", "LocalSnapshotMetaTable" -> true;
+			default -> false;
+		};
 	}
 
 	ArchRule noThreadIsSharedWithTheApplication() {

@@ -1,5 +1,9 @@
 package io.submarine.cluster.architecture;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -73,6 +77,24 @@ class ArchitectureTests {
 		rule.check(LIBRARY);
 		assertThat(rule.evaluate(new ClassFileImporter().importClasses(BypassesClusterParts.class)).hasViolation())
 			.isTrue();
+	}
+
+	@Test
+	void onlyRetryingFilesOpensRenamesAndDeletesFiles() {
+		class DoesNotRetry {
+
+			@SuppressWarnings("unused")
+			void use(Path file) throws IOException {
+				new RandomAccessFile(file.toFile(), "r").close();
+				Files.delete(Files.move(file, file));
+			}
+
+		}
+		ArchRule rule = new ArchitectureRules(BASE).fileOperationsAreRetried();
+		rule.check(LIBRARY);
+		assertThat(rule.evaluate(new ClassFileImporter().importClasses(DoesNotRetry.class))
+			.getFailureReport()
+			.getDetails()).hasSize(3);
 	}
 
 	@Test

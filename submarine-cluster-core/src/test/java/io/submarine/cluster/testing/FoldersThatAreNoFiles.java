@@ -32,7 +32,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * Wraps the default file system so that a directory cannot be opened as a file, as is the
- * case on Windows.
+ * case on Windows. Like Windows, this file system has no POSIX attributes.
  */
 public final class FoldersThatAreNoFiles extends FileSystem {
 
@@ -115,7 +115,7 @@ public final class FoldersThatAreNoFiles extends FileSystem {
 
 	@Override
 	public Set<String> supportedFileAttributeViews() {
-		return REAL.supportedFileAttributeViews();
+		return Set.of("basic");
 	}
 
 	@Override

@@ -2,13 +2,13 @@ package io.submarine.cluster.internal.check;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,7 @@ public record Container(Path root) {
 
 	private String read(String file) {
 		try {
-			return Files.readString(this.root.resolve(file), StandardCharsets.ISO_8859_1);
+			return new String(RetryingFiles.readAllBytes(this.root.resolve(file)), StandardCharsets.ISO_8859_1);
 		}
 		catch (IOException ex) {
 			return "";

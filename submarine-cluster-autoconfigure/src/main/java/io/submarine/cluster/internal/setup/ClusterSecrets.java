@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -158,7 +159,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 	 */
 	private static List<String> lines(Path file) {
 		byte[] content;
-		try (InputStream in = Files.newInputStream(file)) {
+		try (InputStream in = RetryingFiles.newInputStream(file)) {
 			content = in.readNBytes(MAX_FILE_BYTES + 1);
 		}
 		catch (IOException ex) {

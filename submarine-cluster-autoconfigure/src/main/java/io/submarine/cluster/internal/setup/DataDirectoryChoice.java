@@ -25,10 +25,9 @@ import io.submarine.cluster.internal.server.storage.StoredServer;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.LockFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-
-import org.springframework.util.FileSystemUtils;
 
 /**
  * Chooses the data directory of this instance's server, depending on the configuration.
@@ -107,7 +106,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		try {
 			Path parent = Objects.requireNonNull(preferred.toAbsolutePath().getParent());
 			if (!Files.isDirectory(parent)) {
-				Files.createDirectories(parent);
+				RetryingFiles.createDirectories(parent);
 			}
 			for (Path existing : mostRecentFirst(parent, String.valueOf(preferred.getFileName()))) {
 				LockFile claim = LockFile.tryLock(parent, existing.getFileName() + ".lock");
@@ -266,7 +265,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 	private static DataDirectoryChoice claim(Path path, String application) {
 		LockFile claim = null;
 		try {
-			claim = LockFile.tryLock(Files.createDirectories(path), "claim");
+			claim = LockFile.tryLock(RetryingFiles.createDirectories(path), "claim");
 			if (claim != null) {
 				if (owner(path).isEmpty()) {
 					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
@@ -289,7 +288,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 	 */
 	private static String owner(Path directory) {
 		try {
-			return Files.readString(directory.resolve(APPLICATION));
+			return RetryingFiles.readString(directory.resolve(APPLICATION));
 		}
 		catch (IOException ex) {
 			return "";
@@ -321,7 +320,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 	@Override
 	public void close() throws IOException {
 		if (this.temporary) {
-			FileSystemUtils.deleteRecursively(this.path);
+			RetryingFiles.deleteRecursively(this.path);
 		}
 		if (this.claim != null) {
 			this.claim.close();

@@ -5,6 +5,7 @@ import java.util.Set;
 
 import io.submarine.cluster.internal.integration.locking.LockedMethodCheck;
 import io.submarine.cluster.internal.integration.scheduling.ScheduledJobsRegistrar;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -23,7 +24,6 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.FileSystemUtils;
 
 /**
  * Applies an {@link IsolatedCluster} to every Spring test context. Properties that the
@@ -72,7 +72,7 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				// The disposable bean that is registered first is destroyed last, so the
 				// directory is deleted after the server has been closed.
 				beans.registerDisposableBean("submarineClusterTestFolder",
-						() -> FileSystemUtils.deleteRecursively(cluster.directory()));
+						() -> RetryingFiles.deleteRecursively(cluster.directory()));
 			}
 			if (ClassUtils.isPresent("org.mockito.Mockito", TestCluster.class.getClassLoader())) {
 				context.getBeanFactory().addBeanPostProcessor(new MockElections(context.getBeanFactory()));

@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -151,7 +152,7 @@ final class ListenerPosition {
 		}
 		try {
 			String content = "format=1\ndata-set=%s\nnext-revision=%s\n".formatted(this.dataSet, this.next);
-			Files.createDirectories(this.directory);
+			RetryingFiles.createDirectories(this.directory);
 			DurableFile.write(file(this.directory),
 					(content + "crc32c=" + checksum(content) + "\n").getBytes(StandardCharsets.UTF_8));
 			this.saved = cursor();
@@ -176,7 +177,7 @@ final class ListenerPosition {
 		if (!Files.exists(file)) {
 			return null;
 		}
-		Matcher content = CONTENT.matcher(Files.readString(file));
+		Matcher content = CONTENT.matcher(RetryingFiles.readString(file));
 		if (!content.matches() || !checksum(content.group(1)).equals(content.group(4))) {
 			throw new IOException("The listener position file %s is corrupt".formatted(file));
 		}

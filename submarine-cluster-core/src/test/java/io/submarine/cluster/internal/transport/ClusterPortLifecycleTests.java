@@ -17,6 +17,8 @@ import io.submarine.cluster.internal.protocol.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -59,6 +61,7 @@ class ClusterPortLifecycleTests {
 	}
 
 	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 	void portListensOnlyOnTheConfiguredAddress() throws IOException {
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		assertThat(port.start()).isEqualTo(Loopback.address(port));

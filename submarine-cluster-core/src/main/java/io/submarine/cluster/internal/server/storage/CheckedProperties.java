@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 
 /**
  * Reads and writes text files of {@code name=value} lines. The last line holds a CRC32C
@@ -48,7 +48,7 @@ public final class CheckedProperties {
 	 */
 	public static Map<String, String> read(Path file) {
 		try {
-			return decode(file, Files.readAllBytes(file));
+			return decode(file, RetryingFiles.readAllBytes(file));
 		}
 		catch (NoSuchFileException ex) {
 			throw ServerStartException.corrupt(file, "is missing", ex);

@@ -1,18 +1,26 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -20,12 +28,24 @@ import org.slf4j.Logger;
  * Extends JRaft's snapshot storage to verify a snapshot received from the Raft leader
  * before it replaces the local snapshot. Without this check, a file that was corrupted on
  * the leader's disk would destroy the data of every follower that receives it.
+ * <p>
+ * JRaft stops the node if a file operation fails, so this class also applies
+ * {@link RetryingFiles} to JRaft's operations. Two of them cannot be overridden. If JRaft
+ * cannot delete a replaced snapshot, it logs an error, and the snapshot remains until the
+ * next startup. If the leader cannot read a file for a download, the follower retries for
+ * two seconds.
  */
 final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	private static final Logger logger = Loggers.get(CheckedSnapshotStorage.class);
 
+	private static final String TEMPORARY = "temp";
+
 	private final RaftOptions options;
+
+	private final Path snapshots;
+
+	private final Path temporary;
 
 	/**
 	 * The copier of the current snapshot download. JRaft runs one download at a time.
@@ -36,8 +56,36 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	private volatile long loggedIndex;
 
 	CheckedSnapshotStorage(NodeOptions options) {
-		super(options.getSnapshotUri(), options.getSnapshotTempUri(), options.getRaftOptions());
+		super(options.getSnapshotUri(), Path.of(options.getSnapshotUri(), TEMPORARY).toString(),
+				options.getRaftOptions());
 		this.options = options.getRaftOptions();
+		this.snapshots = Path.of(options.getSnapshotUri());
+		this.temporary = this.snapshots.resolve(TEMPORARY);
+	}
+
+	@Override
+	public boolean init(@Nullable Void unused) {
+		return retry("delete the obsolete snapshots", () -> super.init(null) ? this : null) != null;
+	}
+
+	@Override
+	public @Nullable SnapshotReader open() {
+		return (getLastSnapshotIndex() != 0) ? retry("open the newest snapshot", super::open) : null;
+	}
+
+	/**
+	 * Retries a method of JRaft that logs the cause of a failure and returns {@code null}
+	 * instead of throwing an exception.
+	 */
+	private <T> @Nullable T retry(String action, Supplier<@Nullable T> method) {
+		try {
+			return RetryingFiles.retry(this.snapshots, () -> Optional.ofNullable(method.get())
+				.orElseThrow(() -> new FileSystemException(this.snapshots.toString())));
+		}
+		catch (IOException ex) {
+			logger.error("Failed to {} in {}", action, ex.getMessage());
+			return null;
+		}
 	}
 
 	@Override
@@ -59,8 +107,8 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	 * be verified.
 	 */
 	@Override
-	public SnapshotWriter create() {
-		return super.create(true);
+	public @Nullable SnapshotWriter create() {
+		return inEmptyDirectory(new Writer());
 	}
 
 	/**
@@ -69,18 +117,87 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	 */
 	@Override
 	public @Nullable SnapshotWriter create(boolean fromEmpty) {
-		SnapshotWriter plain = super.create(fromEmpty);
-		Copy copy = (plain != null) ? new Copy(plain.getPath()) : null;
-		return (copy != null && copy.init(null)) ? copy : null;
+		return inEmptyDirectory(new Copy());
 	}
 
-	private final class Copy extends LocalSnapshotWriter {
+	private @Nullable SnapshotWriter inEmptyDirectory(Writer writer) {
+		try {
+			RetryingFiles.deleteRecursively(this.temporary);
+			RetryingFiles.createDirectories(this.temporary);
+			return writer;
+		}
+		catch (IOException ex) {
+			logger.error("Failed to create the empty directory {} for a new snapshot", this.temporary, ex);
+			return null;
+		}
+	}
+
+	private class Writer extends LocalSnapshotWriter {
+
+		private @Nullable SnapshotMeta description;
+
+		/** The files that the metadata file lists, or {@code null} if it is outdated. */
+		private @Nullable Set<String> described;
+
+		Writer() {
+			super(CheckedSnapshotStorage.this.temporary.toString(), CheckedSnapshotStorage.this,
+					CheckedSnapshotStorage.this.options);
+		}
+
+		@Override
+		public boolean saveMeta(SnapshotMeta meta) {
+			this.description = meta;
+			this.described = null;
+			return super.saveMeta(meta);
+		}
+
+		/**
+		 * Writes JRaft's metadata file unless it is up to date. JRaft calls this method
+		 * before each attempt to rename the directory, and a virus scanner would open a
+		 * rewritten file again each time.
+		 */
+		@Override
+		public boolean sync() throws IOException {
+			if (!listFiles().equals(this.described)) {
+				SnapshotManifest.writeDescription(Path.of(getPath()), Objects.requireNonNull(this.description),
+						listFiles());
+				this.described = Set.copyOf(listFiles());
+			}
+			return true;
+		}
+
+		@Override
+		public void close(boolean keepDataOnError) throws IOException {
+			Path directory = Path.of(getPath());
+			try {
+				RetryingFiles.retry(directory, () -> {
+					// JRaft must not delete any file after a failure, because the next
+					// attempt would then publish an incomplete snapshot.
+					super.close(true);
+					return directory;
+				});
+			}
+			finally {
+				discard(directory);
+			}
+		}
+
+		/** Deletes the temporary directory if it has not become the newest snapshot. */
+		private void discard(Path directory) {
+			try {
+				RetryingFiles.deleteRecursively(directory);
+			}
+			catch (IOException ex) {
+				logger.warn("Failed to delete the incomplete snapshot {}. The server will try again before it "
+						+ "writes the next snapshot.", directory, ex);
+			}
+		}
+
+	}
+
+	private final class Copy extends Writer {
 
 		private final CompletableFuture<@Nullable SnapshotCopier> owner = CheckedSnapshotStorage.this.copier;
-
-		Copy(String path) {
-			super(path, CheckedSnapshotStorage.this, CheckedSnapshotStorage.this.options);
-		}
 
 		@Override
 		public void close(boolean keepDataOnError) throws IOException {
@@ -92,21 +209,31 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 			catch (ServerStartException ex) {
 				refuse(String.valueOf(ex.getMessage()));
 			}
-			super.close(keepDataOnError);
+			try {
+				super.close(keepDataOnError);
+			}
+			catch (IOException ex) {
+				// JRaft only logs this exception.
+				fail("the snapshot received from the leader could not be stored");
+				throw ex;
+			}
 		}
 
 		/**
-		 * Rejects a corrupt download. The error must be set on the copier as well as on
+		 * Marks the download as failed. The error must be set on the copier as well as on
 		 * the writer. Otherwise JRaft would consider the download successful and load the
 		 * old local snapshot as if it were the new one.
 		 */
-		private void refuse(String problem) {
-			String error = "the snapshot received from the leader is corrupt";
+		private void fail(String error) {
 			setError(RaftError.EINVAL, error);
 			SnapshotCopier failed = this.owner.join();
 			if (failed != null) {
 				failed.setError(RaftError.EINVAL, error);
 			}
+		}
+
+		private void refuse(String problem) {
+			fail("the snapshot received from the leader is corrupt");
 			if (getSnapshotIndex() != CheckedSnapshotStorage.this.loggedIndex) {
 				CheckedSnapshotStorage.this.loggedIndex = getSnapshotIndex();
 				logger.error("The snapshot received from the Raft leader is corrupt. This server keeps its own "

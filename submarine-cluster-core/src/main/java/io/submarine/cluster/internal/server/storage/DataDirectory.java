@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.LockFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -88,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public static DataDirectory open(Path root, long minFree) {
 		try {
-			Files.createDirectories(root);
+			RetryingFiles.createDirectories(root);
 			long free = Files.getFileStore(root).getUsableSpace();
 			if (free < minFree) {
 				throw ServerStartException.directoryUnusable(root,
@@ -141,7 +142,7 @@ public final class DataDirectory implements AutoCloseable {
 			DataReplacement.complete(this.root);
 			DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
 			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
-			Files.createDirectories(snapshotDirectory());
+			RetryingFiles.createDirectories(snapshotDirectory());
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
 				return create(IdentityFile.create(cluster, address, databaseMode));
 			}
@@ -206,7 +207,7 @@ public final class DataDirectory implements AutoCloseable {
 		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaDirectory()).term() > 0) {
 			used = vote;
 		}
-		if (used == null && !RaftLog.isUnused(new DiskLogDirectory(Files.createDirectories(logDirectory())))) {
+		if (used == null && !RaftLog.isUnused(new DiskLogDirectory(RetryingFiles.createDirectories(logDirectory())))) {
 			used = logDirectory();
 		}
 		if (used != null) {
@@ -216,11 +217,11 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		// An interrupted first startup may have left an empty log with a different
 		// server ID.
-		Files.deleteIfExists(logDirectory().resolve(LogControl.NAME));
+		RetryingFiles.deleteIfExists(logDirectory().resolve(LogControl.NAME));
 		openLog(identity.id(), true);
-		RaftMetaFile.first(identity.id()).write(Files.createDirectories(metaDirectory()));
-		Files.deleteIfExists(this.root.resolve(REPLACED));
-		Files.deleteIfExists(this.root.resolve(DIVERGED));
+		RaftMetaFile.first(identity.id()).write(RetryingFiles.createDirectories(metaDirectory()));
+		RetryingFiles.deleteIfExists(this.root.resolve(REPLACED));
+		RetryingFiles.deleteIfExists(this.root.resolve(DIVERGED));
 		// Write the identity file last. Once it exists, any other missing file is an
 		// error.
 		identity.write(this.root);
@@ -321,7 +322,7 @@ public final class DataDirectory implements AutoCloseable {
 				.toList();
 			for (Path archive : archives) {
 				if (!archive.equals(archives.get(0))) {
-					DataReplacement.delete(archive);
+					RetryingFiles.deleteRecursively(archive);
 				}
 				else if (keepNewest) {
 					DurableFile.write(archive.resolve(KEEP),
@@ -368,8 +369,8 @@ public final class DataDirectory implements AutoCloseable {
 		Path old = replaceFiles(moved,
 				read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
 		Path kept = this.root.resolve(BEFORE_MOVE);
-		DataReplacement.delete(kept);
-		logKept(Files.move(old, kept));
+		RetryingFiles.deleteRecursively(kept);
+		logKept(RetryingFiles.rename(old, kept));
 		return moved;
 	}
 
@@ -401,7 +402,7 @@ public final class DataDirectory implements AutoCloseable {
 			return;
 		}
 		try {
-			DataReplacement.delete(old);
+			RetryingFiles.deleteRecursively(old);
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);

@@ -3,19 +3,17 @@ package io.submarine.cluster.internal.server.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -65,7 +63,7 @@ final class DataReplacement {
 	 */
 	static void prepare(Path root, IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		Path next = root.resolve(FOLDER);
-		delete(next);
+		RetryingFiles.deleteRecursively(next);
 		try {
 			write(next, identity, state);
 		}
@@ -73,16 +71,16 @@ final class DataReplacement {
 			// Delete incomplete files. They may have filled the disk, which would make
 			// the next startup fail.
 			if (!Files.exists(next.resolve(IdentityFile.NAME))) {
-				delete(next);
+				RetryingFiles.deleteRecursively(next);
 			}
 		}
 	}
 
 	private static void write(Path next, IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		new RaftMetaFile(identity.id(), (state != null) ? 1 : 0, PeerId.emptyPeer())
-			.write(Files.createDirectories(next.resolve(DataDirectory.META)));
-		LogDirectory folder = new DiskLogDirectory(Files.createDirectory(next.resolve(DataDirectory.LOG)));
-		Path snapshots = Files.createDirectory(next.resolve(DataDirectory.SNAPSHOT));
+			.write(RetryingFiles.createDirectories(next.resolve(DataDirectory.META)));
+		LogDirectory folder = new DiskLogDirectory(RetryingFiles.createDirectories(next.resolve(DataDirectory.LOG)));
+		Path snapshots = RetryingFiles.createDirectories(next.resolve(DataDirectory.SNAPSHOT));
 		try (RaftLog log = RaftLog.open(folder, identity.id(), true, RaftLog.FILE_BYTES)) {
 			if (state != null) {
 				// Start the log after the snapshot index, so that a missing snapshot can
@@ -106,7 +104,7 @@ final class DataReplacement {
 		Path next = root.resolve(FOLDER);
 		Path old = null;
 		if (Files.exists(next.resolve(IdentityFile.NAME))) {
-			old = Files.createDirectories(archiveDirectory(root));
+			old = RetryingFiles.createDirectories(archiveDirectory(root));
 			for (String name : FILES) {
 				if (Files.exists(next.resolve(name))) {
 					move(name, root, old);
@@ -114,7 +112,7 @@ final class DataReplacement {
 				}
 			}
 		}
-		delete(next);
+		RetryingFiles.deleteRecursively(next);
 		return old;
 	}
 
@@ -131,20 +129,10 @@ final class DataReplacement {
 
 	private static void move(String name, Path from, Path to) throws IOException {
 		if (Files.exists(from.resolve(name))) {
-			Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+			RetryingFiles.rename(from.resolve(name), to.resolve(name));
 			DurableFile.fsync(to);
 			DurableFile.fsync(from);
 			logger.debug("Moved {} to {}", from.resolve(name), to);
-		}
-	}
-
-	static void delete(Path folder) throws IOException {
-		if (Files.exists(folder)) {
-			try (Stream<Path> files = Files.walk(folder)) {
-				for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-					Files.delete(file);
-				}
-			}
 		}
 	}
 

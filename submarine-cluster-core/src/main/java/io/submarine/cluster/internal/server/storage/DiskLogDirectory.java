@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +39,17 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 	@Override
 	public Handle create(String name) throws IOException {
-		return new OpenFile(Files.createFile(path(name)));
+		return new OpenFile(RetryingFiles.createFile(path(name)));
 	}
 
 	@Override
 	public void rename(String from, String to) throws IOException {
-		Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+		RetryingFiles.rename(path(from), path(to));
 	}
 
 	@Override
 	public void delete(String name) throws IOException {
-		Files.deleteIfExists(path(name));
+		RetryingFiles.deleteIfExists(path(name));
 	}
 
 	@Override
@@ -67,7 +67,7 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 		OpenFile(Path path) throws IOException {
 			this.path = path;
-			this.reader = new RandomAccessFile(path.toFile(), "r");
+			this.reader = RetryingFiles.openRandomAccess(path, "r");
 		}
 
 		@Override
@@ -100,7 +100,7 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 		private RandomAccessFile writer() throws IOException {
 			if (this.writer == null) {
-				this.writer = new RandomAccessFile(this.path.toFile(), "rw");
+				this.writer = RetryingFiles.openRandomAccess(this.path, "rw");
 			}
 			return this.writer;
 		}

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ public final class EnvironmentFile {
 				CheckedProperties.write(directory.resolve(NAME), Map.of(NAME, configured));
 			}
 			else {
-				Files.deleteIfExists(directory.resolve(NAME));
+				RetryingFiles.deleteIfExists(directory.resolve(NAME));
 			}
 		}
 		catch (IOException ex) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.slf4j.Logger;
 
 /**
@@ -29,7 +30,7 @@ public final class KnownData {
 
 	public static void remember(Path directory) {
 		try {
-			DurableFile.write(Files.createDirectories(directory).resolve(NAME),
+			DurableFile.write(RetryingFiles.createDirectories(directory).resolve(NAME),
 					("Servers in the server list were seen to have data. This server does not bootstrap an "
 							+ "empty cluster while this file exists.\n")
 						.getBytes(StandardCharsets.UTF_8));
@@ -47,7 +48,7 @@ public final class KnownData {
 	 */
 	public static void forget(Path directory) {
 		try {
-			Files.deleteIfExists(directory.resolve(NAME));
+			RetryingFiles.deleteIfExists(directory.resolve(NAME));
 		}
 		catch (IOException ex) {
 			logger.debug("Failed to delete the marker file {}", directory.resolve(NAME), ex);

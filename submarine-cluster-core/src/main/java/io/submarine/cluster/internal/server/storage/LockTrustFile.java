@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.slf4j.Logger;
 
 /**
@@ -55,7 +56,7 @@ public final class LockTrustFile {
 		}
 		try {
 			if (millis == 0) {
-				Files.deleteIfExists(this.file);
+				RetryingFiles.deleteIfExists(this.file);
 			}
 			else {
 				CheckedProperties.write(this.file, Map.of(MILLIS, Long.toString(millis)));

@@ -20,11 +20,8 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.Checksum;
 
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -32,6 +29,7 @@ import io.submarine.cluster.internal.state.SnapshotFormatException;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +86,7 @@ public final class SnapshotFiles {
 	public void write(ClusterState state, Path folder, SnapshotMeta description, long dataSet) throws IOException {
 		Path file = folder.resolve(STATE);
 		Checksum checksum = newChecksum();
-		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+		try (FileChannel channel = RetryingFiles.openChannel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
 				StandardOpenOption.TRUNCATE_EXISTING)) {
 			SnapshotWriter.write(state, new CheckedOutputStream(new FsyncingStream(channel), checksum));
 		}
@@ -127,20 +125,14 @@ public final class SnapshotFiles {
 	 * initial state of a cluster with a single voter.
 	 */
 	void writeFirst(ClusterState state, Path snapshots, long index, IdentityFile voter) throws IOException {
-		Path folder = Files.createDirectories(snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index));
-		LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-		table.setMeta(SnapshotMeta.newBuilder()
+		Path folder = RetryingFiles.createDirectories(snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index));
+		SnapshotMeta description = SnapshotMeta.newBuilder()
 			.setLastIncludedIndex(index)
 			.setLastIncludedTerm(1)
 			.addPeers(voter.peer().toString())
-			.build());
-		NAMES.forEach((name) -> table.addFile(name, LocalFileMeta.getDefaultInstance()));
-		Path meta = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
-		if (!table.saveToFile(meta.toString())) {
-			throw new IOException(meta + " could not be written");
-		}
-		DurableFile.fsync(meta);
-		write(state, folder, table.getMeta(), voter.dataSet());
+			.build();
+		SnapshotManifest.writeDescription(folder, description, NAMES);
+		write(state, folder, description, voter.dataSet());
 		DurableFile.fsync(snapshots);
 	}
 
@@ -148,7 +140,7 @@ public final class SnapshotFiles {
 	 * Reads a backup file, which has the same format as the state file of a snapshot.
 	 */
 	public ClusterState readBackup(Path file) {
-		try (InputStream in = Files.newInputStream(file)) {
+		try (InputStream in = RetryingFiles.newInputStream(file)) {
 			return SnapshotReader.read(in, this.cluster, this.newestLevel);
 		}
 		catch (IOException ex) {
@@ -207,7 +199,7 @@ public final class SnapshotFiles {
 	static void checkCopy(Path folder) {
 		SnapshotManifest manifest = SnapshotManifest.readCopy(folder);
 		Path file = folder.resolve(STATE);
-		try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), newChecksum())) {
+		try (CheckedInputStream in = new CheckedInputStream(RetryingFiles.newInputStream(file), newChecksum())) {
 			in.transferTo(OutputStream.nullOutputStream());
 			if (in.getChecksum().getValue() != manifest.stateChecksum()) {
 				throw ServerStartException.corrupt(file, "does not match the checksum in the snapshot's manifest",
@@ -230,8 +222,8 @@ public final class SnapshotFiles {
 	private ClusterState load(Path folder, SnapshotManifest manifest) {
 		Path file = folder.resolve(STATE);
 		Checksum checksum = newChecksum();
-		try (InputStream in = new BufferedInputStream(new CheckedInputStream(Files.newInputStream(file), checksum),
-				BUFFER)) {
+		try (InputStream in = new BufferedInputStream(
+				new CheckedInputStream(RetryingFiles.newInputStream(file), checksum), BUFFER)) {
 			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
 			if (checksum.getValue() != manifest.stateChecksum()) {
 				throw ServerStartException.corrupt(file, "belongs to another snapshot: its checksum does not match "

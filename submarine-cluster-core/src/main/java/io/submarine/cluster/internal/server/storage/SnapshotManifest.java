@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +19,8 @@ import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 
 /**
  * The file that ties the files of a snapshot to each other and to their data set. JRaft's
@@ -43,6 +45,23 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 		properties.put("description", Base64.getEncoder().encodeToString(this.description.toByteArray()));
 		properties.put("state-crc32", Long.toString(this.stateChecksum));
 		CheckedProperties.write(folder.resolve(NAME), properties);
+	}
+
+	/**
+	 * Writes JRaft's metadata file, in the format that {@link #agreesWith} describes.
+	 * JRaft's own code fails if a virus scanner opens the new file before it is renamed.
+	 */
+	static void writeDescription(Path folder, SnapshotMeta description, Collection<String> files) throws IOException {
+		LocalSnapshotPbMeta.Builder stored = LocalSnapshotPbMeta.newBuilder().setMeta(description);
+		for (String file : files) {
+			stored.addFiles(
+					LocalSnapshotPbMeta.File.newBuilder().setName(file).setMeta(LocalFileMeta.getDefaultInstance()));
+		}
+		byte[] name = LocalSnapshotPbMeta.getDescriptor().getFullName().getBytes(StandardCharsets.UTF_8);
+		byte[] message = stored.build().toByteArray();
+		byte[] content = new byte[2 * Integer.BYTES + name.length + message.length];
+		ByteBuffer.wrap(content).putInt(name.length).put(name).putInt(message.length).put(message);
+		DurableFile.write(folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), content);
 	}
 
 	/**
@@ -80,7 +99,7 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 	private static SnapshotManifest checkDescription(SnapshotManifest manifest, Path folder) {
 		Path file = folder.resolve(NAME);
 		Path description = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
-		try (InputStream in = Files.newInputStream(description)) {
+		try (InputStream in = RetryingFiles.newInputStream(description)) {
 			if (!manifest.agreesWith(ByteBuffer.wrap(in.readNBytes(MAX_DESCRIPTION_BYTES)))) {
 				throw ServerStartException.corrupt(description, "is corrupt: the content does not match " + file, null);
 			}

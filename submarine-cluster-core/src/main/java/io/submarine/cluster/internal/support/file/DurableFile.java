@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
@@ -31,11 +30,11 @@ public final class DurableFile {
 	 */
 	public static void write(Path file, byte[] content) throws IOException {
 		Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
-		try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+		try (FileOutputStream out = RetryingFiles.newOutputStream(temporary)) {
 			out.write(content);
 			out.getFD().sync();
 		}
-		Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+		RetryingFiles.rename(temporary, file);
 		fsync(file.resolveSibling("."));
 	}
 
@@ -68,7 +67,7 @@ public final class DurableFile {
 		boolean folder = Files.isDirectory(path);
 		// Open files for writing, because on Windows fsync has no effect on a file that
 		// is opened read-only.
-		try (FileChannel channel = FileChannel.open(path,
+		try (FileChannel channel = RetryingFiles.openChannel(path,
 				folder ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
 			channel.force(true);
 			return true;
@@ -90,7 +89,7 @@ public final class DurableFile {
 	 * @throws IOException if the temporary file could not be deleted
 	 */
 	public static void deleteTemporary(Path file) throws IOException {
-		Files.deleteIfExists(file.resolveSibling(file.getFileName() + TEMPORARY));
+		RetryingFiles.deleteIfExists(file.resolveSibling(file.getFileName() + TEMPORARY));
 	}
 
 }

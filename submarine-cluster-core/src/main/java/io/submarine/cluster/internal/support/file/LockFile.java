@@ -47,7 +47,7 @@ public final class LockFile implements Closeable {
 		}
 		LockFile lock = null;
 		try {
-			FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+			FileChannel channel = RetryingFiles.openChannel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
 			try {
 				lock = (channel.tryLock() != null) ? new LockFile(property, channel) : null;
 			}

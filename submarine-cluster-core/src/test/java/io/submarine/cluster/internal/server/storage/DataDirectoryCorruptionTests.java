@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.TestClient;
 import io.submarine.cluster.internal.server.TestCluster;
 import io.submarine.cluster.internal.state.SnapshotWriter;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.BeforeAll;
@@ -262,7 +263,7 @@ class DataDirectoryCorruptionTests {
 		Map<String, byte[]> files = new TreeMap<>(present);
 		change.accept(files);
 		try {
-			DataReplacement.delete(this.copy);
+			RetryingFiles.deleteRecursively(this.copy);
 			for (Map.Entry<String, byte[]> file : files.entrySet()) {
 				Path path = this.copy.resolve(file.getKey());
 				Files.createDirectories(path.getParent());
