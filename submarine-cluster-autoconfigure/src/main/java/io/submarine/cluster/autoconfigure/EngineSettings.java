@@ -70,7 +70,7 @@ final class EngineSettings {
 		this.properties = properties;
 		this.options = options;
 		this.setup = setup;
-		ClusterSecurity security = new ClusterSecurity(name, properties.security(),
+		ClusterSecurity security = new ClusterSecurity(name, setup.displayName(), properties.security(),
 				context.getBeanProvider(SslBundles.class).getIfAvailable(), role.server() ? bind(self()) : null);
 		this.parts = setup.createParts(role, security, new ApplicationDatabase(name, context, ClusterDataSource.class));
 	}
@@ -108,7 +108,8 @@ final class EngineSettings {
 			ServerAddress self = self();
 			ServerSettings.Builder settings = ServerSettings
 				.builder(this.role.cluster(), self, this.parts.seeds(), directory)
-				.bind(bind(self))
+				.displayName(this.setup.displayName())
+.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
 				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
@@ -132,7 +133,7 @@ final class EngineSettings {
 	}
 
 	private ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.role.cluster(), memberName, this.parts.seeds(),
+		return checked(() -> new ClientSettings(this.role.cluster(), this.setup.displayName(), memberName, this.parts.seeds(),
 				this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
 				DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
@@ -265,7 +266,7 @@ final class EngineSettings {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
-					"The configuration of cluster %s is invalid: %s".formatted(this.name.cluster(), ex.getMessage()),
+					"The configuration of cluster %s is invalid: %s".formatted(this.setup.displayName(), ex.getMessage()),
 					("Correct the property under %s. If the value was set by a ClusterCustomizer bean, "
 							+ "correct that bean.")
 						.formatted(ClusterProperties.PREFIX),

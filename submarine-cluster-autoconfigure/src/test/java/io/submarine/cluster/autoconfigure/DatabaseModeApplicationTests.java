@@ -276,7 +276,7 @@ class DatabaseModeApplicationTests {
 			assertThat(log.toString()
 				.substring(paused)
 				.lines()
-				.filter((line) -> line.matches(".*INFO.*(Found|Lost contact with) the Raft leader.*")))
+				.filter((line) -> line.matches(".*INFO.*(the Raft leader|is led by).*")))
 				.hasSizeLessThan(10);
 		});
 	}

@@ -76,14 +76,14 @@ final class DroppedTables {
 				logger.warn(
 						"Recreated the tables of cluster '{}', which were dropped while the cluster was running. If "
 								+ "other database users need these tables, grant their privileges again.",
-						this.cluster);
+						JdbcRegistry.displayName(this.cluster));
 			}
 		}
 		catch (SQLException ex) {
 			this.otherTables = -1;
 			if (!this.warned) {
 				this.warned = true;
-				logger.warn("Cannot recreate the missing tables of cluster '{}'. {}", this.cluster,
+				logger.warn("Cannot recreate the missing tables of cluster '{}'. {}", JdbcRegistry.displayName(this.cluster),
 						SqlFailure.of(ex).describe(ex));
 			}
 		}

@@ -86,6 +86,13 @@ public final class JdbcRegistry implements Registry {
 		this.migrations = migrations;
 	}
 
+	/**
+	 * Returns the part of a row's name that the user has configured.
+	 */
+	static String displayName(String rowName) {
+		return rowName.substring(rowName.indexOf('/') + 1);
+	}
+
 	@Override
 	public void open() {
 		if (this.connections.get() != null) {
@@ -105,7 +112,7 @@ public final class JdbcRegistry implements Registry {
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
 			throw new ClusterStartException(
-					"Cluster '%s' cannot start in database mode. %s".formatted(this.name, failure.describe(ex)),
+					"Cluster '%s' cannot start in database mode. %s".formatted(displayName(this.name), failure.describe(ex)),
 					failure.remedy(this.schemaFile, false), ex);
 		}
 		finally {
@@ -123,7 +130,7 @@ public final class JdbcRegistry implements Registry {
 		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
 				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
 				+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
-				+ "dedicated DataSource bean with @ClusterDataSource.", this.name, source.getClass().getName());
+				+ "dedicated DataSource bean with @ClusterDataSource.", displayName(this.name), source.getClass().getName());
 		return new Connections(source::getConnection, source::getConnection, this.clock);
 	}
 
@@ -147,7 +154,7 @@ public final class JdbcRegistry implements Registry {
 			logger
 				.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
 						+ "a separate cluster, and all data is lost when it exits. Set spring.datasource.url to a database "
-						+ "that all instances share.", this.name);
+						+ "that all instances share.", displayName(this.name));
 		}
 		if (this.access == Access.READ) {
 			// A client can start before the first server has created the tables.
@@ -160,14 +167,14 @@ public final class JdbcRegistry implements Registry {
 		// This also opens the second connection while the password is known to be valid.
 		if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
 			schema.create(opened.backups, this.name);
-			logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name,
+			logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", displayName(this.name),
 					opened.backups.withConnection(Schema::name), schema.file());
 		}
 		schema.checkWritable(opened.backups);
 		List<String> competing = schema.isPostgres() ? Postgres.competingSchemas(opened.backups, this.name, false)
 				: List.of();
 		if (!competing.isEmpty()) {
-			logger.warn("Cluster '{}' may exist twice. {}", this.name, explain(SqlFailure.competingTables(competing)));
+			logger.warn("Cluster '{}' may exist twice. {}", displayName(this.name), explain(SqlFailure.competingTables(competing)));
 		}
 		return schema;
 	}
@@ -266,7 +273,7 @@ public final class JdbcRegistry implements Registry {
 		catch (IllegalArgumentException ex) {
 			if (this.invalidInstances.add(processId)) {
 				logger.warn("Cluster '{}' ignores the invalid row with process_id {} in the table submarine_instance. "
-						+ "You can delete that row. Cause: {}", this.name, processId, ex.getMessage());
+						+ "You can delete that row. Cause: {}", displayName(this.name), processId, ex.getMessage());
 			}
 			return Optional.empty();
 		}

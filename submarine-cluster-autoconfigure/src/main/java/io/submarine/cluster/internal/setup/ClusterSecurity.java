@@ -32,6 +32,8 @@ public final class ClusterSecurity {
 
 	private final ClusterName name;
 
+private final String displayName;
+
 	private final ClusterProperties.Security properties;
 
 	private final @Nullable SslBundles bundles;
@@ -41,10 +43,11 @@ public final class ClusterSecurity {
 	 */
 	private final @Nullable ServerAddress bind;
 
-	public ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles,
+	public ClusterSecurity(ClusterName name, String displayName, ClusterProperties.Security properties, @Nullable SslBundles bundles,
 			@Nullable ServerAddress bind) {
 		this.bind = bind;
 		this.name = name;
+this.displayName = displayName;
 		this.properties = properties;
 		this.bundles = bundles;
 	}
@@ -79,8 +82,8 @@ public final class ClusterSecurity {
 			log.info(
 					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
 							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
-					this.name.cluster(), property("secret"));
-			return new SharedSecret(ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), generated));
+					this.displayName, property("secret"));
+			return new SharedSecret(ClusterSecrets.fromDatabase(this.displayName, property("secret"), generated));
 		}
 		return configuredSecretOrNone();
 	}
@@ -112,7 +115,7 @@ public final class ClusterSecurity {
 			log.warn(
 					"Anyone who can connect to {} can read and modify all data of cluster {}, because "
 							+ "authentication is disabled ({} is 'none').",
-					this.bind, this.name.cluster(), property("mode"));
+					this.bind, this.displayName, property("mode"));
 		}
 		return ConnectionSecurity.NONE;
 	}
@@ -141,7 +144,7 @@ public final class ClusterSecurity {
 		}
 		catch (IllegalArgumentException | IllegalStateException ex) {
 			throw new ClusterStartException(
-					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.name.cluster(),
+					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.displayName,
 							ex.getMessage()),
 					("Set %s to the name of an SSL bundle. The bundle needs a key store with the certificate "
 							+ "of this instance, and a trust store with the certificate authority that issued the "
@@ -160,7 +163,7 @@ public final class ClusterSecurity {
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
 					"Cannot set up shared-secret authentication for cluster %s. Cause: %s"
-						.formatted(this.name.cluster(), ex.getMessage()),
+						.formatted(this.displayName, ex.getMessage()),
 					("Configure the same long random secret on every instance by setting %s or %s. You can "
 							+ "generate a secret with 'openssl rand -base64 32'.")
 						.formatted(property("secret"), property("secret-file")),
@@ -173,7 +176,7 @@ public final class ClusterSecurity {
 				("Cluster %s cannot start because its port would be reachable from other machines, but no "
 						+ "authentication is configured. Anyone who can connect to %s could read and modify all "
 						+ "data.")
-					.formatted(this.name.cluster(), bind),
+					.formatted(this.displayName, bind),
 				("Set %s to the same long random secret on every instance. You can generate a secret with "
 						+ "'openssl rand -base64 32'. To use TLS certificates instead, set %s. If you trust every "
 						+ "host that can reach the port, you can disable authentication by setting %s=none on "

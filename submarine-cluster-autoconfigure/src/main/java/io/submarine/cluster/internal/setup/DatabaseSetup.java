@@ -60,7 +60,12 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	private static final int PORTS = 100;
 
 	@Override
-	public ProcessRole role() {
+	public String displayName() {
+return qualifiedName();
+}
+
+@Override
+public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
 				() -> resolver().resolve(this.properties.role(), this.properties.self(), this.properties.bindAddress(),
 						databaseHost(this.environment)));
@@ -94,7 +99,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
 		RegistryPoller poller = poller(role, database);
 		// A server or standby initially knows only its own address.
-		return new Parts(new DatabaseInstanceMode(this.databaseName, poller, joinLimit(database.classLoader())),
+		return new Parts(new DatabaseInstanceMode(displayName(), poller, joinLimit(database.classLoader())),
 				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
 				poller.settings().lease().plus(poller.settings().lockTime()));
 	}
@@ -163,13 +168,13 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			log.info(
 					"Every application that uses this database with database:{} joins cluster '{}', including one on a "
 							+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.",
-					this.databaseName, this.name.cluster(), this.name.property("environment"));
+					this.databaseName, displayName(), this.name.property("environment"));
 		}
 		Access access = (this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS) ? Access.CREATE : Access.WRITE;
 		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
 		return new RegistryPoller(
-				new DatabaseSettings(this.name.cluster(), role.self(), LocalAddresses.hostName(), lease,
+				new DatabaseSettings(this.name.cluster(), displayName(), role.self(), LocalAddresses.hostName(), lease,
 						LockTrust.of(this.properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
 						database::runInitializers),

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.setup;
 
 import java.time.Duration;
+import java.util.List;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -20,11 +21,16 @@ import org.slf4j.Marker;
  * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
  * as gRPC, Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries
  * create their own loggers, so only the logging system can intercept their messages.
- * Requires Logback on the class path.
+ * Also drops JRaft's errors about an interrupted election. Requires Logback on the class path.
  */
 public final class DependencyLogFilter extends TurboFilter implements AutoCloseable {
 
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	/**
+	 * The errors that JRaft logs if a node shuts down or steps down during an election, or before it has committed its first log entry as the leader. If a vote really cannot be written, the server fails and logs the cause itself.
+	 */
+	private static final List<String> INTERRUPTED_ELECTION = List.of("Fail to run ConfigurationChangeDone", "Node {} failed to persist ");
 
 	private final LoggerContext logback;
 
@@ -34,7 +40,7 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 
 	private boolean closed;
 
-	private DependencyLogFilter(LoggerContext logback) {
+	DependencyLogFilter(LoggerContext logback) {
 		this.logback = logback;
 	}
 
@@ -58,6 +64,9 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 	@Override
 	public FilterReply decide(@Nullable Marker marker, Logger logger, Level level, @Nullable String pattern,
 			Object @Nullable [] arguments, @Nullable Throwable cause) {
+		if (level.equals(Level.ERROR) && isInterruptedElection(logger, pattern)) {
+			return FilterReply.DENY;
+		}
 		// Methods such as isDebugEnabled call the filter without a message.
 		if ((pattern == null && cause == null) || !level.isGreaterOrEqual(logger.getEffectiveLevel())
 				|| !isFromEngine(logger) || LogQueue.isBypassed() || LogQueue.SHARED.isWriterThread()) {
@@ -67,6 +76,11 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 			.add(LogMessage.of(logger, org.slf4j.event.Level.intToLevel(Level.toLocationAwareLoggerInteger(level)),
 					marker, pattern, arguments, cause));
 		return FilterReply.DENY;
+	}
+
+	private static boolean isInterruptedElection(Logger logger, @Nullable String pattern) {
+		// A user who has asked for JRaft's details gets all of them.
+		return pattern != null && logger.getName().equals("com.alipay.sofa.jraft.core.NodeImpl") && !logger.isInfoEnabled() && INTERRUPTED_ELECTION.stream().anyMatch(pattern::startsWith);
 	}
 
 	private static boolean isFromEngine(Logger logger) {

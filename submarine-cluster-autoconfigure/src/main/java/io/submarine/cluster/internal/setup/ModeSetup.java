@@ -73,6 +73,11 @@ public interface ModeSetup {
 	ProcessRole role();
 
 	/**
+	 * Returns the name that identifies the cluster in messages. It is the name that the user has configured, if this mode has such a name.
+	 */
+	String displayName();
+
+	/**
 	 * Returns the role for the creation of the cluster. This may reserve a free port,
 	 * which later calls of {@link #role} also return.
 	 */

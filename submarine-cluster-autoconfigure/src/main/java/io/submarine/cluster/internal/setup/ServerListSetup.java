@@ -31,7 +31,12 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
 
 	@Override
-	public ProcessRole role() {
+	public String displayName() {
+return this.name.cluster();
+}
+
+@Override
+public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
 				() -> new ServerListRoleResolver(this.name, LocalAddresses.ofThisMachine(), this.properties.dataDir(),
 						this.properties.bindAddress(), NAME_TIMEOUT)

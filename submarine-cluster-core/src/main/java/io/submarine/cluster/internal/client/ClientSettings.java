@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
  * The settings of a cluster client.
  *
  * @param cluster the name of the cluster
+ * @param displayName the name that identifies the cluster in messages
  * @param memberName the name under which this instance appears in its own view of the
  * cluster
  * @param servers the seed servers to contact first; the client learns the current servers
@@ -27,7 +28,7 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
  */
-public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers, Duration operationTimeout,
+public record ClientSettings(String cluster, String displayName, String memberName, List<ServerAddress> servers, Duration operationTimeout,
 		Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff, int callbackThreads,
 		RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
 
@@ -78,7 +79,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	 * @return the settings
 	 */
 	public static ClientSettings of(String cluster, String memberName, List<ServerAddress> servers) {
-		return new ClientSettings(cluster, memberName, servers, Duration.ofSeconds(5), SESSION_TTL, 1_024,
+		return new ClientSettings(cluster, cluster, memberName, servers, Duration.ofSeconds(5), SESSION_TTL, 1_024,
 				STATUS_INTERVAL, MAX_BACK_OFF, 3, RetryQueueSettings.DEFAULT, true);
 	}
 

@@ -51,6 +51,14 @@ public interface ClusterClient extends AutoCloseable {
 	String cluster();
 
 	/**
+	 * Returns the name that identifies the cluster in messages. In database mode, this is the name that the user has configured.
+	 * @return the name for messages
+	 */
+	default String displayName() {
+		return cluster();
+	}
+
+	/**
 	 * Returns this instance's current view of the cluster. This method sends no request
 	 * and can be called in any lifecycle state.
 	 * @return a point-in-time view

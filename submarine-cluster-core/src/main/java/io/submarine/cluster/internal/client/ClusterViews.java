@@ -84,15 +84,26 @@ final class ClusterViews {
 			// Log only in the client role, because a local server logs its own status
 			// changes.
 			if (before.status() != now.status() && now.role() == RaftRole.CLIENT) {
-				boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
-				logger.atLevel(impaired ? Level.WARN : Level.INFO)
-					.log("The status of cluster '{}', as seen by this client, is now {}{}", now.cluster(), now.status(),
+				logger.atLevel(logLevel(before, now))
+					.log("The status of cluster '{}', as seen by this instance, is now {}{}", this.settings.displayName(), now.status(),
 							(now.detail() != null) ? ": " + now.detail() : "");
 			}
 			if (!this.listeners.isEmpty()) {
 				this.executor.execute(() -> this.listeners.forEach((listener) -> notify(listener, before, now)));
 			}
 		}
+	}
+
+	private Level logLevel(ClusterView before, ClusterView now) {
+		if (isImpaired(now)) {
+			return Level.WARN;
+		}
+		// The local server already logs the startup and the shutdown of a standby.
+		return (this.local == null || isImpaired(before)) ? Level.INFO : Level.DEBUG;
+	}
+
+	private static boolean isImpaired(ClusterView view) {
+		return view.status() == ClusterStatus.READ_ONLY || view.status() == ClusterStatus.UNAVAILABLE;
 	}
 
 	private static void notify(BiConsumer<ClusterView, ClusterView> listener, ClusterView before, ClusterView now) {

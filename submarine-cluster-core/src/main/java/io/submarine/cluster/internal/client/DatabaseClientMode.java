@@ -20,12 +20,12 @@ record DatabaseClientMode(RegistryPoller poller) implements ClientMode {
 
 	@Override
 	public DataSetChoice newDataSetChoice() {
-		return new DatabaseDataSetChoice(this.poller.settings().cluster(), this.poller::tables);
+		return new DatabaseDataSetChoice(this.poller.settings().displayName(), this.poller::tables);
 	}
 
 	@Override
 	public AddressSearch newSearch(ClientThread thread, ServerRoutes routes, RandomGenerator random) {
-		return new InstanceSample(this.poller.settings().cluster(), this.poller::addresses, thread, routes, random);
+		return new InstanceSample(this.poller.settings().displayName(), this.poller::addresses, thread, routes, random);
 	}
 
 	@Override

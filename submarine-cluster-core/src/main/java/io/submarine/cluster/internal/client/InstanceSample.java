@@ -61,7 +61,7 @@ final class InstanceSample implements ClientMode.AddressSearch {
 		this.lookedUpAt = this.thread.nanoTime();
 		List<ServerAddress> found = this.running.get();
 		if (found.isEmpty()) {
-			if (this.sample.isEmpty() && !this.absenceLogged) {
+			if (this.sample.isEmpty() && !this.absenceLogged && this.routes.local() == null) {
 				this.absenceLogged = true;
 				logger.info("No running instance of cluster '{}' has been found in the table submarine_instance yet. "
 						+ "This instance will keep trying.", this.cluster);

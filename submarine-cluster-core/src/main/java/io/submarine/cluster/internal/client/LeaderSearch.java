@@ -142,7 +142,7 @@ final class LeaderSearch {
 		}
 		this.loggedLeader = route;
 		this.term = newTerm;
-		logger.atLevel(repeated ? Level.DEBUG : Level.INFO)
+		logger.atLevel(logLevel(repeated))
 			.log("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
@@ -189,11 +189,16 @@ final class LeaderSearch {
 				this.lossLoggedAt = now;
 				this.loggedLeader = null;
 			}
-			logger.atLevel(repeated ? Level.DEBUG : Level.INFO)
+			logger.atLevel(logLevel(repeated))
 				.log("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
 					.formatted(this.cluster, route));
 			this.leader = null;
 		}
+	}
+
+	private Level logLevel(boolean repeated) {
+		// A local server already logs each new leader.
+		return (repeated || this.routes.local() != null) ? Level.DEBUG : Level.INFO;
 	}
 
 	/**

@@ -83,8 +83,8 @@ final class Router implements StatusRequests.Listener {
 		this.dataSets = dataSets;
 		this.statusRequests = new StatusRequests(thread, routes, this);
 		this.servers = new ServerChoice(routes, dataSets, this.statusRequests, listener::serverFound);
-		this.leaders = new LeaderSearch(settings.cluster(), routes, this.statusRequests, listener);
-		this.rejections = new Rejections(settings.cluster(), routes);
+		this.leaders = new LeaderSearch(settings.displayName(), routes, this.statusRequests, listener);
+		this.rejections = new Rejections(settings.displayName(), routes);
 		this.rounds = new SearchRounds(thread, backOff, this::searchRound);
 		this.listener = listener;
 		this.statusInterval = settings.statusInterval().toNanos();

@@ -165,8 +165,8 @@ final class DatabaseBackups {
 			this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position);
 		}
 		catch (RegistryException ex) {
-			logger.warn("Failed to delete the older backups of cluster '{}'. The next backup will retry. Cause: {}",
-					this.cluster, ex.getMessage());
+			logger.warn("Failed to delete the older backups from the database. The next backup will retry. Cause: {}",
+					ex.getMessage());
 		}
 		return bytes;
 	}

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
  * The settings of an instance in database mode.
  *
  * @param cluster the name of the cluster
+ * @param displayName the name that identifies the cluster in messages
  * @param self the address of this instance, or {@code null} for a client, which only
  * reads the tables
  * @param hostName the name of this machine or container
  * @param lease how long a voter serves after it has sent a successful renewal
  * @param lockTime how long this instance wants to trust a lock without a renewal
  */
-public record DatabaseSettings(String cluster, @Nullable ServerAddress self, String hostName, Duration lease,
+public record DatabaseSettings(String cluster, String displayName, @Nullable ServerAddress self, String hostName, Duration lease,
 		Duration lockTime) {
 
 	private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);

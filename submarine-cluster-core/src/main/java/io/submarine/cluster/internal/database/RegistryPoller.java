@@ -181,7 +181,7 @@ public final class RegistryPoller {
 			poll(server, last);
 			if (this.problem != null) {
 				this.problem = null;
-				logger.info("Cluster '{}' can use its database again", this.settings.cluster());
+				logger.info("Cluster '{}' can use its database again", this.settings.displayName());
 			}
 		}
 		catch (RegistryException ex) {
@@ -189,7 +189,7 @@ public final class RegistryPoller {
 			if (this.problem == null) {
 				logger.warn("Cluster '{}' cannot use its database and will keep trying. If no server can use the "
 						+ "database for {} s (submarine.cluster.database.lease), the cluster pauses until the database "
-						+ "is available again. Cause: {}", this.settings.cluster(), this.settings.lease().toSeconds(),
+						+ "is available again. Cause: {}", this.settings.displayName(), this.settings.lease().toSeconds(),
 						ex.getMessage());
 			}
 			this.problem = String.valueOf(ex.getMessage());
@@ -280,7 +280,7 @@ public final class RegistryPoller {
 		if (restored) {
 			logger.warn("The row of cluster '{}' in the table submarine_cluster was deleted or restored to an earlier "
 					+ "state. The cluster pauses for about {} s and all locks are lost. It then continues with the "
-					+ "most recent data of the running instances.", this.settings.cluster(),
+					+ "most recent data of the running instances.", this.settings.displayName(),
 					TimeUnit.MILLISECONDS.toSeconds(next.leaseMillis() + next.lockMillis()));
 		}
 		return next;

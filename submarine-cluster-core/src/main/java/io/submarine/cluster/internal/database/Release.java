@@ -80,7 +80,7 @@ final class Release {
 		if (maxSessionBytes > 0 && sessionBytes > maxSessionBytes) {
 			logger.warn("The final backup of cluster '{}' omits some HTTP sessions, so their users must log in again. "
 					+ "The sessions use {} bytes, but submarine.cluster.sessions.final-backup-max-size is {} bytes.",
-					state.cluster(), sessionBytes, maxSessionBytes);
+					this.poller.settings().displayName(), sessionBytes, maxSessionBytes);
 		}
 		// Keep the lease, so that nobody takes over with older data during a long upload.
 		this.whileStopped
@@ -90,7 +90,7 @@ final class Release {
 		this.poller.lease().end();
 		retry(() -> releaseRow(position, state));
 		logger.info("This instance was the last server of cluster '{}' and has stored a final backup in {} ms",
-				state.cluster(), TimeUnit.NANOSECONDS.toMillis(this.poller.scheduler.clock().nanoTime() - begun));
+				this.poller.settings().displayName(), TimeUnit.NANOSECONDS.toMillis(this.poller.scheduler.clock().nanoTime() - begun));
 	}
 
 	/**

@@ -209,7 +209,7 @@ final class Takeover {
 		}
 		if (claim.complete) {
 			logger.info("This instance is {} cluster '{}'{}",
-					source.position().exists() ? "taking over" : "bootstrapping", state.cluster(),
+					source.position().exists() ? "taking over" : "bootstrapping", this.poller.settings().displayName(),
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
 		try {

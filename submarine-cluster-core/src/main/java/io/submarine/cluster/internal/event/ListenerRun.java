@@ -231,8 +231,7 @@ final class ListenerRun implements FeedFollower.Reader {
 	@Override
 	public void onEnd(FeedCursor cursor) {
 		if (!this.stop.isGiven()) {
-			logger.info("Listener '{}' is paused until the client of cluster '{}' is restarted", this.listener,
-					this.events.cluster());
+			logger.info("Listener '{}' is paused until the application context is restarted", this.listener);
 			this.position.save();
 		}
 	}

@@ -172,7 +172,7 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	private WaitLog newWaitLog() {
-		return new WaitLog(this.client::view, this.client::unreached);
+		return new WaitLog(this.client.displayName(), this.client::view, this.client::unreached);
 	}
 
 	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
@@ -301,7 +301,7 @@ public final class ClusterInstance implements EventSource {
 				this.client.startIfNew();
 			}
 			catch (RuntimeException ex) {
-				log.debug("Cluster '{}' could not be started in the background. Cause: {}", name(), ex.getMessage());
+				log.debug("Cluster '{}' could not be started in the background. Cause: {}", this.client.displayName(), ex.getMessage());
 			}
 		});
 	}
@@ -488,7 +488,7 @@ public final class ClusterInstance implements EventSource {
 		this.registration.drain();
 		awaitJobs(resigned, timeout);
 		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
-				+ "and does not take part in leader elections.", name());
+				+ "and does not take part in leader elections.", this.client.displayName());
 		if (this.server != null && this.server.view().role() == RaftRole.LEADER) {
 			handOver(this.server, timeout);
 		}
@@ -500,7 +500,7 @@ public final class ClusterInstance implements EventSource {
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			log.info("Jobs of cluster '{}' are still running on this instance while it is being drained. "
-					+ "Other instances will take over these jobs when the current runs have finished.", name());
+					+ "Other instances will take over these jobs when the current runs have finished.", this.client.displayName());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -510,7 +510,7 @@ public final class ClusterInstance implements EventSource {
 	private void handOver(ClusterServer leader, Duration timeout) {
 		if (leader.reachableServers().size() < 2) {
 			log.info("This instance is drained but remains the Raft leader of cluster '{}', because no other "
-					+ "server is responding", name());
+					+ "server is responding", this.client.displayName());
 			return;
 		}
 		try {
@@ -518,7 +518,7 @@ public final class ClusterInstance implements EventSource {
 		}
 		catch (CompletionException ex) {
 			log.info("This instance is drained but remains the Raft leader of cluster '{}' until another "
-					+ "server can take over. Cause: {}", name(), ex.getMessage());
+					+ "server can take over. Cause: {}", this.client.displayName(), ex.getMessage());
 		}
 	}
 
@@ -536,7 +536,7 @@ public final class ClusterInstance implements EventSource {
 				this.locks.joinElections();
 			}
 		}
-		log.info("This instance is no longer drained and is back in service in cluster '{}'", name());
+		log.info("This instance is no longer drained and is back in service in cluster '{}'", this.client.displayName());
 	}
 
 	@Override

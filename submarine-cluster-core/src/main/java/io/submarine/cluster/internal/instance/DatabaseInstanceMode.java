@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lifecycle steps of an instance in database mode.
  *
- * @param name the name after {@code database:} in the address property
+ * @param name the name that identifies the cluster in messages
  * @param poller the poller that the server and the client share
  * @param joinLimit how long the startup of a server or standby waits to join the cluster,
  * in addition to the time that a takeover needs
@@ -61,15 +61,15 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 
 	@Override
 	public String describe(ProcessRole role, @Nullable ServerAddress address) {
-		return "This instance %s cluster '%s' (database mode with database:%s): %s".formatted(
-				role.server() ? "has the address " + address + " in" : "is a client of", role.cluster(), this.name,
+		return "This instance %s cluster '%s' (database mode): %s".formatted(
+				role.server() ? "has the address " + address + " in" : "is a client of", this.name,
 				role.reason());
 	}
 
 	@Override
 	public void awaitJoin(ProcessRole role, BooleanSupplier joined, Supplier<ClusterView> view) {
 		// The details of the view name the instances that do not respond.
-		WaitLog log = new WaitLog(view, List::of);
+		WaitLog log = new WaitLog(this.name, view, List::of);
 		if (role.server()) {
 			QuorumWait.awaitJoin(joined, this.joinLimit, this.poller::isTakeoverPending, log);
 		}

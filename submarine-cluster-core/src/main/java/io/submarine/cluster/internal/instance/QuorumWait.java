@@ -116,7 +116,7 @@ public final class QuorumWait {
 		String detail = (view.detail() != null) ? " Details: " + view.detail() : "";
 		return new ClusterStartException(
 				"Cluster '%s' is not available after waiting %s ms at startup. Its status is %s.%s%s".formatted(
-						view.cluster(), waited.toMillis(), view.status(),
+						client.displayName(), waited.toMillis(), view.status(),
 						(client.isRefused() || view.servers().isEmpty()) ? "" : " " + reached(client.unreached()),
 						detail),
 				(client.isRefused()

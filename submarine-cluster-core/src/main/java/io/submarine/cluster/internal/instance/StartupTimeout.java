@@ -86,7 +86,7 @@ final class StartupTimeout implements StartupWait {
 				logger.warn(
 						"Calls no longer wait for cluster '{}', because it did not become available within {} s "
 								+ "(submarine.cluster.startup-timeout). {}",
-						view.cluster(), this.limit.toSeconds(), this.log.state());
+						this.client.displayName(), this.limit.toSeconds(), this.log.state());
 			}
 			return Duration.ZERO;
 		}

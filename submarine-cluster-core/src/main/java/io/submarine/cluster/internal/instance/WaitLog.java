@@ -25,9 +25,11 @@ final class WaitLog {
 	 */
 	private static final Duration QUIET = Duration.ofSeconds(2);
 
-	private static final Duration INTERVAL = Duration.ofSeconds(10);
+	private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-	private final Supplier<ClusterView> view;
+	private final String cluster;
+
+private final Supplier<ClusterView> view;
 
 	private final Supplier<List<ServerAddress>> unreached;
 
@@ -35,18 +37,20 @@ final class WaitLog {
 
 	/**
 	 * Creates the log for one wait.
+	 * @param cluster the display name of the cluster
 	 * @param view supplies the current view of the cluster
 	 * @param unreached supplies the listed servers that are not responding
 	 */
-	WaitLog(Supplier<ClusterView> view, Supplier<List<ServerAddress>> unreached) {
-		this.view = view;
+	WaitLog(String cluster, Supplier<ClusterView> view, Supplier<List<ServerAddress>> unreached) {
+		this.cluster = cluster;
+this.view = view;
 		this.unreached = unreached;
 	}
 
 	synchronized void waited(Duration waited) {
 		if (waited.compareTo(this.next) >= 0) {
 			this.next = waited.plus(INTERVAL);
-			logger.info("Application startup is waiting for cluster '{}' ({} s elapsed). {}", this.view.get().cluster(),
+			logger.info("Application startup is waiting for cluster '{}' ({} s elapsed). {}", this.cluster,
 					waited.toSeconds(), state());
 		}
 	}

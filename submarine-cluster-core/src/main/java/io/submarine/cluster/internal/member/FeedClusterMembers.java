@@ -272,7 +272,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 				}
 				if (this.stops != before) {
 					throw new ReadFailedException(
-							"%s because the member directory of cluster %s is stopped".formatted(what, cluster()),
+							"%s because the member directory of cluster %s is stopped".formatted(what, this.client.displayName()),
 							null);
 				}
 				if (left <= 0) {
@@ -323,7 +323,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			logger.debug("Could not refresh the member reports of cluster {}. The previous reports are used instead.",
-					cluster(), ex);
+					this.client.displayName(), ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -387,13 +387,13 @@ public final class FeedClusterMembers implements ClusterMembers {
 			Thread.currentThread().interrupt();
 			throw new ReadFailedException(
 					"The thread was interrupted while waiting for the member directory of cluster %s to load"
-						.formatted(cluster()),
+						.formatted(this.client.displayName()),
 					ex);
 		}
 		throw new ReadFailedException(
 				("The members of cluster %s could not be read within %s. The cluster status on this "
 						+ "instance is %s.")
-					.formatted(cluster(), this.timeout, this.client.view().status()),
+					.formatted(this.client.displayName(), this.timeout, this.client.view().status()),
 				null);
 	}
 

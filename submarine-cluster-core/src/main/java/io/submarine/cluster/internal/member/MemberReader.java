@@ -229,7 +229,7 @@ final class MemberReader {
 			// not available, its status and the reason have already been logged.
 			if (!this.failing && MemberReader.this.client.view().status() == ClusterStatus.AVAILABLE) {
 				logger.info("The members of cluster {} could not be read. The read will be retried. Cause: {}",
-						MemberReader.this.client.cluster(), failure.getMessage());
+						MemberReader.this.client.displayName(), failure.getMessage());
 			}
 			this.failing = true;
 		}
@@ -248,7 +248,7 @@ final class MemberReader {
 			logger.info(
 					"The member directory missed revisions {} to {} of cluster {} because the change feed no "
 							+ "longer retains them. All members will be reloaded.",
-					gap.fromRevision(), gap.toRevision(), MemberReader.this.client.cluster());
+					gap.fromRevision(), gap.toRevision(), MemberReader.this.client.displayName());
 			readAgain(FeedCursor.after(gap.toRevision()).in(known().dataSet()));
 		}
 
@@ -260,7 +260,7 @@ final class MemberReader {
 		@Override
 		public void onError(Throwable error, FeedCursor cursor) {
 			logger.error("The member directory of cluster {} failed to process a change at {}. All members will "
-					+ "be reloaded.", MemberReader.this.client.cluster(), cursor, error);
+					+ "be reloaded.", MemberReader.this.client.displayName(), cursor, error);
 			readAgain(known());
 		}
 

@@ -189,7 +189,7 @@ public final class MemberRegistration {
 		}
 		String warning = this.settings.warning();
 		if (warning != null) {
-			logger.warn("Cluster '{}': {}", this.client.cluster(), warning);
+			logger.warn("Cluster '{}': {}", this.client.displayName(), warning);
 		}
 		this.loop.execute(() -> {
 			this.rank = this.startedAs;
@@ -251,7 +251,7 @@ public final class MemberRegistration {
 			logger.info(
 					"Cluster '{}' did not confirm the deregistration of this member. If the member is still "
 							+ "registered, the cluster removes it {} s after its last heartbeat. Cause: {}",
-					this.client.cluster(), this.settings.timeout().toSeconds(),
+					this.client.displayName(), this.settings.timeout().toSeconds(),
 					(cause != null) ? cause.getMessage() : "no response within " + limit.toMillis() + " ms");
 		}
 		catch (InterruptedException ex) {
@@ -326,7 +326,7 @@ public final class MemberRegistration {
 			leavePermanently(with,
 					("The attempt to start this process was abandoned, and another process has registered or "
 							+ "will register as '%s' in cluster '%s'. This process will not join the cluster.")
-						.formatted(this.key, this.client.cluster()));
+						.formatted(this.key, this.client.displayName()));
 			return;
 		}
 		if (this.startedUnderLock && (newer == 0 || newer == with)) {
@@ -356,7 +356,7 @@ public final class MemberRegistration {
 					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
 					(trusted) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
 			this.incarnation = keeper;
-			logger.info("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.cluster(), with);
+			logger.debug("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.displayName(), with);
 			notify((listener) -> listener.registered(with));
 			this.callbacks.execute(() -> this.first.complete(null));
 			keeper.startNow();
@@ -413,7 +413,7 @@ public final class MemberRegistration {
 		}
 		else {
 			logger.info("Could not register this instance as a member of cluster '{}'. The registration will be "
-					+ "retried. Cause: {}", this.client.cluster(), failure.toString());
+					+ "retried. Cause: {}", this.client.displayName(), failure.toString());
 		}
 		this.failing = true;
 		this.unwritten = true;
@@ -467,7 +467,7 @@ public final class MemberRegistration {
 		}
 		else if (holder != of && this.lease == of) {
 			logger.warn("Cluster '{}' no longer holds the record of member '{}' with lease {}. This instance "
-					+ "will write the record again.", this.client.cluster(), this.key, of);
+					+ "will write the record again.", this.client.displayName(), this.key, of);
 			rewrite();
 		}
 	}
@@ -492,7 +492,7 @@ public final class MemberRegistration {
 		if (leaseId() == of) {
 			endIncarnation();
 			logger.warn("Cluster '{}' has removed member '{}' because its lease {} expired or was revoked. This "
-					+ "instance is still running, so it registers again.", this.client.cluster(), this.key, of);
+					+ "instance is still running, so it registers again.", this.client.displayName(), this.key, of);
 			notify((listener) -> listener.lost(of, false));
 		}
 		step();
@@ -507,7 +507,7 @@ public final class MemberRegistration {
 				("Another instance has registered as '%s' in cluster '%s' with lease %s. This instance "
 						+ "had lease %s and will not rejoin. Give each instance a unique member ID "
 						+ "(submarine.cluster.member.id for a client), or stop one of the two instances.")
-					.formatted(this.key, this.client.cluster(), by, of));
+					.formatted(this.key, this.client.displayName(), by, of));
 	}
 
 	private void leavePermanently(long of, String message) {

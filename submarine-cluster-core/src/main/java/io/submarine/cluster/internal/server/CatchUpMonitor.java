@@ -53,7 +53,7 @@ final class CatchUpMonitor {
 					"The new servers {} cannot be promoted to voters of cluster '{}' yet because they have "
 							+ "received no data for {} s. Check their logs and disks, and check that they can connect "
 							+ "to the Raft leader at {}. The leader keeps retrying.",
-					this.server.node.addresses(newcomers), this.server.settings.cluster(), limit.toSeconds(),
+					this.server.node.addresses(newcomers), this.server.settings.displayName(), limit.toSeconds(),
 					this.server.address);
 		}
 	}

@@ -210,7 +210,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 			return CompletableFuture.failedFuture(new IllegalArgumentException(
 					("Cannot transfer leadership to %s because it is not one of the other servers of cluster "
 							+ "'%s'. The servers are %s.")
-						.formatted(target, cluster(), view().servers())));
+						.formatted(target, this.settings.displayName(), view().servers())));
 		}
 		if (server == null || !server.status.now().leading()) {
 			return failed("This server is not the leader");

@@ -351,9 +351,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 				}
 				else if (level != state.formatLevel() && state.dataSet() != 0) {
 					logger.info(
-							"All voters of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
+							"All servers of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
 									+ "From now on, you can downgrade to an older release only by restoring a backup.",
-							this.server.settings.cluster(), level);
+							this.server.settings.displayName(), level);
 				}
 			}, (refusal) -> logger.debug(
 					"The limits of the cluster could not be updated yet. The leader will retry. Cause: {}",

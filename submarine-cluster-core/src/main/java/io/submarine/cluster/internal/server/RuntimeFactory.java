@@ -89,7 +89,7 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 
 	@Override
 	public String description() {
-		return "The server of cluster '%s' at %s".formatted(this.settings.cluster(), this.settings.self());
+		return "The server of cluster '%s' at %s".formatted(this.settings.displayName(), this.settings.self());
 	}
 
 	@Override

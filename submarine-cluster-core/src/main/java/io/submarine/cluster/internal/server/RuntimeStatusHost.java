@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.server.lifecycle.ServerMode;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the {@link StatusTracker} access to the Raft node and to the state of the disks.
  */
-record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerMode mode,
+record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerLifecycle<?> lifecycle,
 		LongSupplier dataSet) implements StatusTracker.Host {
 
 	@Override
@@ -29,7 +29,7 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerMode mode,
 	@Override
 	public boolean lacksLease() {
 		// The tracker asks while the runtime is being created, when it has no data set.
-		return !this.mode.mayServe(this.node.isStarted() ? this.dataSet.getAsLong() : 0);
+		return !this.lifecycle.mode().mayServe(this.node.isStarted() ? this.dataSet.getAsLong() : 0);
 	}
 
 	@Override
@@ -39,11 +39,16 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerMode mode,
 
 	@Override
 	public long leaseLostMillis() {
-		return this.mode.pausedMillis();
+		return this.lifecycle.mode().pausedMillis();
 	}
 
 	@Override
-	public boolean isCandidate() {
+	public boolean isShuttingDown() {
+return this.lifecycle.isShuttingDown();
+}
+
+@Override
+public boolean isCandidate() {
 		return this.node.isCandidate();
 	}
 

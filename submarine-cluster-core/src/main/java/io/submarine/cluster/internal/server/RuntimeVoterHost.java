@@ -169,7 +169,7 @@ final class RuntimeVoterHost implements VoterHost {
 				"The server of cluster '{}' at {} is not restoring the backup {} because {}. A backup is "
 						+ "restored only by the server that bootstraps the cluster, and only if all listed servers "
 						+ "start without data.",
-				this.server.settings.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
+				this.server.settings.displayName(), this.server.address, this.server.settings.restoreFrom(), reason);
 	}
 
 	@Override
@@ -266,7 +266,12 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void waitFor(@Nullable String reason) {
+	public String displayName() {
+return this.server.settings.displayName();
+}
+
+@Override
+public void waitFor(@Nullable String reason) {
 		this.server.status.waiting(reason);
 	}
 

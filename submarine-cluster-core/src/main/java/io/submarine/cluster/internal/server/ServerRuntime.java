@@ -250,7 +250,7 @@ final class ServerRuntime implements ManagedRuntime {
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
-		this.statusHost = new RuntimeStatusHost(this.node, this.reports, mode, this::dataSet);
+		this.statusHost = new RuntimeStatusHost(this.node, this.reports, factory.lifecycle, this::dataSet);
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.statusHost, Clock.SYSTEM,
 				factory.listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
@@ -339,7 +339,7 @@ final class ServerRuntime implements ManagedRuntime {
 
 		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());
 		PeerMonitor peers = new PeerMonitor(this.address, () -> this.node.addresses(this.node.voters()),
-				this.node::alive, this.raft::isRestarting);
+				this.node::alive, this.raft::isRestarting, this.raft::wasNeverReached, Clock.SYSTEM::nanoTime);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
 
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, this.liveness::tick,
@@ -507,7 +507,7 @@ final class ServerRuntime implements ManagedRuntime {
 		// operator chooses one directory and passes it to all of them, like a backup.
 		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, this.databaseMode)
 				: this.snapshotFiles.readBackup(file);
-		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", cluster, file,
+		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", this.settings.displayName(), file,
 				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		return backup;
 	}
@@ -592,7 +592,7 @@ final class ServerRuntime implements ManagedRuntime {
 
 	@Override
 	public String description() {
-		return "The server of cluster '%s' at %s".formatted(this.settings.cluster(), this.address);
+		return "The server of cluster '%s' at %s".formatted(this.settings.displayName(), this.address);
 	}
 
 	@Override
@@ -648,7 +648,7 @@ final class ServerRuntime implements ManagedRuntime {
 					"The server of cluster '{}' at {} did not stop within {} ms because its disk or one of "
 							+ "its threads is hanging. The data directory {} remains locked until the disk or thread "
 							+ "responds, or until this process exits.",
-					this.settings.cluster(), this.address, limit.toMillis(), this.settings.dataDirectory());
+					this.settings.displayName(), this.address, limit.toMillis(), this.settings.dataDirectory());
 			this.port.close();
 		}
 		this.status.stopping();
@@ -712,7 +712,7 @@ final class ServerRuntime implements ManagedRuntime {
 		this.threads.finishBackground();
 		if (!DaemonThreads.join(stopping, this.settings.stallTimeout()) || !stopped.get()) {
 			logger.warn("The Raft node of cluster '{}' at {} did not stop and has been abandoned. Its threads "
-					+ "remain until this process exits.", this.settings.cluster(), this.address);
+					+ "remain until this process exits.", this.settings.displayName(), this.address);
 			this.node.abandon();
 			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
 		}

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a server. Use {@link #builder} to create settings with default values.
  *
  * @param cluster the name of the cluster
+ * @param displayName the name that identifies the cluster in messages
  * @param self the address by which the other servers know this server
  * @param peers the server list. If it does not contain this server, this server is meant
  * to leave the cluster
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeOptions a customizer that is applied to JRaft's options after all other
  * settings
  */
-public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
+public record ServerSettings(String cluster, String displayName, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
 		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
@@ -143,6 +144,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private final Path dataDirectory;
 
+		private String displayName;
+
 		private ServerAddress bind;
 
 		private Duration electionTimeout = Duration.ofMillis(700);
@@ -187,7 +190,13 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			this.peers = peers;
 			this.dataDirectory = dataDirectory;
 			this.bind = self;
-		}
+this.displayName = cluster;
+}
+
+public Builder displayName(String displayName) {
+this.displayName = displayName;
+return this;
+}
 
 		/**
 		 * Sets the address to which the cluster port is bound. Defaults to the server's
@@ -350,7 +359,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		 * setting and the violated rule
 		 */
 		public ServerSettings build() {
-			return new ServerSettings(this.cluster, this.self, this.peers, this.dataDirectory, this.bind,
+			return new ServerSettings(this.cluster, this.displayName, this.self, this.peers, this.dataDirectory, this.bind,
 					this.electionTimeout,
 					(this.stallTimeout != null) ? this.stallTimeout
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),

@@ -22,7 +22,6 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * Derives the {@link ServerStatus} from Raft node events and elapsed time, logs status
@@ -42,6 +41,8 @@ final class StatusTracker {
 	private final Replica replica;
 
 	private final Host host;
+
+private final StatusLog log;
 
 	private final Clock clock;
 
@@ -161,6 +162,7 @@ final class StatusTracker {
 		this.term = term;
 		this.replica = replica;
 		this.host = host;
+this.log = new StatusLog(settings.displayName(), settings.promotion() != null);
 		this.clock = clock;
 		this.lastLedNanos = clock.nanoTime();
 		this.sleep = new SleepMonitor(clock::now);
@@ -541,25 +543,7 @@ final class StatusTracker {
 	}
 
 	private void notifyListeners(ClusterView before, ClusterView now, boolean failed) {
-		if (now.role() == RaftRole.CLIENT) {
-			// Do not log a failure here, because the Supervisor already logs it.
-			if (before.role() != RaftRole.CLIENT && !failed) {
-				logger.info("The instance of cluster '{}' at {} now has the role CLIENT: {}", now.cluster(), now.self(),
-						now.detail());
-			}
-		}
-		else if (before.status() != now.status()) {
-			boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
-			// In database mode, an ordinary startup stops the server once for the
-			// takeover.
-			boolean routine = before.status() == ClusterStatus.STARTING && now.status() == ClusterStatus.STOPPED;
-			logger.atLevel(impaired ? Level.WARN : routine ? Level.DEBUG : Level.INFO)
-				.log("{} at {} is {}{}", now.cluster(), now.self(), now.status(),
-						(now.detail() != null) ? ": " + now.detail() : "");
-		}
-		if (!Objects.equals(before.leader(), now.leader()) && now.leader() != null) {
-			logger.info("{} at {} is led by {} in term {}", now.cluster(), now.self(), now.leader(), now.term());
-		}
+		this.log.changed(before, now, failed, this.host.isShuttingDown());
 		for (BiConsumer<ClusterView, ClusterView> listener : this.listeners) {
 			try {
 				listener.accept(before, now);
@@ -587,6 +571,11 @@ final class StatusTracker {
 		long lastContactNanos();
 
 		boolean isCandidate();
+
+/**
+ * Returns whether the application has started a graceful shutdown.
+ */
+boolean isShuttingDown();
 
 		/**
 		 * Returns whether this server is in database mode and holds no lease.

@@ -242,7 +242,7 @@ final class Watchdog {
 			logger.warn("The disk has not completed a write to {} for more than {} ms "
 					+ "(submarine.cluster.stall-timeout). The server of cluster '{}' stays in service until the "
 					+ "other servers have shown that they can commit writes without it. Check the storage.",
-					this.settings.dataDirectory(), timeoutMillis, this.settings.cluster());
+					this.settings.dataDirectory(), timeoutMillis, this.settings.displayName());
 		}
 		else if (!warn && this.warned) {
 			logger.info("The disk is completing writes to {} again", this.settings.dataDirectory());

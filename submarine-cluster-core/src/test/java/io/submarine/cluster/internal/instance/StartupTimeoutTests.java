@@ -23,7 +23,7 @@ class StartupTimeoutTests {
 
 	private final SimulatedScheduler time = new SimulatedScheduler();
 
-	private final WaitLog log = new WaitLog(this::view, () -> SERVERS);
+	private final WaitLog log = new WaitLog("test", this::view, () -> SERVERS);
 
 	private final StartupTimeout timeout = timeout(LIMIT);
 

@@ -195,7 +195,12 @@ class StatusTrackerTests {
 		}
 
 		@Override
-		public boolean isCandidate() {
+		public boolean isShuttingDown() {
+return false;
+}
+
+@Override
+public boolean isCandidate() {
 			return false;
 		}
 

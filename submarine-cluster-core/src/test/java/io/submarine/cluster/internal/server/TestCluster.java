@@ -241,7 +241,7 @@ public final class TestCluster implements AutoCloseable {
 			return statement.apply(this.tables);
 		});
 		RegistryPoller poller = new RegistryPoller(
-				new DatabaseSettings(NAME, self, "host-" + name, this.lease, Duration.ofSeconds(2)), registry,
+				new DatabaseSettings(NAME, NAME, self, "host-" + name, this.lease, Duration.ofSeconds(2)), registry,
 				this.routes);
 		this.pollers.put(name, poller);
 		return launch(name,

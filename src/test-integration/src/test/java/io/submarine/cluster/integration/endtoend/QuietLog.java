@@ -27,10 +27,7 @@ record QuietLog(SampleServers servers) {
 		awaitScheduledTasks();
 		for (int server = 0; server < 3; server++) {
 			LogLines start = lines(server);
-			// A server that started a little later may be reported as unreachable.
-			String[] others = { this.servers.address((server + 1) % 3), this.servers.address((server + 2) % 3) };
-			assertThat(start.aboveInfo().lines())
-				.allMatch((line) -> line.contains(others[0]) || line.contains(others[1]));
+			assertThat(start.aboveInfo().lines()).isEmpty();
 			assertThat(start.ofTheCluster().lines()).as("lines of server %s", server).hasSizeBetween(1, 10);
 		}
 	}

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
@@ -27,7 +28,10 @@ abstract class DatabaseClusterUnderLoad {
 	/** The default grace period of Kubernetes. */
 	static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-	static PostgresServer postgres;
+	/** The average for a process, including the events of the other instances. */
+private static final int MAX_LINES_PER_PROCESS = 15;
+
+static PostgresServer postgres;
 
 	@RegisterExtension
 	final DatabaseDeployment deployment = new DatabaseDeployment();
@@ -134,6 +138,17 @@ abstract class DatabaseClusterUnderLoad {
 		assertThat(this.deployment.logged(DatabaseInstanceMain.WRITE_FAILED)).isEmpty();
 		assertLocksKept();
 		assertEntriesKeptWithoutReport();
+	}
+
+	/**
+	 * Verifies that the instances have logged only a few lines for each startup and no warning, and that the lines use the configured name and the documented roles.
+	 */
+	void assertCalmLog() throws IOException {
+		assertThat(this.deployment.logged(" WARN ")).isEmpty();
+		assertThat(this.deployment.logged(" ERROR ")).isEmpty();
+		List<String> lines = this.deployment.logged(" INFO ").stream().filter((line) -> line.contains(" io.submarine.cluster.internal.")).toList();
+		int startups = this.deployment.logged("in cluster 'shop' (database mode)").size();
+		assertThat(lines).hasSizeBetween(1, MAX_LINES_PER_PROCESS * startups).noneMatch(Pattern.compile("'submarine-server|CLIENT|FOLLOWER|[Vv]oter|this client").asPredicate());
 	}
 
 	long dataLossReports() {

@@ -47,6 +47,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 		this.deployment.awaitServers(1);
 		measurePause("scaling from three instances to one", 5);
 		assertUninterrupted();
+		assertCalmLog();
 	}
 
 	@Test
@@ -92,6 +93,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 		awaitNewLockHolders();
 		measurePause("startup after scaling to zero, including the JVM", 30);
 		assertEntriesKeptWithoutReport();
+		assertCalmLog();
 	}
 
 	@Test

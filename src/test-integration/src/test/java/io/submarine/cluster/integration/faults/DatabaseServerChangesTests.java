@@ -123,6 +123,7 @@ class DatabaseServerChangesTests extends DatabaseClusterUnderLoad {
 		}
 		this.deployment.awaitServers(3);
 		assertEntriesKeptWithoutReport();
+		assertCalmLog();
 	}
 
 	@Test

@@ -50,6 +50,19 @@ class RollingRestartTests {
 			assertReceived(server, publisher.published());
 		}
 		listener.stop();
+		assertThatStoppingAllServersLogsNoWarning();
+	}
+
+	private void assertThatStoppingAllServersLogsNoWarning() throws IOException {
+		int[] before = new int[3];
+		for (int server = 0; server < 3; server++) {
+			before[server] = this.cluster.log(server).length();
+			this.cluster.process(server).beginToTerminate();
+		}
+		for (int server = 0; server < 3; server++) {
+			assertThat(this.cluster.process(server).awaitEnd(ClusterProcesses.LIMIT)).isPresent();
+			assertThat(this.cluster.log(server).substring(before[server])).contains("is STOPPED").doesNotContain(" WARN ", " ERROR ");
+		}
 	}
 
 	/**

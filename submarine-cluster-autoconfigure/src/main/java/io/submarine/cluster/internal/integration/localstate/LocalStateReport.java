@@ -1,10 +1,12 @@
 package io.submarine.cluster.internal.integration.localstate;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
@@ -111,15 +113,21 @@ public final class LocalStateReport {
 		}
 	}
 
-	private static void log(String application, List<Finding> found) {
-		if (!found.isEmpty()) {
-			logger.warn("Application '{}' is running on several instances, but the following state is still local to "
-					+ "each instance. The list may be incomplete, because only existing beans were inspected. If an "
-					+ "item is intended, add its ID to {}.{}", application, IGNORE,
-					found.stream()
-						.map((finding) -> "%n  [%s] %s %s".formatted(finding.id(), finding.problem(), finding.remedy()))
-						.collect(Collectors.joining()));
+	/**
+	 * Logs one message for each kind of finding, because many log formats replace the line breaks within a message.
+	 */
+	static void log(String application, List<Finding> found) {
+		if (found.isEmpty()) {
+			return;
 		}
+		logger.warn("Application '{}' is running on several instances, but the following state is still local to "
+				+ "each instance. The list may be incomplete, because only existing beans were inspected. If an "
+				+ "item is intended, add its ID to {}.", application, IGNORE);
+		Map<String, List<String>> idsByAdvice = new LinkedHashMap<>();
+		for (Finding finding : found) {
+			idsByAdvice.computeIfAbsent(finding.problem() + " " + finding.remedy(), (advice) -> new ArrayList<>()).add("[" + finding.id() + "]");
+		}
+		idsByAdvice.forEach((advice, ids) -> logger.warn("{} {}", String.join(" ", ids), advice));
 	}
 
 }

@@ -70,7 +70,8 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 		else if (reason != null) {
 			// The winner of the takeover knows whether writes may be lost, and reports
 			// it.
-			logger.warn("{} is archiving its local data and joining again because {}.", runtime.description(), reason);
+			logger.info("This instance replaces its outdated copy of the data of cluster '{}', because {}. This is normal "
++ "after a restart of all instances. No data was lost, unless an instance has logged an error about the takeover.", this.poller.settings().displayName(), reason);
 		}
 		return (files) -> {
 			files.switchDataSet(dataSet, reason != null);
@@ -143,7 +144,7 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 			logger.warn("Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
 					+ "already contains its data. To replace that data, stop all instances and delete the rows of "
 					+ "this cluster from the tables submarine_cluster and submarine_backup.",
-					this.poller.settings().cluster(), this.settings.restoreFrom());
+					this.poller.settings().displayName(), this.settings.restoreFrom());
 		}
 	}
 

@@ -279,7 +279,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 				(now) -> (now.leavingNanos == null && this.started) ? new Application(now.ready, nanos, false) : now);
 	}
 
-	boolean isShuttingDown() {
+	public boolean isShuttingDown() {
 		return application().leavingNanos != null;
 	}
 

@@ -1,8 +1,12 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -20,6 +24,11 @@ public final class PeerMonitor {
 
 	private static final Logger logger = Loggers.get(PeerMonitor.class);
 
+	/**
+	 * How much later than the Raft leader another server may start without a warning.
+	 */
+	static final Duration START_SPREAD = Duration.ofMinutes(5);
+
 	private final ServerAddress self;
 
 	private final Supplier<List<ServerAddress>> peers;
@@ -27,6 +36,15 @@ public final class PeerMonitor {
 	private final Supplier<List<ServerAddress>> alive;
 
 	private final Predicate<ServerAddress> restarting;
+
+	private final Predicate<ServerAddress> neverReached;
+
+	private final LongSupplier nanoTime;
+
+	/**
+	 * The absent servers that may still be starting, and when their absence was logged.
+	 */
+	private final Map<ServerAddress, Long> starting = new HashMap<>();
 
 	/**
 	 * The servers that were unresponsive at the previous check.
@@ -45,13 +63,17 @@ public final class PeerMonitor {
 	 * list if this server is not the leader
 	 * @param restarting tests whether a server has shut down gracefully, in which case
 	 * its absence is not logged as a warning
+	 * @param neverReached tests whether this server has had no connection to a server yet
+	 * @param nanoTime the monotonic clock
 	 */
 	public PeerMonitor(ServerAddress self, Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive,
-			Predicate<ServerAddress> restarting) {
+			Predicate<ServerAddress> restarting, Predicate<ServerAddress> neverReached, LongSupplier nanoTime) {
 		this.self = self;
 		this.peers = peers;
 		this.alive = alive;
 		this.restarting = restarting;
+this.neverReached = neverReached;
+this.nanoTime = nanoTime;
 	}
 
 	/**
@@ -72,18 +94,29 @@ public final class PeerMonitor {
 		now.retainAll(missing);
 		if (!answering.isEmpty()) {
 			now.stream()
-				.filter((server) -> !before.contains(server))
+				.filter((server) -> !before.contains(server) || isOverdue(server))
 				.forEach((server) -> logAbsence(server, answering.size()));
-			before.stream()
-				.filter((server) -> !now.contains(server))
+			// A server that was removed is no longer missing either, but has not returned.
+before.stream().filter(answering::contains)
 				.forEach((server) -> logger.info("Server {} is responding to the Raft leader again", server));
 		}
-		this.missed = missing;
+		this.starting.keySet().retainAll(now);
+this.missed = missing;
 		this.silent = now;
 		return now;
 	}
 
+	private boolean isOverdue(ServerAddress server) {
+		Long since = this.starting.get(server);
+		return since != null && this.nanoTime.getAsLong() - since > START_SPREAD.toNanos();
+	}
+
 	private void logAbsence(ServerAddress server, int answering) {
+		if (this.starting.remove(server) == null && this.neverReached.test(server) && !this.restarting.test(server)) {
+			this.starting.put(server, this.nanoTime.getAsLong());
+			logger.info("Server {} has not responded yet and may still be starting. {} of {} servers are reachable.", server, answering, this.peers.get().size());
+			return;
+		}
 		boolean orderly = this.restarting.test(server);
 		logger.atLevel(orderly ? Level.INFO : Level.WARN)
 			.log("Server {} {}. {} of {} servers are reachable.", server,

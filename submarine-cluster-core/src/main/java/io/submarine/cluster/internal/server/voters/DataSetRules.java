@@ -197,7 +197,8 @@ record DataSetRules(DatabaseStep step) {
 			return Reason.AWAITING_LOCKS.with(TimeUnit.MILLISECONDS.toSeconds(row.lockMillis()));
 		}
 		if (status.renewed()) {
-			return checkReachable(round).then(Reason.JOINING_CLUSTER::with);
+			boolean joined = isCurrent(round) && this.step.role() != VoterState.Role.JOINING;
+return checkReachable(round).then((joined ? Reason.AWAITING_ELECTION : Reason.JOINING_CLUSTER)::with);
 		}
 		return Reason.AWAITING_LEASE.with(TimeUnit.MILLISECONDS.toSeconds(row.expiryMillis()));
 	}

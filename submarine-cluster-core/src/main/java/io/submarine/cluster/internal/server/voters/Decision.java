@@ -30,6 +30,13 @@ sealed interface Decision {
 	}
 
 	/**
+	 * Returns whether all reasons in this decision are {@linkplain Reason#isRoutine() routine}.
+	 */
+	default boolean isRoutine() {
+		return !(this instanceof Wait wait) || (wait.reason().isRoutine() && wait.details().stream().allMatch((detail) -> !(detail instanceof Decision nested) || nested.isRoutine()));
+	}
+
+	/**
 	 * Returns this decision if it is to wait, and applies the next rule otherwise.
 	 */
 	default Decision then(Supplier<Decision> next) {

@@ -51,7 +51,7 @@ final class Messages {
 
 			// Database mode: a cluster that has a leader
 			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
-			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new voter. This instance "
+			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new server. This instance "
 					+ "becomes ready when the copy is complete";
 			case NOT_REACHED_BY_LEADER -> "the Raft leader %s has not reached this instance at %s, so this instance "
 					+ "could not take over the data and does not become ready. Allow connections to that address, "
@@ -72,7 +72,9 @@ final class Messages {
 					+ "group of instances can serve. Allow connections between the instances, or set "
 					+ "submarine.cluster.self to addresses that they can reach. If an instance does not belong to this "
 					+ "deployment, stop it, or give it a different submarine.cluster.environment";
-			case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
+			case AWAITING_ELECTION -> "this instance has no contact with a Raft leader and is waiting for an election. "
++ "If too few servers are left for an election, an instance takes over automatically";
+case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
 					+ "return, the instance with the most recent data takes over after at most %s s "
 					+ "(submarine.cluster.database.lease, plus the time for which locks are trusted)";
 			case AWAITING_LOCKS -> "the previous servers have shut down. An instance takes over within %s s, when "
@@ -139,7 +141,7 @@ final class Messages {
 						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
 						+ "stop this server, archive its data directory, and restart it with an empty one";
 			case NOT_A_VOTER_YET ->
-				"this server is not a voter yet and is waiting for the Raft leader to " + "add it to the cluster";
+				"this server is waiting for the Raft leader to add it to the cluster";
 			case ONLY_VOTER_CHECKS_SERVERS -> "this server was the only voter and does not start its Raft node yet, "
 					+ "because an unresponsive server may hold data of another cluster. Startup continues when "
 					+ "the following listed servers either respond or refuse connections: %s";

@@ -14,9 +14,7 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.slf4j.Logger;
 
 /**
  * Builds and holds the overview that operators see: a table of the servers, and a message
@@ -28,20 +26,14 @@ import org.slf4j.Logger;
  */
 final class Overviews {
 
-	private static final Logger logger = Loggers.get(Overviews.class);
-
-	private final String name;
+	private final ReasonLog log;
 
 	private final VoterHost host;
 
 	private volatile Overview current = Overview.getDefaultInstance();
 
-	private long waitingSinceNanos;
-
-	private boolean warned;
-
 	Overviews(String name, VoterHost host) {
-		this.name = name;
+		this.log = new ReasonLog(name);
 		this.host = host;
 	}
 
@@ -50,8 +42,7 @@ final class Overviews {
 	}
 
 	/**
-	 * Publishes a new overview and the reason why this server is waiting. If the same
-	 * reason persists for longer than expected, it is logged once as a warning.
+	 * Publishes a new overview and the reason why this server is waiting.
 	 */
 	void show(Overview next, Decision waitingFor, VoterStep rules, String hints) {
 		VoterState state = rules.before;
@@ -68,14 +59,9 @@ final class Overviews {
 				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
 		}
 		if (!reason.equals(this.current.getWaitingFor())) {
-			this.waitingSinceNanos = now;
-			this.warned = false;
 			this.host.waitFor(reason.isEmpty() ? null : reason);
 		}
-		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > rules.quietNanos()) {
-			this.warned = true;
-			logger.warn("{} is waiting: {}", this.name, reason);
-		}
+		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now, rules.quietNanos());
 		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 

@@ -15,7 +15,7 @@ enum Reason {
 	STANDBY, READY_AFTER_COPY, NOT_REACHED_BY_LEADER, APPLICATION_STARTING, VOTERS_LOST,
 
 	// Database mode: the database and the takeover
-	READING_DATABASE, DATABASE_UNAVAILABLE, ADDRESS_REGISTERED_TWICE, INSTANCES_UNREACHABLE, AWAITING_LEASE,
+	READING_DATABASE, DATABASE_UNAVAILABLE, ADDRESS_REGISTERED_TWICE, INSTANCES_UNREACHABLE, AWAITING_ELECTION, AWAITING_LEASE,
 	AWAITING_LOCKS, AWAITING_FIRST_BACKUP, OTHER_INSTANCE_SELECTED, CREATING_DATA_SET, TAKEOVER_FAILED, BACKUP_FAILED,
 
 	// Both modes: adding a voter
@@ -51,6 +51,16 @@ enum Reason {
 	 */
 	Decision.Wait with(Object... details) {
 		return new Decision.Wait(this, List.of(details));
+	}
+
+	/**
+	 * Returns whether an ordinary startup, rolling update or shutdown passes through this wait, which then ends without an operator. A reason that only wraps other decisions is as routine as those decisions. The Raft leader logs its own warning for what it reports.
+	 */
+	boolean isRoutine() {
+		return switch (this) {
+			case CHECKING_OTHER_INSTANCES, JOINING_CLUSTER, SHUTTING_DOWN, STANDBY, READY_AFTER_COPY, APPLICATION_STARTING, READING_DATABASE, AWAITING_LOCKS, AWAITING_FIRST_BACKUP, OTHER_INSTANCE_SELECTED, CREATING_DATA_SET, COPYING_DATA, CHANGE_IN_PROGRESS, SERVERS_UNRESPONSIVE, OTHER_SERVER_BOOTSTRAPS, BOOTSTRAPPING, NOT_A_VOTER_YET, LEADER_REPORTS, NEW_SERVER_UNRESPONSIVE, NOT_JOINED_YET, UPGRADE_IN_PROGRESS, SEVERAL -> true;
+			default -> false;
+		};
 	}
 
 }

@@ -32,7 +32,7 @@ final class ServerListStep extends VoterStep {
 	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
 
 	/**
-	 * How long a server may wait for the same reason before it logs a warning. A normal
+	 * How long a server may wait for the same reason before it logs that reason. A normal
 	 * startup or membership change completes within this time.
 	 */
 	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);

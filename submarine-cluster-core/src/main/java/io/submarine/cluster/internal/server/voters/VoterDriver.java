@@ -147,7 +147,7 @@ public final class VoterDriver {
 		this.blocking = blocking;
 		this.clock = clock;
 		this.random = random;
-		this.overviews = new Overviews("The server of cluster '" + identity.cluster() + "' at " + run.address(), host);
+		this.overviews = new Overviews("The instance of cluster '" + host.displayName() + "' at " + run.address(), host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 		reports.acceptOnly(this::admits);
@@ -452,8 +452,8 @@ public final class VoterDriver {
 			// Poll on another thread, because JRaft may be holding the lock of the Raft
 			// node on this thread.
 			this.blocking.execute(this::askOthers);
-			logger.info("A membership change has completed. The voters of cluster '{}' are now {}.",
-					this.state.identity().cluster(), this.state.addresses(announce.voters()));
+			logger.info("A membership change has completed. The servers of cluster '{}' are now {}.",
+					this.host.displayName(), this.state.addresses(announce.voters()));
 		}
 		else if (action instanceof Action.Show show) {
 			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.leadership().proposed())),

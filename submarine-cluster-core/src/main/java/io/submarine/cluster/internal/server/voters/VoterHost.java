@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface VoterHost {
 
+/**
+ * Returns the name that identifies the cluster in messages.
+ */
+String displayName();
+
 	Status status();
 
 	Data data();

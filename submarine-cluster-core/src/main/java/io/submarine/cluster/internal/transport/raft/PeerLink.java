@@ -76,6 +76,8 @@ final class PeerLink {
 	 */
 	private volatile boolean stopped;
 
+private volatile boolean wasUp;
+
 	/**
 	 * The monotonic time at which the connection was reestablished after the peer's
 	 * graceful shutdown, or {@code null} if the most recent connection did not follow a
@@ -100,6 +102,7 @@ final class PeerLink {
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
 			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
 			this.stopped = false;
+this.wasUp = true;
 			onConnected.run();
 		});
 		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
@@ -131,7 +134,11 @@ final class PeerLink {
 		return this.channel.wrongServer();
 	}
 
-	void onPeerStopping() {
+	boolean wasNeverUp() {
+return !this.wasUp;
+}
+
+void onPeerStopping() {
 		this.stopped = true;
 	}
 

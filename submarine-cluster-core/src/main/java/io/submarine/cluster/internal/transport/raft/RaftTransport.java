@@ -364,6 +364,16 @@ public final class RaftTransport {
 	}
 
 	/**
+	 * Returns whether no attempt to connect to a server has succeeded so far.
+	 * @param peer the address of the server
+	 * @return {@code true} until the first connection is established
+	 */
+	public boolean wasNeverReached(ServerAddress peer) {
+		PeerLink link = this.links.get(peer);
+		return link != null && link.wasNeverUp();
+	}
+
+	/**
 	 * Allows a new leader to start replicators even for voters that are down. Otherwise,
 	 * JRaft would log an error for each of those voters. Such a replicator keeps
 	 * retrying, just as it does if its follower goes down later.

@@ -2,12 +2,18 @@ package io.submarine.cluster.internal.server.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@ExtendWith(OutputCaptureExtension.class)
 class PeerMonitorTests {
 
 	private static final ServerAddress A = new ServerAddress("a", 1);
@@ -16,10 +22,14 @@ class PeerMonitorTests {
 
 	private static final ServerAddress C = new ServerAddress("c", 1);
 
+private final List<ServerAddress> neverReached = new ArrayList<>();
+
+private long nanos;
+
 	@Test
 	void leaderReportsAnUnresponsiveServerUntilTheServerRespondsAgain() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A, B, C));
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), () -> alive, (server) -> false);
+		PeerMonitor monitor = monitor(() -> List.of(A, B, C), () -> alive);
 		assertThat(monitor.check()).isEmpty();
 		alive.remove(C);
 		monitor.check();
@@ -31,7 +41,7 @@ class PeerMonitorTests {
 	@Test
 	void serverThatIsUnresponsiveForOnlyOneCheckIsNotReported() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A));
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B), () -> alive, (server) -> false);
+		PeerMonitor monitor = monitor(() -> List.of(A, B), () -> alive);
 		assertThat(monitor.check()).isEmpty();
 		alive.add(B);
 		assertThat(monitor.check()).isEmpty();
@@ -41,16 +51,48 @@ class PeerMonitorTests {
 
 	@Test
 	void singleServerWhoseAddressChangedDoesNotReportItselfAsUnresponsive() {
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A), () -> List.of(B), (server) -> false);
+		PeerMonitor monitor = monitor(() -> List.of(A), () -> List.of(B));
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();
 	}
 
 	@Test
 	void followerReportsNoServersAsUnresponsive() {
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), List::of, (server) -> false);
+		PeerMonitor monitor = monitor(() -> List.of(A, B, C), List::of);
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();
+	}
+
+	@Test
+	void removedServerIsNotReportedAsRespondingAgain(CapturedOutput output) {
+		List<ServerAddress> peers = new ArrayList<>(List.of(A, B, C));
+		List<ServerAddress> alive = new ArrayList<>(List.of(A));
+		PeerMonitor monitor = monitor(() -> peers, () -> alive);
+		monitor.check();
+		monitor.check();
+		peers.remove(C);
+		alive.add(B);
+		monitor.check();
+		assertThat(output).contains("b:1 is responding").doesNotContain("c:1 is responding");
+	}
+
+	@Test
+	void serverThatStartsLateCausesAWarningOnlyIfItStaysAway(CapturedOutput output) {
+		this.neverReached.add(C);
+		PeerMonitor monitor = monitor(() -> List.of(A, B, C), () -> List.of(A, B));
+		monitor.check();
+		monitor.check();
+		this.nanos += PeerMonitor.START_SPREAD.toNanos();
+		monitor.check();
+		assertThat(output).containsOnlyOnce("c:1 has not responded yet").doesNotContain("c:1 is not responding");
+		this.nanos++;
+		monitor.check();
+		monitor.check();
+		assertThat(output).containsOnlyOnce("c:1 is not responding").containsPattern("WARN .*c:1");
+	}
+
+	private PeerMonitor monitor(Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive) {
+		return new PeerMonitor(A, peers, alive, (server) -> false, this.neverReached::contains, () -> this.nanos);
 	}
 
 }

@@ -66,7 +66,11 @@ class AdviceSimulationTests {
 				cluster.add();
 				yield AdviceSimulationTests::keepWaiting;
 			}
-			case SHUTTING_DOWN -> {
+			case AWAITING_ELECTION -> {
+leader.crash();
+yield AdviceSimulationTests::keepWaiting;
+}
+case SHUTTING_DOWN -> {
 				DatabaseProcess added = cluster.add();
 				cluster.await(() -> added.node != null);
 				added.node.driver.applicationStopping(cluster.nanoTime());

@@ -147,7 +147,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 	private void launch() {
 		note("starts");
 		this.poller = new RegistryPoller(
-				new DatabaseSettings("test", this.address, "host-" + this, this.lease, this.lockTime),
+				new DatabaseSettings("test", "test", this.address, "host-" + this, this.lease, this.lockTime),
 				InMemoryRegistry.through(this::execute), Routes.FIXED, this, this.simulation.random);
 		this.lifecycle = new ServerLifecycle<>("server", Duration.ZERO, this, this,
 				(created) -> new DatabaseServerMode(created, this.poller,

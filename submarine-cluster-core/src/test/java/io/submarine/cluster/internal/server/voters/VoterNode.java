@@ -512,7 +512,12 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	@Override
-	public void waitFor(@Nullable String reason) {
+	public String displayName() {
+return "simulation";
+}
+
+@Override
+public void waitFor(@Nullable String reason) {
 		require(reason == null || !reason.startsWith("this server failed to update its cluster membership")
 				|| reason.contains(INJECTED), () -> this + ": " + reason);
 		this.waitingFor = reason;
