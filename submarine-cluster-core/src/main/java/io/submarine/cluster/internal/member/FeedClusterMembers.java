@@ -207,6 +207,16 @@ public final class FeedClusterMembers implements ClusterMembers {
 		return (known != null) ? MemberRecord.applicationName(known.record()) : null;
 	}
 
+	/**
+	 * Returns where a member runs. Unlike {@link #find}, this method does not wait for the directory to load, so it also works while the cluster is unavailable.
+	 * @param id the ID of the member
+	 * @return the location, which is empty if the member is not known
+	 */
+	public MemberLocation locate(String id) {
+		MemberTable.Known known = this.table.find(id);
+		return (known != null) ? new MemberLocation(MemberLocation.httpAddressOf(known.member()), MemberRecord.hostName(known.record())) : MemberLocation.UNKNOWN;
+	}
+
 	@Override
 	public List<ClusterMember> list() {
 		return table().members().values().stream().map(MemberTable.Known::member).toList();

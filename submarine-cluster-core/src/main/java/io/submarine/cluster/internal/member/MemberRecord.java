@@ -170,6 +170,10 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		return fields.path(fields.has(SERVER_APPLICATION) ? SERVER_APPLICATION : CLIENT_APPLICATION).asString("");
 	}
 
+	static String hostName(ObjectNode fields) {
+		return fields.path("NODE_NAME").asString("");
+	}
+
 	private static String id(String key) {
 		return key.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.CLIENTS).length());
 	}

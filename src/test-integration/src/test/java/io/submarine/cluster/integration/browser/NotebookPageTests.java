@@ -113,8 +113,7 @@ class NotebookPageTests {
 		for (int i = 0; i < 6; i++) {
 			NotebookWindow window = new NotebookWindow(chromium, page(1) + "cluster.html");
 			windows.add(window);
-			window.awaitTextIn("[aria-label=Members]", servers.address(1));
-			// Later changes may push the event out of the short list of the overview.
+			window.awaitTextIn("[aria-label=Members]", ":" + servers.httpPort(1));
 			window.show("view=changes&search=note");
 		}
 		this.left.type("seen by all");
@@ -186,7 +185,7 @@ class NotebookPageTests {
 		this.left.takeScreenshot("read-only");
 		cluster.reload();
 		cluster.awaitTextIn(".verdict", "No quorum");
-		cluster.awaitTextIn("[aria-label=Members]", servers.address(1));
+		cluster.awaitTextIn("[aria-label=Members]", ":" + servers.httpPort(1));
 		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
 		cluster.takeScreenshot("no-quorum");
 		servers.restart(2);

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
@@ -17,6 +18,7 @@ import io.submarine.cluster.internal.integration.localstate.Finding;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.member.MemberLocation;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
@@ -110,8 +112,8 @@ final class ClusterDescriptors {
 			ClusterView view = parts.cluster().view();
 			VotersView voters = voters(parts.server());
 			return new Servers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
-					? view.servers().stream().map((address) -> Peer.of(view, address, null)).toList()
-					: voters.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
+					? view.servers().stream().map((address) -> Peer.of(parts, view, address, null)).toList()
+					: voters.servers().stream().map((server) -> Peer.of(parts, view, server.address(), server)).toList());
 		}
 
 	}
@@ -121,15 +123,17 @@ final class ClusterDescriptors {
 	 * it only fills in {@code address}, {@code self} and {@code leader}.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
-			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone) {
+			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone, @Nullable String httpAddress, @Nullable String hostName) {
 
-		static Peer of(ClusterView view, ServerAddress address, VotersView.@Nullable Server server) {
+		static Peer of(ClusterParts parts, ClusterView view, ServerAddress address, VotersView.@Nullable Server server) {
 			boolean self = address.toString().equals(view.self());
 			boolean leader = address.equals(view.leader());
+Services services = parts.services();
+MemberLocation location = (services != null) ? services.members().locate(address.toString()) : MemberLocation.UNKNOWN;
 			return (server != null)
 					? new Peer(address.toString(), self, leader, server.id(), server.voter(), server.reachable(),
-							server.lag(), server.standby() ? Boolean.TRUE : null, server.zone())
-					: new Peer(address.toString(), self, leader, null, null, null, null, null, null);
+							server.lag(), server.standby() ? Boolean.TRUE : null, server.zone(), location.httpAddress(), location.hostName())
+					: new Peer(address.toString(), self, leader, null, null, null, null, null, null, location.httpAddress(), location.hostName());
 		}
 
 	}
@@ -148,7 +152,7 @@ final class ClusterDescriptors {
 			List<ClusterMember> all = directory.list()
 				.stream()
 				.filter((member) -> selection.matches(member.id(), member.host(), member.kind().name(),
-						member.state().name()))
+						member.state().name(), Objects.toString(MemberLocation.httpAddressOf(member), "")))
 				.toList();
 			int suspect = (int) all.stream().filter((member) -> member.state() == ClusterMember.State.SUSPECT).count();
 			Selection.Page<ClusterMember> page = selection.page(all, ClusterMember::id);
@@ -163,11 +167,11 @@ final class ClusterDescriptors {
 
 	}
 
-	record Member(String id, String kind, String state, String host, int port, long incarnation, Instant startedAt,
+	record Member(String id, String kind, String state, String host, int port, @Nullable String httpAddress, long incarnation, Instant startedAt,
 			@Nullable Instant heartbeat, Map<String, String> attributes, Map<String, Object> usage) {
 
 		static Member of(ClusterMember member, @Nullable MemberReport report) {
-			return new Member(member.id(), member.kind().name(), member.state().name(), member.host(), member.port(),
+			return new Member(member.id(), member.kind().name(), member.state().name(), member.host(), member.port(), MemberLocation.httpAddressOf(member),
 					member.incarnation(), member.startedAt(), (report != null) ? report.heartbeat() : null,
 					member.attributes(), (report != null) ? report.usage() : Map.of());
 		}

@@ -323,7 +323,7 @@ function searchBox(app, label, onSearch) {
 // Status banner
 
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
-function verdict(status, jobs, quotas) {
+function verdict(status, jobs, quotas, localState) {
 	const { quorum, reason, waitingFor, serverFailure } = status;
 	const available = status.status === 'AVAILABLE';
 	const spare = quorum && quorum.reachable - quorum.needed;
@@ -339,12 +339,13 @@ function verdict(status, jobs, quotas) {
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.` : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
-	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length > 0 && 'a quota is running out');
+	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
 		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
 		...jobs.lines,
 		...quotas,
+		localState,
 		!available && status.status !== 'STARTING' && 'The information below is the last state known to this instance and may be out of date.'] };
 }
 
@@ -359,16 +360,16 @@ function jobReport(app, summary) {
 /** Returns whether the instance is a server that has caught up. Until then, the store would wrongly appear to be empty. */
 const hasData = ({ server, status, role }) => server && status !== 'STARTING' && role !== 'CLIENT';
 
-function figures(status) {
-	const { server } = status;
-	const staleness = isoMillis(status.staleness);
+function figures(app) {
+	const { leader, server } = app.status;
 	return facts({
-		Leader: [status.leader ? text(status.leader) : 'None', h('small', {}, `term ${status.term}`)],
-		Revision: [number(status.revision), h('small', {}, status.status === 'AVAILABLE' ? 'current'
-			: status.status !== 'STARTING' && staleness >= 1000 ? `${duration(staleness)} old` : 'last known')],
-		Entries: hasData(status) && [number(server.entries), h('small', {}, `${bytes(server.storeBytes)} of ${bytes(server.maxStoreBytes)}`)],
+		'Raft leader': leader ? instance(app, leader) : 'None',
+		Entries: hasData(app.status) && [number(server.entries), h('small', {}, `${bytes(server.storeBytes)} of ${bytes(server.maxStoreBytes)}`)],
 	});
 }
+
+/** Names an instance by its host and HTTP port if they are known, and otherwise by its member ID. */
+const instance = (app, id) => h('bdi', { title: id }, text(app.locations.get(id)?.httpAddress ?? id));
 
 // Lists
 
@@ -384,16 +385,16 @@ function gauge(title, used, capacity, format, high = 0.9) {
 const JOB_TONES = { RUNNING: 'accent', SUCCEEDED: 'good', FAILED: 'bad', INTERRUPTED: 'warn' };
 const CHANGE_TONES = { PUT: 'accent', JOINED: 'good', RECOVERED: 'good', SUSPECT: 'warn', LOST: 'bad' };
 
-function jobRun(run) {
+function jobRun(app, run) {
 	const took = run.duration && isoMillis(run.duration);
 	return [badge(capitalized(run.outcome), JOB_TONES[run.outcome]), run.manual && badge('Manual'), time(run.started),
-		h('small', {}, 'on ', text(run.instance), isPresent(took) && `, took ${took < 1000 ? `${Math.round(took)} ms` : duration(took)}`),
+		h('small', {}, 'on ', instance(app, run.instance), isPresent(took) && `, took ${took < 1000 ? `${Math.round(took)} ms` : duration(took)}`),
 		run.failure && h('small', { class: 'failure' }, text(run.failure), isPresent(run.message) && [': ', h('bdi', {}, visible(run.message))])];
 }
 
-function jobRuns({ lastRun, lastFailure, history: runs }) {
-	const item = (run) => h('div', { class: 'job-run', 'data-key': run.token }, jobRun(run), h('small', {}, 'started ', new Date(run.started).toLocaleString()));
-	return !lastRun ? 'None yet' : [jobRun(lastRun),
+function jobRuns(app, { lastRun, lastFailure, history: runs }) {
+	const item = (run) => h('div', { class: 'job-run', 'data-key': run.token }, jobRun(app, run), h('small', {}, 'started ', new Date(run.started).toLocaleString()));
+	return !lastRun ? 'None yet' : [jobRun(app, lastRun),
 		lastFailure && lastFailure.token !== lastRun.token && h('details', { 'data-key': 'failure' }, h('summary', {}, 'Last failure ', time(lastFailure.started)), item(lastFailure)),
 		runs.length > 1 && h('details', { 'data-key': 'history' }, h('summary', {}, `Last ${runs.length} runs`), runs.map(item))];
 }
@@ -408,10 +409,10 @@ function nextJobRun({ nextRun, lastRun, runRequested, overdue }) {
 /** Replaces the generated name of a job election with its meaning. The full name remains available as a tooltip. */
 const lockName = (name) => (name.startsWith(JOB_ELECTIONS) ? h('bdi', { title: name }, 'Scheduled jobs') : text(name));
 
-function waiters({ waiters: all }) {
-	const first = all.slice(0, PAGE_SIZE).map((waiter) => h('small', {}, text(waiter)));
+function waiters(app, { waiters: all }) {
+	const first = all.slice(0, PAGE_SIZE).map((waiter) => h('small', {}, instance(app, waiter)));
 	return all.length > 2 ? h('details', {}, h('summary', {}, `${number(all.length)} waiters`), first, all.length > PAGE_SIZE && h('small', {}, '…'))
-		: all.length ? all.map((waiter) => h('div', {}, text(waiter))) : 'None';
+		: all.length ? all.map((waiter) => h('div', {}, instance(app, waiter))) : 'None';
 }
 
 const changeLabel = ({ kind, details }) => (details.cause?.endsWith('EXPIRED') ? 'Expired' : capitalized(kind));
@@ -425,18 +426,18 @@ function changed(app, { kind, about, details }) {
 	return kind === 'PUT' && app.settings.showEntries !== 'NONE' ? h('a', { href: app.link({ view: 'entries', key: about }) }, label) : label;
 }
 
-/** Defines the lists. The overview shows the first few rows of each list, and each list also has a view that shows all rows. */
+/** Defines the lists. The overview shows the first few rows of some lists, and each list has a view that shows all rows. */
 const LISTS = {
 	members: {
 		title: 'Members', empty: 'No members are registered.', key: ({ id }) => id,
 		remark: (app, { suspect }) => suspect > 0 && h('a', { class: 'badge warn', href: app.link({ view: 'members', search: 'suspect' }) }, `${number(suspect)} suspect`),
 		columns: (app) => [
-			{ title: 'Member', kind: 'wide', cell: ({ id, state, kind, host, port, startedAt, heartbeat, incarnation, attributes }) => h('details', {},
-				h('summary', {}, text(id), attributes.service && badge(visible(attributes.service).slice(0, 30)), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
+			{ title: 'Member', kind: 'wide', cell: ({ id, state, kind, host, port, httpAddress, startedAt, heartbeat, incarnation, attributes }) => h('details', {},
+				h('summary', {}, text(httpAddress ?? id), attributes.service && badge(visible(attributes.service).slice(0, 30)), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
 					// A member remains UP until its heartbeats are overdue. Without this badge, the row would contradict the
 					// "Servers" table above.
 					app.route.view === 'overview' && app.unreachable.includes(id) && badge('Unreachable', 'bad')),
-				[['Host', text(port ? `${host}:${port}` : host)], ['Started', time(startedAt)], ['Heartbeat', heartbeat ? time(heartbeat) : 'none yet'], ['Incarnation', incarnation],
+				[['ID', text(id)], ['Host', text(port ? `${host}:${port}` : host)], ['Started', time(startedAt)], ['Heartbeat', heartbeat ? time(heartbeat) : 'none yet'], ['Incarnation', incarnation],
 					...Object.entries(attributes).sort().map(([name, value]) => [text(name), text(value)])].map(([name, value]) => h('small', {}, name, ': ', value))) },
 			{ title: 'Uptime', cell: ({ startedAt }) => time(startedAt, duration(Math.max(0, age(startedAt)))) },
 			gauge('CPU cores', 'CPU_USED', 'CPU_CAPACITY', (used, all) => `${used.toFixed(1)} / ${all}`),
@@ -452,7 +453,7 @@ const LISTS = {
 		columns: (app) => [
 			{ title: 'Job', kind: 'wide', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
 				disabled && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
-			{ title: 'Last run', kind: 'wide', cell: jobRuns },
+			{ title: 'Last run', kind: 'wide', cell: (job) => jobRuns(app, job) },
 			{ title: 'Next run', cell: nextJobRun },
 			{ title: 'Missed runs', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ name, paused, disabled }) => h('div', { class: 'row' },
@@ -462,11 +463,11 @@ const LISTS = {
 	locks: {
 		title: 'Locks', empty: 'No locks are held, and no leader elections are active.', key: ({ name }) => name,
 		footnote: (app, { hidden }) => hidden > 0 && note('Lock names are hidden, and a search does not find them. Set ', showEntriesHint('keys'), ' to show them.'),
-		columns: () => [
+		columns: (app) => [
 			{ title: 'Lock', kind: 'wide', cell: ({ name, purpose }) => [lockName(name), purpose && badge(visible(purpose).slice(0, 20))] },
-			{ title: 'Holder', cell: ({ holder, since }) => [text(holder), h('small', {}, 'requested ', time(since))] },
-			{ title: 'Waiters', cell: waiters },
-			{ title: 'Fencing token', cell: ({ token }) => token },
+			{ title: 'Holder', cell: ({ holder, since }) => [instance(app, holder), h('small', {}, 'requested ', time(since))] },
+			{ title: 'Waiters', cell: (lock) => waiters(app, lock) },
+			app.route.view === 'locks' && { title: 'Fencing token', cell: ({ token }) => token },
 		],
 	},
 	changes: {
@@ -483,7 +484,7 @@ const LISTS = {
 			{ title: 'Details', kind: 'wide', cell: ({ details }) => h('small', {},
 				text(Object.entries(details).filter(([name]) => name !== 'type').sort().map((detail) => detail.join(' ')).join(', '))) },
 			{ title: 'Time', cell: (change) => time(change.time) },
-			{ title: 'Revision', cell: ({ revision }) => number(revision) },
+			{ title: 'Revision', cell: ({ revision }) => revision },
 		],
 	},
 };
@@ -500,7 +501,7 @@ function listSection(app, name, preview) {
 	const poller = panel(app, body, load, (answer) => {
 		const rows = answer[name];
 		show(remarks, answer.total > 0 && badge(number(answer.total)), list.remark?.(app, answer),
-			preview && (answer.next || (list.load && rows.length === PREVIEW_SIZE)) && h('a', { href: app.link({ view: name }), 'data-key': 'all' }, `More ${name}`));
+			preview && answer.next && h('a', { href: app.link({ view: name }), 'data-key': 'all' }, `More ${name}`));
 		return [rows.length ? table(list.columns(app), rows, list.key) : note(answer.wanted.search || answer.wanted.after ? 'No results found.' : list.empty),
 			list.footnote?.(app, answer), !preview && pages.controls(answer.next, () => poller.refresh())];
 	});
@@ -538,6 +539,13 @@ function quotaReport(quotas) {
 		QUOTA_PROPERTIES[quota.name] && [' Check for a flood of requests, or increase ', h('code', {}, `submarine.cluster.${QUOTA_PROPERTIES[quota.name]}`), '.']]);
 }
 
+/** Returns the banner's line about the key-value store, if the store is nearly full. */
+function storeReport(status) {
+	const used = hasData(status) ? status.server.storeBytes / status.server.maxStoreBytes : 0;
+	return used > QUOTA_WARNING ? [[h('b', {}, 'Key-value store: '), `The store is ${Math.round(100 * used)}% full. A full store rejects new data. Delete entries, or increase `,
+		h('code', {}, 'submarine.cluster.metadata.max-store-size'), '.']] : [];
+}
+
 function quotasSection(app) {
 	const load = async () => (await readQuotas(app))
 		.filter(({ entries, evictions, rejections }) => entries + evictions + rejections > 0);
@@ -550,19 +558,25 @@ function quotasSection(app) {
 	], quotas.map((quota) => ({ ...quota, usage: quota })), ({ name }) => name));
 }
 
+const readLocalState = async (app) => (await app.read('local-state')).findings;
+
+const localStateReport = (app, findings) => findings.length > 0 && [h('b', {}, 'Local state: '),
+	h('a', { href: app.link({ view: 'overview' }) }, count(findings.length, 'item')), ` ${findings.length === 1 ? 'is' : 'are'} not shared between the instances.`];
+
+/** Findings of the same kind share a row, so that their remedy appears only once. */
 function localStateSection(app) {
-	return optionalSection(app, 'Local state', async () => (await app.read('local-state')).findings, (findings) => [table([
-		{ title: 'ID', cell: ({ id }) => text(id) },
-		{ title: 'Problem', kind: 'wide', cell: (finding) => finding.problem },
-		{ title: 'Remedy', kind: 'wide', cell: ({ remedy }) => text(remedy) },
-	], findings, ({ id }) => id), note('This state is not shared between instances. The list may be incomplete. If an item is intended, add its ID to ',
+	return optionalSection(app, 'Local state', () => readLocalState(app), (findings) => [table([
+		{ title: 'ID', cell: (group) => group.map(({ id }) => h('div', {}, text(id))) },
+		{ title: 'Problem', kind: 'wide', cell: ([first]) => text(first.problem) },
+		{ title: 'Remedy', kind: 'wide', cell: ([first]) => text(first.remedy) },
+	], [...Map.groupBy(findings, (finding) => finding.problem + finding.remedy).values()], ([first]) => first.id), note('This state is not shared between instances. The list may be incomplete. If an item is intended, add its ID to ',
 		h('code', {}, 'submarine.cluster.local-state.ignore'), '.')]);
 }
 
 function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
-	const role = ({ leader, standby, voter }) => (leader ? badge('Leader', 'accent') : standby ? 'Standby' : voter ? 'Voter' : voter === false ? 'Non-voter' : 'Server');
+	const role = ({ leader, standby, voter }) => (leader ? badge('Raft leader', 'accent') : standby ? 'Standby' : voter === false ? 'Not joined' : 'Server');
 	panel(app, body, () => app.read('servers'), ({ servers }) => {
 		const { status } = app;
 		app.unreachable = servers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
@@ -573,15 +587,31 @@ function serversSection(app) {
 			status.server && button('Snapshot', () => snapshot(app)),
 			status.drained ? button('Undrain', () => undrain(app), { 'data-key': 'drain' }) : button('Drain', () => drain(app), { 'data-key': 'drain' })]);
 		return table([
-			{ title: 'Server', kind: 'wide', cell: ({ address, self, zone }) => [text(address), self && badge('This instance'), zone && h('small', {}, 'zone ', text(zone))] },
+			{ title: 'Instance', kind: 'wide', cell: ({ address, self, zone }) => [instance(app, address), self && badge('This instance'), zone && h('small', {}, 'zone ', text(zone))] },
 			{ title: 'Role', cell: role },
 			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
-			{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
+			{ title: 'Host name', cell: ({ address }) => text(app.locations.get(address)?.hostName || '–') },
+			{ title: 'Cluster address', cell: ({ address }) => text(address) },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
 		], servers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
 	});
 	return h('section', { 'aria-label': 'Servers' }, h('div', { class: 'row' }, h('h2', {}, 'Servers'), actions), body);
+}
+
+function raftSection(app) {
+	const body = h('div', { class: 'card raft' });
+	panel(app, body, () => app.read('servers'), ({ servers }) => {
+		const { status, term, revision, staleness } = app.status;
+		const millis = isoMillis(staleness);
+		return [facts({ Term: term, Revision: [revision, h('small', {}, status === 'AVAILABLE' ? 'current' : status !== 'STARTING' && millis >= 1000 ? `${duration(millis)} old` : 'last known')] }),
+			table([
+				{ title: 'Server', kind: 'wide', cell: ({ address, leader }) => [instance(app, address), leader && badge('Raft leader', 'accent')] },
+				{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
+			], servers.filter(({ standby }) => !standby), ({ address }) => address),
+			note('The term increases with each election, and the revision increases with each change. In database mode and after a restore, revisions start at a large number that is derived from the time.')];
+	});
+	return h('section', { 'aria-label': 'Raft' }, h('h2', {}, 'Raft'), body);
 }
 
 // Entries
@@ -672,7 +702,7 @@ function entryDetail(app, entry) {
 	const value = representation(entry);
 	const reserved = entry.key.startsWith(RESERVED);
 	return [h('h2', {}, text(entry.key)),
-		facts({ Version: number(entry.version), 'Modified at revision': number(entry.modRevision), Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId,
+		facts({ Version: number(entry.version), 'Modified at revision': entry.modRevision, Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId,
 			Expires: entry.expiresAt ? time(entry.expiresAt) : entry.leaseId ? 'With its lease' : 'Never' }),
 		value ? h('pre', { tabindex: 0 }, visible(value.content)) : note('Values are hidden. Set ', showEntriesHint('values'), ' to show them.'),
 		app.writable && (reserved ? note('This entry is managed by the library and cannot be edited or deleted.')
@@ -748,7 +778,7 @@ function confirmOperation(app, { operation, title, content, action, dangerous, p
  */
 function confirmOnThisProcess(app, operation, action, title, explanation, parameters = {}) {
 	const { self } = app.status;
-	confirmOperation(app, { operation, action, title: title(text(self)), content: h('p', {}, explanation), parameters: () => ({ self, ...parameters }) });
+	confirmOperation(app, { operation, action, title: title(instance(app, self)), content: h('p', {}, explanation), parameters: () => ({ self, ...parameters }) });
 }
 
 const snapshot = (app) => confirmOnThisProcess(app, 'snapshot', 'Write snapshot', (self) => ['Write a snapshot on ', self, '?'],
@@ -760,11 +790,11 @@ const drain = (app) => confirmOnThisProcess(app, 'drain', 'Drain', (self) => ['D
 const undrain = (app) => confirmOnThisProcess(app, 'undrain', 'Undrain', (self) => ['Put ', self, ' back into service?'],
 	'The instance registers as a member again and rejoins its leader elections.');
 
-const transferLeadership = (app, server) => confirmOnThisProcess(app, 'transfer-leadership', 'Make leader', () => ['Make ', text(server), ' the Raft leader?'],
+const transferLeadership = (app, server) => confirmOnThisProcess(app, 'transfer-leadership', 'Make leader', () => ['Make ', instance(app, server), ' the Raft leader?'],
 	'Writes are delayed briefly while leadership is transferred.', { server });
 
 const expel = (app, member) => confirmOperation(app, {
-	operation: 'expel', action: 'Expel', dangerous: true, title: ['Expel ', text(member), '?'], parameters: () => ({ member }),
+	operation: 'expel', action: 'Expel', dangerous: true, title: ['Expel ', instance(app, member), '?'], parameters: () => ({ member }),
 	content: h('p', {}, 'The member is removed from the member directory. If the instance is still running, it registers again automatically.'),
 });
 
@@ -786,7 +816,7 @@ function recover(app, lostServers) {
 	const { self } = app.status;
 	const lost = h('input', { value: lostServers.map(({ address }) => address).join(','), spellcheck: 'false' });
 	confirmOperation(app, {
-		operation: 'recover', action: 'Recover', dangerous: true, title: ['Recover the cluster using only the data on ', text(self), '?'],
+		operation: 'recover', action: 'Recover', dangerous: true, title: ['Recover the cluster using only the data on ', instance(app, self), '?'],
 		parameters: () => ({ self, lost: lost.value }),
 		content: [h('p', {}, 'Use recovery only if the disks of the other servers are permanently lost. If those servers still have their data, restart them instead. No recovery is needed in that case.'),
 			h('p', {}, h('b', {}, 'Acknowledged writes that were not replicated to this server will be lost. '), 'If the other servers are still running but unreachable, recovery results in two independent clusters (split brain).'),
@@ -826,9 +856,11 @@ const remove = (app, { key, version, modRevision }) => confirmOperation(app, {
 // The <cluster-console> element
 
 const VIEWS = {
-	overview: (app) => [serversSection(app), ...Object.keys(LISTS).map((name) => listSection(app, name, true)), quotasSection(app), localStateSection(app)],
+	overview: (app) => [localStateSection(app), serversSection(app), listSection(app, 'jobs', true), quotasSection(app),
+		listSection(app, 'members', true), listSection(app, 'locks', true)],
 	...Object.fromEntries(Object.keys(LISTS).map((name) => [name, (app) => [listSection(app, name, false)]])),
 	entries: (app) => [entriesSection(app)],
+	raft: (app) => [raftSection(app)],
 };
 
 /** Returns whether a page from another origin embeds the console. Write operations are hidden in that case to prevent clickjacking. */
@@ -857,6 +889,9 @@ class ClusterConsole extends HTMLElement {
 	/** The addresses of the servers that the overview shows as unreachable. */
 	unreachable = [];
 
+	/** The HTTP addresses and host names of the servers and standbys, by cluster address. */
+	locations = new Map();
+
 	/** The current view, cluster, search text and key, as stored in the URL fragment. */
 	route = {};
 
@@ -874,6 +909,8 @@ class ClusterConsole extends HTMLElement {
 	#jobsPoller;
 	#quotas = [];
 	#quotasPoller;
+	#localState = [];
+	#localStatePoller;
 	#selfChanges = 0;
 	#head = h('header', { class: 'row' });
 	#verdict = h('div', { class: 'verdict', role: 'status' });
@@ -937,7 +974,10 @@ class ClusterConsole extends HTMLElement {
 		const options = { timeout: STATUS_TIMEOUT_MILLIS };
 		const settings = !this.settings || this.failure ? await request('', { console: 'settings' }, options) : this.settings;
 		const cluster = settings.clusters.includes(this.route.cluster) ? this.route.cluster : settings.clusters[0];
-		return { settings, status: await request(`/${encodeURIComponent(cluster)}/status`, {}, options) };
+		const [status, { servers }] = await Promise.all(['status', 'servers'].map((part) => request(`/${encodeURIComponent(cluster)}/${part}`, {}, options)));
+		// A server that has crashed keeps its last known location, because that is when the operator needs it.
+		const locations = new Map(servers.map((server) => [server.address, isPresent(server.hostName) ? server : this.locations.get(server.address)]));
+		return { settings, status, locations };
 	}
 
 	#onStatus(loaded, error) {
@@ -957,9 +997,13 @@ class ClusterConsole extends HTMLElement {
 			if (isOther) {
 				this.#openView();
 			}
-			// The jobs and quotas are polled separately, so that a slow response does not delay the status.
+			// The jobs, quotas and local state are polled separately, so that a slow response does not delay the status.
 			this.#jobsPoller ??= new Poller(this, this.#summary, () => this.read('jobs', { limit: 1 }), (page) => {
 				this.#jobs = page?.summary;
+				this.#draw();
+			});
+			this.#localStatePoller ??= new Poller(this, this.#summary, () => readLocalState(this), (findings) => {
+				this.#localState = findings ?? this.#localState;
 				this.#draw();
 			});
 			this.#quotasPoller ??= new Poller(this, this.#summary, () => readQuotas(this), (quotas) => {
@@ -1010,7 +1054,7 @@ class ClusterConsole extends HTMLElement {
 	#draw() {
 		const { status, settings, failure } = this;
 		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
-		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), quotaReport(this.#quotas))
+		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), [...storeReport(status), ...quotaReport(this.#quotas)], localStateReport(this, this.#localState))
 			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
 				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Access denied' : 'No response',
 					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };
@@ -1025,10 +1069,10 @@ class ClusterConsole extends HTMLElement {
 		if (!status) {
 			return;
 		}
-		show(this.#figures, figures(status));
+		show(this.#figures, figures(this));
 		show(this.#head, h('h1', {}, text(status.application ?? status.cluster)), status.application && settings.clusters.length > 1 && badge(status.cluster),
 			settings.clusters.filter((name) => name !== status.cluster).map((name) => h('a', { href: this.link({ cluster: name, view: this.route.view }) }, text(name))),
-			h('small', { class: 'rest' }, 'as seen by ', text(status.self)), status.drained && badge('Drained', 'warn'), !this.writable && badge('View only'),
+			h('small', { class: 'rest' }, 'as seen by ', instance(this, status.self)), status.drained && badge('Drained', 'warn'), !this.writable && badge('View only'),
 			button('Pause updates', () => this.#togglePause(), { 'aria-pressed': String(this.#paused) }));
 		show(this.#tabs, Object.keys(VIEWS).map((view) => h('a', { href: this.link({ view }), 'aria-current': view === this.route.view && 'page' }, capitalized(view))));
 	}

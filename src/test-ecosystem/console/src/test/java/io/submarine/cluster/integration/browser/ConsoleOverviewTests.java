@@ -40,7 +40,8 @@ class ConsoleOverviewTests {
 					List.of(ConsoleApplication.Open.class), address, "submarine.cluster.role=client")) {
 				window.awaitText("[aria-label='Local state']", "http-sessions", "spring-boot-session",
 						"may be incomplete");
-				window.run("scrollTo(0, document.body.scrollHeight)");
+				window.awaitText(".summary.warn .verdict", "some state is not shared");
+assertThat(window.count(".view > [aria-label='Local state']:first-child")).isOne();
 				window.takeScreenshot("local-state");
 				window.open(client.url("/actuator/cluster"));
 				window.awaitText("[aria-label='Local state']", "http-sessions");

@@ -104,7 +104,8 @@ class ConsoleSetupTests {
 		this.window.open(url);
 		this.window.logIn("operator");
 		this.application.cluster().metadata().put("a+b c", 1);
-		this.window.click("[aria-label=Changes]", "a+b c");
+		this.window.click("nav", "Changes");
+this.window.click("[aria-label=Changes]", "a+b c");
 		this.window.click(".entry", "Edit");
 		saveAndAssertStored("a+b c");
 		assertThat(post(url + "/submarine-server/snapshot", MediaType.APPLICATION_JSON)).isEqualTo(403);
@@ -149,7 +150,7 @@ class ConsoleSetupTests {
 			this.window.open("http://127.0.0.1:" + site.getAddress().getPort());
 			this.window.enterFrame();
 			this.window.awaitText("header", "View only");
-			this.window.awaitText("[aria-label=Servers]", "Leader");
+			this.window.awaitText("[aria-label=Servers]", "Raft leader");
 			assertThat(this.window.count(".view button")).isZero();
 		}
 		finally {
@@ -165,10 +166,11 @@ class ConsoleSetupTests {
 		try {
 			this.window.open("http://127.0.0.1:%s/tools/state/".formatted(proxy.getAddress().getPort()));
 			this.window.awaitText("header", "View only");
-			this.window.awaitText("[aria-label=Changes]", "Send the request to a server");
 			this.window.awaitText("[aria-label=Members]", "1,000", "1 suspect");
 			assertThat(this.window.count(".view button")).isZero();
 			this.window.takeScreenshot("client");
+this.window.click("nav", "Changes");
+this.window.awaitText("[aria-label=Changes]", "Send the request to a server");
 			this.window.click("nav", "Entries");
 			this.window.awaitText(".view", "management.endpoint.cluster.show-entries=keys");
 			this.window.takeScreenshot("no-entries");

@@ -1,5 +1,6 @@
 package io.submarine.cluster.integration.browser;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,21 +84,30 @@ class ConsoleTests {
 	}
 
 	@Test
-	void overviewShowsServersMembersJobsLocksAndNewChanges() {
+	void overviewNamesInstancesByHttpAddressAndLeavesInternalsToOtherViews() {
 		try (ClusterLock lock = application.cluster().locks().acquire("stock/7")) {
 			open("operator", "");
 			this.window.awaitText(".verdict", "only one server, so it cannot tolerate a server failure");
-			this.window.awaitText("[aria-label=Servers]", "Leader", "Reachable");
-			this.window.awaitText("[aria-label=Members]", application.cluster().view().self(), "iB");
+			String http = URI.create(application.url("")).getAuthority();
+this.window.awaitText("header", http);
+this.window.awaitText("[aria-label=Servers]", http, "Raft leader", "Reachable");
+			this.window.awaitText("[aria-label=Members]", http, "iB");
 			this.window.awaitText("[aria-label=Jobs]", "sendInvoices", "cron 0 0 2 * * *\n", "importPrices", "Failed",
 					"IllegalStateException");
-			this.window.awaitText("[aria-label=Locks]", "stock/7", Long.toString(lock.token()));
+			this.window.awaitText("[aria-label=Locks]", "stock/7", http);
+assertThat(this.window.find("cluster-console").getText()).doesNotContainIgnoringCase("revision", "term ", "fencing");
+this.window.click("nav", "Locks");
+this.window.awaitText("[aria-label=Locks]", "Fencing token", Long.toString(lock.token()));
+this.window.click("nav", "Raft");
+this.window.awaitText("[aria-label=Raft]", "Term", "Revision", "Log entries behind");
+this.window.takeScreenshot("raft");
+this.window.click("nav", "Changes");
 			metadata.put("news", 1);
 			this.window.awaitText("[aria-label=Changes]", "news");
 			this.window.click("[aria-label=Changes]", "news");
 			this.window.awaitText(".entry pre", "1");
 			this.window.run("history.back()");
-			this.window.awaitText("[aria-label=Jobs]", "sendInvoices");
+this.window.awaitText("[aria-label=Changes]", "news");
 		}
 	}
 
@@ -217,10 +227,12 @@ class ConsoleTests {
 		metadata.put(key, "</pre><script>alert(1)</script>".getBytes(StandardCharsets.UTF_8));
 		this.window.becomeDarkPhone();
 		open("operator", "");
-		this.window.awaitText("[aria-label=Changes]", "<img src=x", "⟨U+202E⟩");
 		this.window.awaitText("[aria-label=Jobs]", "sendInvoices");
 		assertFitsTheScreen();
 		this.window.takeScreenshot("phone");
+this.window.click("nav", "Changes");
+this.window.awaitText("[aria-label=Changes]", "<img src=x", "⟨U+202E⟩");
+assertFitsTheScreen();
 		this.window.click("[aria-label=Changes]", "evil/");
 		this.window.awaitText(".entry pre", "</pre><script>alert(1)</script>");
 		this.window.awaitText(".tree [aria-current]", "⟨U+202E⟩www");
@@ -302,8 +314,10 @@ class ConsoleTests {
 		this.window.awaitText(".verdict", "Degraded", "4 of 5 servers are reachable", "can tolerate 1 server failure",
 				"Waiting: The data is being copied to d:6060");
 		this.window.awaitText("[data-key='d:6060']", "Standby", "zone north");
-		this.window.awaitText("[data-key='e:6060']", "Non-voter");
+		this.window.awaitText("[data-key='e:6060']", "Not joined");
 		this.window.takeScreenshot("degraded");
+this.window.run("changes.status = { server: { entries: 1, storeBytes: 90, maxStoreBytes: 100 } }");
+this.window.awaitText(".summary.warn .verdict", "The store is 90% full");
 		this.window.run(
 				"changes.servers.servers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
