@@ -120,7 +120,7 @@ final class ClusterDescriptors {
 
 	/**
 	 * Describes a server or standby. A client does not know the state of the servers, so
-	 * it only fills in {@code address}, {@code self} and {@code leader}.
+	 * it only fills in {@code address}, {@code self}, {@code leader} and the location.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
 			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone, @Nullable String httpAddress, @Nullable String hostName) {
