@@ -33,13 +33,15 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 	 * Default levels for JRaft's loggers. JRaft logs several lines per second for as long
 	 * as a peer is unreachable, and also logs routine events such as a new server, a
 	 * shutdown or a leader change. The library itself logs unreachable peers, leader
-	 * changes and quorum loss, once for each occurrence.
+	 * changes and quorum loss, once for each occurrence. Netty warns on a machine without
+	 * a network card, although it needs the hardware address only to name its channels.
 	 */
 	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "ERROR",
 			"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
 			"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
 			"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF");
+			"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF",
+			"logging.level.io.netty.util.internal.MacAddressUtil", "ERROR");
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {

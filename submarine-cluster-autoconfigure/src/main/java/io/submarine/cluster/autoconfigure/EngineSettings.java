@@ -109,7 +109,7 @@ final class EngineSettings {
 			ServerSettings.Builder settings = ServerSettings
 				.builder(this.role.cluster(), self, this.parts.seeds(), directory)
 				.displayName(this.setup.displayName())
-.bind(bind(self))
+				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
 				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
@@ -133,8 +133,8 @@ final class EngineSettings {
 	}
 
 	private ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.role.cluster(), this.setup.displayName(), memberName, this.parts.seeds(),
-				this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
+		return checked(() -> new ClientSettings(this.role.cluster(), this.setup.displayName(), memberName,
+				this.parts.seeds(), this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
 				DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
@@ -266,7 +266,8 @@ final class EngineSettings {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
-					"The configuration of cluster %s is invalid: %s".formatted(this.setup.displayName(), ex.getMessage()),
+					"The configuration of cluster %s is invalid: %s".formatted(this.setup.displayName(),
+							ex.getMessage()),
 					("Correct the property under %s. If the value was set by a ClusterCustomizer bean, "
 							+ "correct that bean.")
 						.formatted(ClusterProperties.PREFIX),

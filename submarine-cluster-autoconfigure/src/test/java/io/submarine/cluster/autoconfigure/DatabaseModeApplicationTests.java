@@ -276,8 +276,7 @@ class DatabaseModeApplicationTests {
 			assertThat(log.toString()
 				.substring(paused)
 				.lines()
-				.filter((line) -> line.matches(".*INFO.*(the Raft leader|is led by).*")))
-				.hasSizeLessThan(10);
+				.filter((line) -> line.matches(".*INFO.*(the Raft leader|is led by).*"))).hasSizeLessThan(10);
 		});
 	}
 

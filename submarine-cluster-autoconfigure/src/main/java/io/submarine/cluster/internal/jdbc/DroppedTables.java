@@ -83,8 +83,8 @@ final class DroppedTables {
 			this.otherTables = -1;
 			if (!this.warned) {
 				this.warned = true;
-				logger.warn("Cannot recreate the missing tables of cluster '{}'. {}", JdbcRegistry.displayName(this.cluster),
-						SqlFailure.of(ex).describe(ex));
+				logger.warn("Cannot recreate the missing tables of cluster '{}'. {}",
+						JdbcRegistry.displayName(this.cluster), SqlFailure.of(ex).describe(ex));
 			}
 		}
 	}

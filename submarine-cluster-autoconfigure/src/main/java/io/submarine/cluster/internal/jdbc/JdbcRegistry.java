@@ -111,9 +111,8 @@ public final class JdbcRegistry implements Registry {
 		}
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
-			throw new ClusterStartException(
-					"Cluster '%s' cannot start in database mode. %s".formatted(displayName(this.name), failure.describe(ex)),
-					failure.remedy(this.schemaFile, false), ex);
+			throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s"
+				.formatted(displayName(this.name), failure.describe(ex)), failure.remedy(this.schemaFile, false), ex);
 		}
 		finally {
 			if (!kept) {
@@ -130,7 +129,8 @@ public final class JdbcRegistry implements Registry {
 		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
 				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
 				+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
-				+ "dedicated DataSource bean with @ClusterDataSource.", displayName(this.name), source.getClass().getName());
+				+ "dedicated DataSource bean with @ClusterDataSource.", displayName(this.name),
+				source.getClass().getName());
 		return new Connections(source::getConnection, source::getConnection, this.clock);
 	}
 
@@ -174,7 +174,8 @@ public final class JdbcRegistry implements Registry {
 		List<String> competing = schema.isPostgres() ? Postgres.competingSchemas(opened.backups, this.name, false)
 				: List.of();
 		if (!competing.isEmpty()) {
-			logger.warn("Cluster '{}' may exist twice. {}", displayName(this.name), explain(SqlFailure.competingTables(competing)));
+			logger.warn("Cluster '{}' may exist twice. {}", displayName(this.name),
+					explain(SqlFailure.competingTables(competing)));
 		}
 		return schema;
 	}
@@ -272,8 +273,10 @@ public final class JdbcRegistry implements Registry {
 		}
 		catch (IllegalArgumentException ex) {
 			if (this.invalidInstances.add(processId)) {
-				logger.warn("Cluster '{}' ignores the invalid row with process_id {} in the table submarine_instance. "
-						+ "You can delete that row. Cause: {}", displayName(this.name), processId, ex.getMessage());
+				logger.warn(
+						"Cluster '{}' ignores the invalid row with process_id {} in the table submarine_instance. "
+								+ "You can delete that row. Cause: {}",
+						displayName(this.name), processId, ex.getMessage());
 			}
 			return Optional.empty();
 		}

@@ -32,7 +32,7 @@ public final class ClusterSecurity {
 
 	private final ClusterName name;
 
-private final String displayName;
+	private final String displayName;
 
 	private final ClusterProperties.Security properties;
 
@@ -43,11 +43,11 @@ private final String displayName;
 	 */
 	private final @Nullable ServerAddress bind;
 
-	public ClusterSecurity(ClusterName name, String displayName, ClusterProperties.Security properties, @Nullable SslBundles bundles,
-			@Nullable ServerAddress bind) {
+	public ClusterSecurity(ClusterName name, String displayName, ClusterProperties.Security properties,
+			@Nullable SslBundles bundles, @Nullable ServerAddress bind) {
 		this.bind = bind;
 		this.name = name;
-this.displayName = displayName;
+		this.displayName = displayName;
 		this.properties = properties;
 		this.bundles = bundles;
 	}
@@ -144,8 +144,7 @@ this.displayName = displayName;
 		}
 		catch (IllegalArgumentException | IllegalStateException ex) {
 			throw new ClusterStartException(
-					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.displayName,
-							ex.getMessage()),
+					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.displayName, ex.getMessage()),
 					("Set %s to the name of an SSL bundle. The bundle needs a key store with the certificate "
 							+ "of this instance, and a trust store with the certificate authority that issued the "
 							+ "certificates of all instances. You can define the bundle under 'spring.ssl.bundle.pem', "
@@ -162,8 +161,8 @@ this.displayName = displayName;
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
-					"Cannot set up shared-secret authentication for cluster %s. Cause: %s"
-						.formatted(this.displayName, ex.getMessage()),
+					"Cannot set up shared-secret authentication for cluster %s. Cause: %s".formatted(this.displayName,
+							ex.getMessage()),
 					("Configure the same long random secret on every instance by setting %s or %s. You can "
 							+ "generate a secret with 'openssl rand -base64 32'.")
 						.formatted(property("secret"), property("secret-file")),

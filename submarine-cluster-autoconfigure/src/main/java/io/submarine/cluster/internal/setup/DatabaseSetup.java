@@ -61,11 +61,11 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	@Override
 	public String displayName() {
-return qualifiedName();
-}
+		return qualifiedName();
+	}
 
-@Override
-public ProcessRole role() {
+	@Override
+	public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
 				() -> resolver().resolve(this.properties.role(), this.properties.self(), this.properties.bindAddress(),
 						databaseHost(this.environment)));

@@ -20,17 +20,20 @@ import org.slf4j.Marker;
 /**
  * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
  * as gRPC, Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries
- * create their own loggers, so only the logging system can intercept their messages.
- * Also drops JRaft's errors about an interrupted election. Requires Logback on the class path.
+ * create their own loggers, so only the logging system can intercept their messages. Also
+ * drops JRaft's errors about an interrupted election. Requires Logback on the class path.
  */
 public final class DependencyLogFilter extends TurboFilter implements AutoCloseable {
 
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * The errors that JRaft logs if a node shuts down or steps down during an election, or before it has committed its first log entry as the leader. If a vote really cannot be written, the server fails and logs the cause itself.
+	 * The errors that JRaft logs if a node shuts down or steps down during an election,
+	 * or before it has committed its first log entry as the leader. If a vote really
+	 * cannot be written, the server fails and logs the cause itself.
 	 */
-	private static final List<String> INTERRUPTED_ELECTION = List.of("Fail to run ConfigurationChangeDone", "Node {} failed to persist ");
+	private static final List<String> INTERRUPTED_ELECTION = List.of("Fail to run ConfigurationChangeDone",
+			"Node {} failed to persist ");
 
 	private final LoggerContext logback;
 
@@ -80,7 +83,8 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 
 	private static boolean isInterruptedElection(Logger logger, @Nullable String pattern) {
 		// A user who has asked for JRaft's details gets all of them.
-		return pattern != null && logger.getName().equals("com.alipay.sofa.jraft.core.NodeImpl") && !logger.isInfoEnabled() && INTERRUPTED_ELECTION.stream().anyMatch(pattern::startsWith);
+		return pattern != null && logger.getName().equals("com.alipay.sofa.jraft.core.NodeImpl")
+				&& !logger.isInfoEnabled() && INTERRUPTED_ELECTION.stream().anyMatch(pattern::startsWith);
 	}
 
 	private static boolean isFromEngine(Logger logger) {

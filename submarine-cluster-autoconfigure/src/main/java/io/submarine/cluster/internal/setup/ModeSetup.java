@@ -73,7 +73,8 @@ public interface ModeSetup {
 	ProcessRole role();
 
 	/**
-	 * Returns the name that identifies the cluster in messages. It is the name that the user has configured, if this mode has such a name.
+	 * Returns the name that identifies the cluster in messages. It is the name that the
+	 * user has configured, if this mode has such a name.
 	 */
 	String displayName();
 

@@ -32,11 +32,11 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 
 	@Override
 	public String displayName() {
-return this.name.cluster();
-}
+		return this.name.cluster();
+	}
 
-@Override
-public ProcessRole role() {
+	@Override
+	public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
 				() -> new ServerListRoleResolver(this.name, LocalAddresses.ofThisMachine(), this.properties.dataDir(),
 						this.properties.bindAddress(), NAME_TIMEOUT)

@@ -19,9 +19,11 @@ class DependencyLogFilterTests {
 		Logger node = logback.getLogger(NodeImpl.class);
 		node.setLevel(Level.ERROR);
 		try (DependencyLogFilter filter = new DependencyLogFilter(logback)) {
-			Predicate<String> dropped = (pattern) -> filter.decide(null, node, Level.ERROR, pattern, null, null) == FilterReply.DENY;
+			Predicate<String> dropped = (
+					pattern) -> filter.decide(null, node, Level.ERROR, pattern, null, null) == FilterReply.DENY;
 			String vote = "Node {} failed to persist term={} and votedFor={}, stepping down.";
-			assertThat(dropped).accepts(vote, "Fail to run ConfigurationChangeDone, status: {}.").rejects("Fail to init log storage.");
+			assertThat(dropped).accepts(vote, "Fail to run ConfigurationChangeDone, status: {}.")
+				.rejects("Fail to init log storage.");
 			node.setLevel(Level.INFO);
 			assertThat(dropped).rejects(vote);
 		}

@@ -28,9 +28,9 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
  */
-public record ClientSettings(String cluster, String displayName, String memberName, List<ServerAddress> servers, Duration operationTimeout,
-		Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff, int callbackThreads,
-		RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
+public record ClientSettings(String cluster, String displayName, String memberName, List<ServerAddress> servers,
+		Duration operationTimeout, Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff,
+		int callbackThreads, RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
 
 	/**
 	 * The default interval between status requests.

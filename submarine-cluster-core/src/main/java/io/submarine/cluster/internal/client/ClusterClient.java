@@ -51,7 +51,8 @@ public interface ClusterClient extends AutoCloseable {
 	String cluster();
 
 	/**
-	 * Returns the name that identifies the cluster in messages. In database mode, this is the name that the user has configured.
+	 * Returns the name that identifies the cluster in messages. In database mode, this is
+	 * the name that the user has configured.
 	 * @return the name for messages
 	 */
 	default String displayName() {

@@ -85,7 +85,8 @@ final class ClusterViews {
 			// changes.
 			if (before.status() != now.status() && now.role() == RaftRole.CLIENT) {
 				logger.atLevel(logLevel(before, now))
-					.log("The status of cluster '{}', as seen by this instance, is now {}{}", this.settings.displayName(), now.status(),
+					.log("The status of cluster '{}', as seen by this instance, is now {}{}",
+							this.settings.displayName(), now.status(),
 							(now.detail() != null) ? ": " + now.detail() : "");
 			}
 			if (!this.listeners.isEmpty()) {

@@ -157,12 +157,12 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public String cluster() {
 		return this.settings.cluster();
-}
+	}
 
-@Override
-public String displayName() {
-return this.settings.displayName();
-}
+	@Override
+	public String displayName() {
+		return this.settings.displayName();
+	}
 
 	@Override
 	public ClusterView view() {

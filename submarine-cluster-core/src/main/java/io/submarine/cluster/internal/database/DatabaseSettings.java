@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param lease how long a voter serves after it has sent a successful renewal
  * @param lockTime how long this instance wants to trust a lock without a renewal
  */
-public record DatabaseSettings(String cluster, String displayName, @Nullable ServerAddress self, String hostName, Duration lease,
-		Duration lockTime) {
+public record DatabaseSettings(String cluster, String displayName, @Nullable ServerAddress self, String hostName,
+		Duration lease, Duration lockTime) {
 
 	private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 

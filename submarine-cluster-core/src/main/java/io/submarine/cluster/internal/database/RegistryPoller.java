@@ -189,8 +189,8 @@ public final class RegistryPoller {
 			if (this.problem == null) {
 				logger.warn("Cluster '{}' cannot use its database and will keep trying. If no server can use the "
 						+ "database for {} s (submarine.cluster.database.lease), the cluster pauses until the database "
-						+ "is available again. Cause: {}", this.settings.displayName(), this.settings.lease().toSeconds(),
-						ex.getMessage());
+						+ "is available again. Cause: {}", this.settings.displayName(),
+						this.settings.lease().toSeconds(), ex.getMessage());
 			}
 			this.problem = String.valueOf(ex.getMessage());
 		}

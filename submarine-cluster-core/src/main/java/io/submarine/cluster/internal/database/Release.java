@@ -90,7 +90,8 @@ final class Release {
 		this.poller.lease().end();
 		retry(() -> releaseRow(position, state));
 		logger.info("This instance was the last server of cluster '{}' and has stored a final backup in {} ms",
-				this.poller.settings().displayName(), TimeUnit.NANOSECONDS.toMillis(this.poller.scheduler.clock().nanoTime() - begun));
+				this.poller.settings().displayName(),
+				TimeUnit.NANOSECONDS.toMillis(this.poller.scheduler.clock().nanoTime() - begun));
 	}
 
 	/**

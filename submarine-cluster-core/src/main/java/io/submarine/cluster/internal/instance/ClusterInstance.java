@@ -301,7 +301,8 @@ public final class ClusterInstance implements EventSource {
 				this.client.startIfNew();
 			}
 			catch (RuntimeException ex) {
-				log.debug("Cluster '{}' could not be started in the background. Cause: {}", this.client.displayName(), ex.getMessage());
+				log.debug("Cluster '{}' could not be started in the background. Cause: {}", this.client.displayName(),
+						ex.getMessage());
 			}
 		});
 	}
@@ -499,8 +500,10 @@ public final class ClusterInstance implements EventSource {
 			resigned.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			log.info("Jobs of cluster '{}' are still running on this instance while it is being drained. "
-					+ "Other instances will take over these jobs when the current runs have finished.", this.client.displayName());
+			log.info(
+					"Jobs of cluster '{}' are still running on this instance while it is being drained. "
+							+ "Other instances will take over these jobs when the current runs have finished.",
+					this.client.displayName());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -536,7 +539,8 @@ public final class ClusterInstance implements EventSource {
 				this.locks.joinElections();
 			}
 		}
-		log.info("This instance is no longer drained and is back in service in cluster '{}'", this.client.displayName());
+		log.info("This instance is no longer drained and is back in service in cluster '{}'",
+				this.client.displayName());
 	}
 
 	@Override

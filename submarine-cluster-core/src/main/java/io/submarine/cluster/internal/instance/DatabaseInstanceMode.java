@@ -62,8 +62,7 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 	@Override
 	public String describe(ProcessRole role, @Nullable ServerAddress address) {
 		return "This instance %s cluster '%s' (database mode): %s".formatted(
-				role.server() ? "has the address " + address + " in" : "is a client of", this.name,
-				role.reason());
+				role.server() ? "has the address " + address + " in" : "is a client of", this.name, role.reason());
 	}
 
 	@Override

@@ -29,7 +29,7 @@ final class WaitLog {
 
 	private final String cluster;
 
-private final Supplier<ClusterView> view;
+	private final Supplier<ClusterView> view;
 
 	private final Supplier<List<ServerAddress>> unreached;
 
@@ -43,7 +43,7 @@ private final Supplier<ClusterView> view;
 	 */
 	WaitLog(String cluster, Supplier<ClusterView> view, Supplier<List<ServerAddress>> unreached) {
 		this.cluster = cluster;
-this.view = view;
+		this.view = view;
 		this.unreached = unreached;
 	}
 

@@ -208,13 +208,15 @@ public final class FeedClusterMembers implements ClusterMembers {
 	}
 
 	/**
-	 * Returns where a member runs. Unlike {@link #find}, this method does not wait for the directory to load, so it also works while the cluster is unavailable.
+	 * Returns where a member runs. Unlike {@link #find}, this method does not wait for
+	 * the directory to load, so it also works while the cluster is unavailable.
 	 * @param id the ID of the member
 	 * @return the location, which is empty if the member is not known
 	 */
 	public MemberLocation locate(String id) {
 		MemberTable.Known known = this.table.find(id);
-		return (known != null) ? new MemberLocation(MemberLocation.httpAddressOf(known.member()), MemberRecord.hostName(known.record())) : MemberLocation.UNKNOWN;
+		return (known != null) ? new MemberLocation(MemberLocation.httpAddressOf(known.member()),
+				MemberRecord.hostName(known.record())) : MemberLocation.UNKNOWN;
 	}
 
 	@Override
@@ -281,9 +283,8 @@ public final class FeedClusterMembers implements ClusterMembers {
 					return Optional.of(known.member());
 				}
 				if (this.stops != before) {
-					throw new ReadFailedException(
-							"%s because the member directory of cluster %s is stopped".formatted(what, this.client.displayName()),
-							null);
+					throw new ReadFailedException("%s because the member directory of cluster %s is stopped"
+						.formatted(what, this.client.displayName()), null);
 				}
 				if (left <= 0) {
 					break;

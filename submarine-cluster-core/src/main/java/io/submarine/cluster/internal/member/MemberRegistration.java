@@ -356,7 +356,8 @@ public final class MemberRegistration {
 					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
 					(trusted) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
 			this.incarnation = keeper;
-			logger.debug("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.displayName(), with);
+			logger.debug("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.displayName(),
+					with);
 			notify((listener) -> listener.registered(with));
 			this.callbacks.execute(() -> this.first.complete(null));
 			keeper.startNow();
@@ -491,8 +492,10 @@ public final class MemberRegistration {
 		this.lease = 0;
 		if (leaseId() == of) {
 			endIncarnation();
-			logger.warn("Cluster '{}' has removed member '{}' because its lease {} expired or was revoked. This "
-					+ "instance is still running, so it registers again.", this.client.displayName(), this.key, of);
+			logger.warn(
+					"Cluster '{}' has removed member '{}' because its lease {} expired or was revoked. This "
+							+ "instance is still running, so it registers again.",
+					this.client.displayName(), this.key, of);
 			notify((listener) -> listener.lost(of, false));
 		}
 		step();

@@ -44,11 +44,11 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, ServerLifecycle<?
 
 	@Override
 	public boolean isShuttingDown() {
-return this.lifecycle.isShuttingDown();
-}
+		return this.lifecycle.isShuttingDown();
+	}
 
-@Override
-public boolean isCandidate() {
+	@Override
+	public boolean isCandidate() {
 		return this.node.isCandidate();
 	}
 

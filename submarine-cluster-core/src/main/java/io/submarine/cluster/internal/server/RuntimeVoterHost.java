@@ -267,11 +267,11 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public String displayName() {
-return this.server.settings.displayName();
-}
+		return this.server.settings.displayName();
+	}
 
-@Override
-public void waitFor(@Nullable String reason) {
+	@Override
+	public void waitFor(@Nullable String reason) {
 		this.server.status.waiting(reason);
 	}
 

@@ -507,8 +507,8 @@ final class ServerRuntime implements ManagedRuntime {
 		// operator chooses one directory and passes it to all of them, like a backup.
 		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, this.databaseMode)
 				: this.snapshotFiles.readBackup(file);
-		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", this.settings.displayName(), file,
-				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
+		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})",
+				this.settings.displayName(), file, Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		return backup;
 	}
 

@@ -57,12 +57,12 @@ import org.jspecify.annotations.Nullable;
  * @param nodeOptions a customizer that is applied to JRaft's options after all other
  * settings
  */
-public record ServerSettings(String cluster, String displayName, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
-		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
-		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
-		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
-		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
-		@Nullable PromotionSettings promotion, Consumer<NodeOptions> nodeOptions) {
+public record ServerSettings(String cluster, String displayName, ServerAddress self, List<ServerAddress> peers,
+		Path dataDirectory, ServerAddress bind, Duration electionTimeout, Duration stallTimeout,
+		Duration quorumLossAfter, Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval,
+		int formatLevel, @Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes,
+		long topicBufferBytes, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk,
+		@Nullable Path restoreFrom, @Nullable PromotionSettings promotion, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -190,13 +190,13 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 			this.peers = peers;
 			this.dataDirectory = dataDirectory;
 			this.bind = self;
-this.displayName = cluster;
-}
+			this.displayName = cluster;
+		}
 
-public Builder displayName(String displayName) {
-this.displayName = displayName;
-return this;
-}
+		public Builder displayName(String displayName) {
+			this.displayName = displayName;
+			return this;
+		}
 
 		/**
 		 * Sets the address to which the cluster port is bound. Defaults to the server's
@@ -359,8 +359,8 @@ return this;
 		 * setting and the violated rule
 		 */
 		public ServerSettings build() {
-			return new ServerSettings(this.cluster, this.displayName, this.self, this.peers, this.dataDirectory, this.bind,
-					this.electionTimeout,
+			return new ServerSettings(this.cluster, this.displayName, this.self, this.peers, this.dataDirectory,
+					this.bind, this.electionTimeout,
 					(this.stallTimeout != null) ? this.stallTimeout
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),

@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs changes to the status, the role and the Raft leader of a server. Only one thread at a time may use this class.
+ * Logs changes to the status, the role and the Raft leader of a server. Only one thread
+ * at a time may use this class.
  */
 final class StatusLog {
 

@@ -42,7 +42,7 @@ final class StatusTracker {
 
 	private final Host host;
 
-private final StatusLog log;
+	private final StatusLog log;
 
 	private final Clock clock;
 
@@ -162,7 +162,7 @@ private final StatusLog log;
 		this.term = term;
 		this.replica = replica;
 		this.host = host;
-this.log = new StatusLog(settings.displayName(), settings.promotion() != null);
+		this.log = new StatusLog(settings.displayName(), settings.promotion() != null);
 		this.clock = clock;
 		this.lastLedNanos = clock.nanoTime();
 		this.sleep = new SleepMonitor(clock::now);
@@ -572,10 +572,10 @@ this.log = new StatusLog(settings.displayName(), settings.promotion() != null);
 
 		boolean isCandidate();
 
-/**
- * Returns whether the application has started a graceful shutdown.
- */
-boolean isShuttingDown();
+		/**
+		 * Returns whether the application has started a graceful shutdown.
+		 */
+		boolean isShuttingDown();
 
 		/**
 		 * Returns whether this server is in database mode and holds no lease.

@@ -18,8 +18,8 @@ class DatabaseClientModeTests {
 	@Test
 	void clientInDatabaseModeRejectsAServerThatUsesAServerList() {
 		RegistryPoller poller = mock(RegistryPoller.class);
-		given(poller.settings())
-			.willReturn(new DatabaseSettings("flock", "flock", null, "host", Duration.ofSeconds(30), Duration.ofSeconds(9)));
+		given(poller.settings()).willReturn(
+				new DatabaseSettings("flock", "flock", null, "host", Duration.ofSeconds(30), Duration.ofSeconds(9)));
 		try (ScriptedServers servers = new ScriptedServers(1);
 				RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of("flock", "client", List.of()),
 						servers, null, poller)) {

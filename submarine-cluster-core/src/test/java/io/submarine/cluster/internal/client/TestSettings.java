@@ -78,9 +78,9 @@ public final class TestSettings {
 	}
 
 	public ClientSettings build() {
-		return new ClientSettings(this.defaults.cluster(), this.defaults.cluster(), this.defaults.memberName(), this.defaults.servers(),
-				this.operationTimeout, this.sessionTtl, this.maxPending, this.statusInterval, this.maxBackOff,
-				this.callbackThreads, this.defaults.retryQueue(), this.readsWithoutQuorum);
+		return new ClientSettings(this.defaults.cluster(), this.defaults.cluster(), this.defaults.memberName(),
+				this.defaults.servers(), this.operationTimeout, this.sessionTtl, this.maxPending, this.statusInterval,
+				this.maxBackOff, this.callbackThreads, this.defaults.retryQueue(), this.readsWithoutQuorum);
 	}
 
 }

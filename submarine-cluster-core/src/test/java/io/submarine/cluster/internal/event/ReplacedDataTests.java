@@ -107,9 +107,9 @@ class ReplacedDataTests {
 		TransportSettings usual = TransportSettings.DEFAULT;
 		GrpcConnector connector = closing(new GrpcConnector(TestCluster.NAME, name, new TransportSettings(
 				usual.limits(), usual.links(), usual.security(), List.of(this.links.of(new ServerAddress(name, 1))))));
-		RoutedClusterClient client = closing(new RoutedClusterClient(new ClientSettings(TestCluster.NAME, TestCluster.NAME, name,
-				this.addresses, LIMIT, LIMIT, 1024, ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, 3,
-				new RetryQueueSettings(100, 1 << 20, LIMIT), true), connector, local));
+		RoutedClusterClient client = closing(new RoutedClusterClient(new ClientSettings(TestCluster.NAME,
+				TestCluster.NAME, name, this.addresses, LIMIT, LIMIT, 1024, ClientSettings.STATUS_INTERVAL,
+				ClientSettings.MAX_BACK_OFF, 3, new RetryQueueSettings(100, 1 << 20, LIMIT), true), connector, local));
 		client.start();
 		return client;
 	}

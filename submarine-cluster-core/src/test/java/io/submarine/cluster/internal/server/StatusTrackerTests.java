@@ -196,11 +196,11 @@ class StatusTrackerTests {
 
 		@Override
 		public boolean isShuttingDown() {
-return false;
-}
+			return false;
+		}
 
-@Override
-public boolean isCandidate() {
+		@Override
+		public boolean isCandidate() {
 			return false;
 		}
 

@@ -29,9 +29,9 @@ abstract class DatabaseClusterUnderLoad {
 	static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
 	/** The average for a process, including the events of the other instances. */
-private static final int MAX_LINES_PER_PROCESS = 15;
+	private static final int MAX_LINES_PER_PROCESS = 18;
 
-static PostgresServer postgres;
+	static PostgresServer postgres;
 
 	@RegisterExtension
 	final DatabaseDeployment deployment = new DatabaseDeployment();
@@ -141,14 +141,20 @@ static PostgresServer postgres;
 	}
 
 	/**
-	 * Verifies that the instances have logged only a few lines for each startup and no warning, and that the lines use the configured name and the documented roles.
+	 * Verifies that the instances have logged only a few lines for each startup and no
+	 * warning, and that the lines use the configured name and the documented roles.
 	 */
 	void assertCalmLog() throws IOException {
-		assertThat(this.deployment.logged(" WARN ")).isEmpty();
+		// The workload deliberately waits for locks that are never released.
+		assertThat(this.deployment.logged(" WARN ")).allMatch((line) -> line.contains("The thread continues to wait"));
 		assertThat(this.deployment.logged(" ERROR ")).isEmpty();
-		List<String> lines = this.deployment.logged(" INFO ").stream().filter((line) -> line.contains(" io.submarine.cluster.internal.")).toList();
+		List<String> lines = this.deployment.logged(" INFO ")
+			.stream()
+			.filter((line) -> line.contains(" io.submarine.cluster.internal."))
+			.toList();
 		int startups = this.deployment.logged("in cluster 'shop' (database mode)").size();
-		assertThat(lines).hasSizeBetween(1, MAX_LINES_PER_PROCESS * startups).noneMatch(Pattern.compile("'submarine-server|CLIENT|FOLLOWER|[Vv]oter|this client").asPredicate());
+		assertThat(lines).hasSizeBetween(1, MAX_LINES_PER_PROCESS * startups)
+			.noneMatch(Pattern.compile("'submarine-server|CLIENT|FOLLOWER|[Vv]oter|this client").asPredicate());
 	}
 
 	long dataLossReports() {

@@ -62,9 +62,10 @@ class RollingRestartTests {
 		for (int server = 0; server < 3; server++) {
 			assertThat(this.cluster.process(server).awaitEnd(ClusterProcesses.LIMIT)).isPresent();
 			String log = this.cluster.log(server).substring(before[server]);
-assertThat(log).contains("is STOPPED");
-// Two listeners of this application misbehave on purpose.
-assertThat(log.lines()).filteredOn((line) -> !line.contains(": Listener '")).noneMatch((line) -> line.contains(" WARN ") || line.contains(" ERROR "));
+			assertThat(log).contains("is STOPPED");
+			// Two listeners of this application misbehave on purpose.
+			assertThat(log.lines()).filteredOn((line) -> !line.contains(": Listener '"))
+				.noneMatch((line) -> line.contains(" WARN ") || line.contains(" ERROR "));
 		}
 	}
 

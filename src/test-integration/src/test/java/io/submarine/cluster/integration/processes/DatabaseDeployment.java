@@ -227,9 +227,10 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 			this.database = new TcpProxy(uri(url).getPort());
 			this.clusterPort = new TcpProxy(port, this::isPartitionedFrom);
 			this.address = "127.0.0.1:" + (DatabaseDeployment.this.proxied ? this.clusterPort.port() : port);
-			this.command = Jvm.withDatabase(Jvm.quickCommand(DatabaseInstanceMain.class,
-					"--logging.pattern.console=%d %p [%t] %logger : %m%n", "--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
-					"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
+			this.command = Jvm.withDatabase(
+					Jvm.quickCommand(DatabaseInstanceMain.class, "--logging.pattern.console=%d %p [%t] %logger : %m%n",
+							"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
+							"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
 			if (!properties.contains("submarine.cluster.role=client")) {
 				this.command.addAll(List.of("--submarine.cluster.self=" + this.address,
 						"--submarine.cluster.bind-address=127.0.0.1:" + port,

@@ -111,9 +111,13 @@ final class ClusterDescriptors {
 		static Servers of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
 			VotersView voters = voters(parts.server());
-			return new Servers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
-					? view.servers().stream().map((address) -> Peer.of(parts, view, address, null)).toList()
-					: voters.servers().stream().map((server) -> Peer.of(parts, view, server.address(), server)).toList());
+			return new Servers(text(view.leader()), voters.waitingFor(),
+					voters.servers().isEmpty()
+							? view.servers().stream().map((address) -> Peer.of(parts, view, address, null)).toList()
+							: voters.servers()
+								.stream()
+								.map((server) -> Peer.of(parts, view, server.address(), server))
+								.toList());
 		}
 
 	}
@@ -123,17 +127,22 @@ final class ClusterDescriptors {
 	 * it only fills in {@code address}, {@code self}, {@code leader} and the location.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
-			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone, @Nullable String httpAddress, @Nullable String hostName) {
+			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone,
+			@Nullable String httpAddress, @Nullable String hostName) {
 
-		static Peer of(ClusterParts parts, ClusterView view, ServerAddress address, VotersView.@Nullable Server server) {
+		static Peer of(ClusterParts parts, ClusterView view, ServerAddress address,
+				VotersView.@Nullable Server server) {
 			boolean self = address.toString().equals(view.self());
 			boolean leader = address.equals(view.leader());
-Services services = parts.services();
-MemberLocation location = (services != null) ? services.members().locate(address.toString()) : MemberLocation.UNKNOWN;
+			Services services = parts.services();
+			MemberLocation location = (services != null) ? services.members().locate(address.toString())
+					: MemberLocation.UNKNOWN;
 			return (server != null)
 					? new Peer(address.toString(), self, leader, server.id(), server.voter(), server.reachable(),
-							server.lag(), server.standby() ? Boolean.TRUE : null, server.zone(), location.httpAddress(), location.hostName())
-					: new Peer(address.toString(), self, leader, null, null, null, null, null, null, location.httpAddress(), location.hostName());
+							server.lag(), server.standby() ? Boolean.TRUE : null, server.zone(), location.httpAddress(),
+							location.hostName())
+					: new Peer(address.toString(), self, leader, null, null, null, null, null, null,
+							location.httpAddress(), location.hostName());
 		}
 
 	}
@@ -167,13 +176,15 @@ MemberLocation location = (services != null) ? services.members().locate(address
 
 	}
 
-	record Member(String id, String kind, String state, String host, int port, @Nullable String httpAddress, long incarnation, Instant startedAt,
-			@Nullable Instant heartbeat, Map<String, String> attributes, Map<String, Object> usage) {
+	record Member(String id, String kind, String state, String host, int port, @Nullable String httpAddress,
+			long incarnation, Instant startedAt, @Nullable Instant heartbeat, Map<String, String> attributes,
+			Map<String, Object> usage) {
 
 		static Member of(ClusterMember member, @Nullable MemberReport report) {
-			return new Member(member.id(), member.kind().name(), member.state().name(), member.host(), member.port(), MemberLocation.httpAddressOf(member),
-					member.incarnation(), member.startedAt(), (report != null) ? report.heartbeat() : null,
-					member.attributes(), (report != null) ? report.usage() : Map.of());
+			return new Member(member.id(), member.kind().name(), member.state().name(), member.host(), member.port(),
+					MemberLocation.httpAddressOf(member), member.incarnation(), member.startedAt(),
+					(report != null) ? report.heartbeat() : null, member.attributes(),
+					(report != null) ? report.usage() : Map.of());
 		}
 
 	}

@@ -114,7 +114,8 @@ public final class LocalStateReport {
 	}
 
 	/**
-	 * Logs one message for each kind of finding, because many log formats replace the line breaks within a message.
+	 * Logs one message for each kind of finding, because many log formats replace the
+	 * line breaks within a message.
 	 */
 	static void log(String application, List<Finding> found) {
 		if (found.isEmpty()) {
@@ -125,7 +126,8 @@ public final class LocalStateReport {
 				+ "item is intended, add its ID to {}.", application, IGNORE);
 		Map<String, List<String>> idsByAdvice = new LinkedHashMap<>();
 		for (Finding finding : found) {
-			idsByAdvice.computeIfAbsent(finding.problem() + " " + finding.remedy(), (advice) -> new ArrayList<>()).add("[" + finding.id() + "]");
+			idsByAdvice.computeIfAbsent(finding.problem() + " " + finding.remedy(), (advice) -> new ArrayList<>())
+				.add("[" + finding.id() + "]");
 		}
 		idsByAdvice.forEach((advice, ids) -> logger.warn("{} {}", String.join(" ", ids), advice));
 	}

@@ -77,8 +77,13 @@ class LocalStateReportTests {
 
 	@Test
 	void findingsOfOneKindShareOneMessage(CapturedOutput log) {
-		LocalStateReport.log("shop", List.of(new Finding("cache:a", "It is stale.", "Share it."), new Finding("cache:b", "It is stale.", "Share it."), new Finding("quartz", "It runs twice.", "Cluster it.")));
-		assertThat(log).containsOnlyOnce("Share it.").contains("[cache:a] [cache:b] It is stale.").containsPattern("WARN .*quartz. It runs twice");
+		LocalStateReport.log("shop",
+				List.of(new Finding("cache:a", "It is stale.", "Share it."),
+						new Finding("cache:b", "It is stale.", "Share it."),
+						new Finding("quartz", "It runs twice.", "Cluster it.")));
+		assertThat(log).containsOnlyOnce("Share it.")
+			.contains("[cache:a] [cache:b] It is stale.")
+			.containsPattern("WARN .*quartz. It runs twice");
 	}
 
 	@Test

@@ -70,8 +70,10 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 		else if (reason != null) {
 			// The winner of the takeover knows whether writes may be lost, and reports
 			// it.
-			logger.info("This instance replaces its outdated copy of the data of cluster '{}', because {}. This is normal "
-+ "after a restart of all instances. No data was lost, unless an instance has logged an error about the takeover.", this.poller.settings().displayName(), reason);
+			logger
+				.info("This instance replaces its outdated copy of the data of cluster '{}', because {}. This is normal "
+						+ "after a restart of all instances. No data was lost, unless an instance has logged an error about the takeover.",
+						this.poller.settings().displayName(), reason);
 		}
 		return (files) -> {
 			files.switchDataSet(dataSet, reason != null);

@@ -72,8 +72,8 @@ public final class PeerMonitor {
 		this.peers = peers;
 		this.alive = alive;
 		this.restarting = restarting;
-this.neverReached = neverReached;
-this.nanoTime = nanoTime;
+		this.neverReached = neverReached;
+		this.nanoTime = nanoTime;
 	}
 
 	/**
@@ -96,12 +96,14 @@ this.nanoTime = nanoTime;
 			now.stream()
 				.filter((server) -> !before.contains(server) || isOverdue(server))
 				.forEach((server) -> logAbsence(server, answering.size()));
-			// A server that was removed is no longer missing either, but has not returned.
-before.stream().filter(answering::contains)
+			// A server that was removed is no longer missing either, but has not
+			// returned.
+			before.stream()
+				.filter(answering::contains)
 				.forEach((server) -> logger.info("Server {} is responding to the Raft leader again", server));
 		}
 		this.starting.keySet().retainAll(now);
-this.missed = missing;
+		this.missed = missing;
 		this.silent = now;
 		return now;
 	}
@@ -114,7 +116,8 @@ this.missed = missing;
 	private void logAbsence(ServerAddress server, int answering) {
 		if (this.starting.remove(server) == null && this.neverReached.test(server) && !this.restarting.test(server)) {
 			this.starting.put(server, this.nanoTime.getAsLong());
-			logger.info("Server {} has not responded yet and may still be starting. {} of {} servers are reachable.", server, answering, this.peers.get().size());
+			logger.info("Server {} has not responded yet and may still be starting. {} of {} servers are reachable.",
+					server, answering, this.peers.get().size());
 			return;
 		}
 		boolean orderly = this.restarting.test(server);

@@ -198,7 +198,7 @@ record DataSetRules(DatabaseStep step) {
 		}
 		if (status.renewed()) {
 			boolean joined = isCurrent(round) && this.step.role() != VoterState.Role.JOINING;
-return checkReachable(round).then((joined ? Reason.AWAITING_ELECTION : Reason.JOINING_CLUSTER)::with);
+			return checkReachable(round).then((joined ? Reason.AWAITING_ELECTION : Reason.JOINING_CLUSTER)::with);
 		}
 		return Reason.AWAITING_LEASE.with(TimeUnit.MILLISECONDS.toSeconds(row.expiryMillis()));
 	}

@@ -30,10 +30,13 @@ sealed interface Decision {
 	}
 
 	/**
-	 * Returns whether all reasons in this decision are {@linkplain Reason#isRoutine() routine}.
+	 * Returns whether all reasons in this decision are {@linkplain Reason#isRoutine()
+	 * routine}.
 	 */
 	default boolean isRoutine() {
-		return !(this instanceof Wait wait) || (wait.reason().isRoutine() && wait.details().stream().allMatch((detail) -> !(detail instanceof Decision nested) || nested.isRoutine()));
+		return !(this instanceof Wait wait) || (wait.reason().isRoutine() && wait.details()
+			.stream()
+			.allMatch((detail) -> !(detail instanceof Decision nested) || nested.isRoutine()));
 	}
 
 	/**

@@ -73,8 +73,8 @@ final class Messages {
 					+ "submarine.cluster.self to addresses that they can reach. If an instance does not belong to this "
 					+ "deployment, stop it, or give it a different submarine.cluster.environment";
 			case AWAITING_ELECTION -> "this instance has no contact with a Raft leader and is waiting for an election. "
-+ "If too few servers are left for an election, an instance takes over automatically";
-case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
+					+ "If too few servers are left for an election, an instance takes over automatically";
+			case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
 					+ "return, the instance with the most recent data takes over after at most %s s "
 					+ "(submarine.cluster.database.lease, plus the time for which locks are trusted)";
 			case AWAITING_LOCKS -> "the previous servers have shut down. An instance takes over within %s s, when "
@@ -140,8 +140,7 @@ case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless 
 						+ "although the previous cluster still had a Raft leader. Locks may have had two holders, and the "
 						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
 						+ "stop this server, archive its data directory, and restart it with an empty one";
-			case NOT_A_VOTER_YET ->
-				"this server is waiting for the Raft leader to add it to the cluster";
+			case NOT_A_VOTER_YET -> "this server is waiting for the Raft leader to add it to the cluster";
 			case ONLY_VOTER_CHECKS_SERVERS -> "this server was the only voter and does not start its Raft node yet, "
 					+ "because an unresponsive server may hold data of another cluster. Startup continues when "
 					+ "the following listed servers either respond or refuse connections: %s";

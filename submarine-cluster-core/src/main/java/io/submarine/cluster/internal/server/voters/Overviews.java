@@ -61,7 +61,8 @@ final class Overviews {
 		if (!reason.equals(this.current.getWaitingFor())) {
 			this.host.waitFor(reason.isEmpty() ? null : reason);
 		}
-		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now, rules.quietNanos());
+		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now,
+				rules.quietNanos());
 		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 

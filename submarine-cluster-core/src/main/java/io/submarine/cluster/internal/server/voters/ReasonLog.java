@@ -7,7 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs why a server is waiting, if the same reason persists. A reason that needs an operator is logged as a warning. The duration of a routine step depends on the machine and the application, so such a step causes a warning only if it appears to be stuck. This class is not thread-safe.
+ * Logs why a server is waiting, if the same reason persists. A reason that needs an
+ * operator is logged as a warning. The duration of a routine step depends on the machine
+ * and the application, so such a step causes a warning only if it appears to be stuck.
+ * This class is not thread-safe.
  */
 final class ReasonLog {
 
@@ -24,7 +27,8 @@ final class ReasonLog {
 	private boolean warned;
 
 	/**
-	 * Whether a step of the current wait has been logged. A slow startup passes through several steps, and one line is enough to explain the delay.
+	 * Whether a step of the current wait has been logged. A slow startup passes through
+	 * several steps, and one line is enough to explain the delay.
 	 */
 	private boolean informed;
 

@@ -147,7 +147,8 @@ public final class VoterDriver {
 		this.blocking = blocking;
 		this.clock = clock;
 		this.random = random;
-		this.overviews = new Overviews("The instance of cluster '" + host.displayName() + "' at " + run.address(), host);
+		this.overviews = new Overviews("The instance of cluster '" + host.displayName() + "' at " + run.address(),
+				host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 		reports.acceptOnly(this::admits);

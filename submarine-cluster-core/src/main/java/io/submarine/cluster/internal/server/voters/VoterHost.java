@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface VoterHost {
 
-/**
- * Returns the name that identifies the cluster in messages.
- */
-String displayName();
+	/**
+	 * Returns the name that identifies the cluster in messages.
+	 */
+	String displayName();
 
 	Status status();
 

@@ -76,7 +76,7 @@ final class PeerLink {
 	 */
 	private volatile boolean stopped;
 
-private volatile boolean wasUp;
+	private volatile boolean wasUp;
 
 	/**
 	 * The monotonic time at which the connection was reestablished after the peer's
@@ -102,7 +102,7 @@ private volatile boolean wasUp;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
 			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
 			this.stopped = false;
-this.wasUp = true;
+			this.wasUp = true;
 			onConnected.run();
 		});
 		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
@@ -135,10 +135,10 @@ this.wasUp = true;
 	}
 
 	boolean wasNeverUp() {
-return !this.wasUp;
-}
+		return !this.wasUp;
+	}
 
-void onPeerStopping() {
+	void onPeerStopping() {
 		this.stopped = true;
 	}
 

@@ -22,9 +22,9 @@ class PeerMonitorTests {
 
 	private static final ServerAddress C = new ServerAddress("c", 1);
 
-private final List<ServerAddress> neverReached = new ArrayList<>();
+	private final List<ServerAddress> neverReached = new ArrayList<>();
 
-private long nanos;
+	private long nanos;
 
 	@Test
 	void leaderReportsAnUnresponsiveServerUntilTheServerRespondsAgain() {

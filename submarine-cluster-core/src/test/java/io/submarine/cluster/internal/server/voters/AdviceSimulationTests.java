@@ -67,10 +67,10 @@ class AdviceSimulationTests {
 				yield AdviceSimulationTests::keepWaiting;
 			}
 			case AWAITING_ELECTION -> {
-leader.crash();
-yield AdviceSimulationTests::keepWaiting;
-}
-case SHUTTING_DOWN -> {
+				leader.crash();
+				yield AdviceSimulationTests::keepWaiting;
+			}
+			case SHUTTING_DOWN -> {
 				DatabaseProcess added = cluster.add();
 				cluster.await(() -> added.node != null);
 				added.node.driver.applicationStopping(cluster.nanoTime());

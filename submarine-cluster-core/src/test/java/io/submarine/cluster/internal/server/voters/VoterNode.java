@@ -513,11 +513,11 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public String displayName() {
-return "simulation";
-}
+		return "simulation";
+	}
 
-@Override
-public void waitFor(@Nullable String reason) {
+	@Override
+	public void waitFor(@Nullable String reason) {
 		require(reason == null || !reason.startsWith("this server failed to update its cluster membership")
 				|| reason.contains(INJECTED), () -> this + ": " + reason);
 		this.waitingFor = reason;

@@ -41,7 +41,7 @@ class ConsoleOverviewTests {
 				window.awaitText("[aria-label='Local state']", "http-sessions", "spring-boot-session",
 						"may be incomplete");
 				window.awaitText(".summary.warn .verdict", "some state is not shared");
-assertThat(window.count(".view > [aria-label='Local state']:first-child")).isOne();
+				assertThat(window.count(".view > [aria-label='Local state']:first-child")).isOne();
 				window.takeScreenshot("local-state");
 				window.open(client.url("/actuator/cluster"));
 				window.awaitText("[aria-label='Local state']", "http-sessions");

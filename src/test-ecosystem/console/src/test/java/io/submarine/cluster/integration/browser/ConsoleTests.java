@@ -89,25 +89,26 @@ class ConsoleTests {
 			open("operator", "");
 			this.window.awaitText(".verdict", "only one server, so it cannot tolerate a server failure");
 			String http = URI.create(application.url("")).getAuthority();
-this.window.awaitText("header", http);
-this.window.awaitText("[aria-label=Servers]", http, "Raft leader", "Reachable");
+			this.window.awaitText("header", http);
+			this.window.awaitText("[aria-label=Servers]", http, "Raft leader", "Reachable");
 			this.window.awaitText("[aria-label=Members]", http, "iB");
 			this.window.awaitText("[aria-label=Jobs]", "sendInvoices", "cron 0 0 2 * * *\n", "importPrices", "Failed",
 					"IllegalStateException");
 			this.window.awaitText("[aria-label=Locks]", "stock/7", http);
-assertThat(this.window.find("cluster-console").getText()).doesNotContainIgnoringCase("revision", "term ", "fencing");
-this.window.click("nav", "Locks");
-this.window.awaitText("[aria-label=Locks]", "Fencing token", Long.toString(lock.token()));
-this.window.click("nav", "Raft");
-this.window.awaitText("[aria-label=Raft]", "Term", "Revision", "Log entries behind");
-this.window.takeScreenshot("raft");
-this.window.click("nav", "Changes");
+			assertThat(this.window.find("cluster-console").getText()).doesNotContainIgnoringCase("revision", "term ",
+					"fencing");
+			this.window.click("nav", "Locks");
+			this.window.awaitText("[aria-label=Locks]", "Fencing token", Long.toString(lock.token()));
+			this.window.click("nav", "Raft");
+			this.window.awaitText("[aria-label=Raft]", "Term", "Revision", "Log entries behind");
+			this.window.takeScreenshot("raft");
+			this.window.click("nav", "Changes");
 			metadata.put("news", 1);
 			this.window.awaitText("[aria-label=Changes]", "news");
 			this.window.click("[aria-label=Changes]", "news");
 			this.window.awaitText(".entry pre", "1");
 			this.window.run("history.back()");
-this.window.awaitText("[aria-label=Changes]", "news");
+			this.window.awaitText("[aria-label=Changes]", "news");
 		}
 	}
 
@@ -230,9 +231,9 @@ this.window.awaitText("[aria-label=Changes]", "news");
 		this.window.awaitText("[aria-label=Jobs]", "sendInvoices");
 		assertFitsTheScreen();
 		this.window.takeScreenshot("phone");
-this.window.click("nav", "Changes");
-this.window.awaitText("[aria-label=Changes]", "<img src=x", "⟨U+202E⟩");
-assertFitsTheScreen();
+		this.window.click("nav", "Changes");
+		this.window.awaitText("[aria-label=Changes]", "<img src=x", "⟨U+202E⟩");
+		assertFitsTheScreen();
 		this.window.click("[aria-label=Changes]", "evil/");
 		this.window.awaitText(".entry pre", "</pre><script>alert(1)</script>");
 		this.window.awaitText(".tree [aria-current]", "⟨U+202E⟩www");
@@ -316,8 +317,8 @@ assertFitsTheScreen();
 		this.window.awaitText("[data-key='d:6060']", "Standby", "zone north");
 		this.window.awaitText("[data-key='e:6060']", "Not joined");
 		this.window.takeScreenshot("degraded");
-this.window.run("changes.status = { server: { entries: 1, storeBytes: 90, maxStoreBytes: 100 } }");
-this.window.awaitText(".summary.warn .verdict", "The store is 90% full");
+		this.window.run("changes.status = { server: { entries: 1, storeBytes: 90, maxStoreBytes: 100 } }");
+		this.window.awaitText(".summary.warn .verdict", "The store is 90% full");
 		this.window.run(
 				"changes.servers.servers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
