@@ -10,7 +10,14 @@
 
 	<artifactId>submarine-cluster-benchmark-empty-application</artifactId>
 	<name>Submarine Cluster Benchmark of an Empty Application</name>
-	<description>A web application without code of its own, to start with and without the starter</description>
+	<description>A web application without code of its own, to start with the starter and with its alternatives</description>
+
+	<properties>
+		<!-- The code uses the transitive dependencies of the starters. -->
+		<mdep.analyze.skip>true</mdep.analyze.skip>
+		<!-- The variant whose class path is written. A value on the command line activates one of the profiles below. -->
+		<footprint>none</footprint>
+	</properties>
 
 	<dependencies>
 		<dependency>
@@ -19,25 +26,29 @@
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot</artifactId>
+			<artifactId>spring-boot-starter-actuator</artifactId>
+		</dependency>
+		<!-- These dependencies are needed for compiling, and are not on the application's class path unless a profile adds them. -->
+		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+			<scope>provided</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-autoconfigure</artifactId>
+			<artifactId>spring-boot-starter-session-data-redis</artifactId>
+			<scope>provided</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.springframework</groupId>
-			<artifactId>spring-context</artifactId>
+			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-spring</artifactId>
+			<scope>provided</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.jspecify</groupId>
-			<artifactId>jspecify</artifactId>
-		</dependency>
-		<!-- At run time only: so the class path for compiling is that of an application without it. -->
-		<dependency>
-			<groupId>io.submarine</groupId>
-			<artifactId>submarine-cluster-spring-boot-starter</artifactId>
-			<scope>runtime</scope>
+			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-provider-redis-spring</artifactId>
+			<version>${shedlock.version}</version>
+			<scope>provided</scope>
 		</dependency>
 	</dependencies>
 
@@ -46,25 +57,94 @@
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
-				<configuration>
-					<usedDependencies>
-						<dependency>org.springframework.boot:spring-boot-starter-webmvc</dependency>
-					</usedDependencies>
-				</configuration>
 				<executions>
 					<execution>
-						<id>class-path-without-the-starter</id>
-						<phase>compile</phase>
-						<goals>
-							<goal>build-classpath</goal>
-						</goals>
+						<id>class-path</id>
 						<configuration>
-							<includeScope>compile</includeScope>
-							<outputFile>${project.build.directory}/class-path-without.txt</outputFile>
+							<outputFile>${project.build.directory}/class-path-${footprint}.txt</outputFile>
 						</configuration>
 					</execution>
 				</executions>
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>footprint-unused</id>
+			<activation>
+				<property>
+					<name>footprint</name>
+					<value>unused</value>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>footprint-used</id>
+			<activation>
+				<property>
+					<name>footprint</name>
+					<value>used</value>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-session</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>footprint-redis</id>
+			<activation>
+				<property>
+					<name>footprint</name>
+					<value>redis</value>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-session-data-redis</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>net.javacrumbs.shedlock</groupId>
+					<artifactId>shedlock-spring</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>net.javacrumbs.shedlock</groupId>
+					<artifactId>shedlock-provider-redis-spring</artifactId>
+					<version>${shedlock.version}</version>
+					<scope>compile</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>footprint-hazelcast</id>
+			<activation>
+				<property>
+					<name>footprint</name>
+					<value>hazelcast</value>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-hazelcast</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+	</profiles>
 </project>

@@ -2,80 +2,74 @@ package io.submarine.cluster.benchmark.footprint;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
-import com.sun.management.OperatingSystemMXBean;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * A web application without code of its own. After an idle period, it prints its use of
- * resources, each figure as {@code figure <name> <value>}, and exits.
+ * A web application that does nothing. When its standard input is closed, the application
+ * prints the figures that only its JVM knows, and exits.
  */
 @SpringBootApplication
 public class EmptyApplication {
 
-	/** The time in which a cluster elects its leader and reads its members. */
-	private static final Duration IDLE = Duration.ofSeconds(4);
+	/** A schedule that is practically never due during a measurement. */
+	private static final String LEAP_DAY = "0 0 3 29 2 *";
 
-	/**
-	 * The system property with the seconds for which idle processor time is measured,
-	 * after as many for the JVM's compilers.
-	 */
-	static final String IDLE_SECONDS = "footprint.idle-seconds";
-
-	public static void main(String[] arguments) throws IOException, InterruptedException {
-		SpringApplication application = new SpringApplication(EmptyApplication.class);
-		application.addListeners((ApplicationStartedEvent event) -> started());
-		ConfigurableApplicationContext context = application.run(arguments);
-		LockSupport.parkNanos(IDLE.toNanos());
-		System.gc();
-		figure(Figure.HEAP, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20);
-		figure(Figure.RESIDENT, residentMebibytes());
-		figure(Figure.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
-		long seconds = Long.getLong(IDLE_SECONDS, 0);
-		if (seconds > 0) {
-			TimeUnit.SECONDS.sleep(seconds);
-			long before = processorNanos();
-			TimeUnit.SECONDS.sleep(seconds);
-			figure(Figure.IDLE, TimeUnit.NANOSECONDS.toMicros(processorNanos() - before) / seconds);
+	public static void main(String[] arguments) throws IOException {
+		try (ConfigurableApplicationContext context = SpringApplication.run(EmptyApplication.class, arguments)) {
+			System.out.println("PORT " + context.getEnvironment().getProperty("local.server.port"));
+			System.in.readAllBytes();
+			print(Figure.CLASSES, (double) ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
+			print(Figure.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
+			System.gc();
+			print(Figure.HEAP, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / 1e6);
 		}
-		context.close();
 	}
 
-	private static long processorNanos() {
-		return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
+	private static void print(Figure figure, double value) {
+		System.out.println("FIGURE " + figure + " " + value);
 	}
 
-	private static void started() {
-		figure(Figure.START, System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime());
-		figure(Figure.PROCESSOR, TimeUnit.NANOSECONDS.toMillis(processorNanos()));
-	}
+	@Profile("used")
+	@Configuration(proxyBeanMethods = false)
+	@EnableScheduling
+	static class ClusterJob {
 
-	private static void figure(Figure name, long value) {
-		System.out.println("figure %s %s".formatted(name.name().toLowerCase(Locale.ROOT), value));
-	}
-
-	/** As Linux counts it; 0 elsewhere. */
-	private static long residentMebibytes() throws IOException {
-		Path status = Path.of("/proc/self/status");
-		if (!Files.exists(status)) {
-			return 0;
+		@Scheduled(cron = LEAP_DAY, scheduler = "clusterScheduler")
+		void run() {
 		}
-		return Files.readAllLines(status)
-			.stream()
-			.filter((line) -> line.startsWith("VmRSS:"))
-			.mapToLong((line) -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
-			.findFirst()
-			.orElse(0);
+
+	}
+
+	@Profile("redis")
+	@Configuration(proxyBeanMethods = false)
+	@EnableScheduling
+	@EnableSchedulerLock(defaultLockAtMostFor = "10m")
+	static class ShedLockJob {
+
+		@Bean
+		static LockProvider lockProvider(RedisConnectionFactory connections) {
+			return new RedisLockProvider(connections);
+		}
+
+		@Scheduled(cron = LEAP_DAY)
+		@SchedulerLock(name = "job")
+		void run() {
+		}
+
 	}
 
 }

@@ -1,46 +1,39 @@
 package io.submarine.cluster.benchmark.footprint;
 
-/** The figures that are measured. */
+/** The figures that are measured. CPU times include the JVM's compilers. */
 enum Figure {
 
-	/** From the start of the JVM until the context has started. */
-	START("ms until the context has started"),
+	STARTUP("Startup until healthy, ms", 0),
 
-	/** Of all threads in that time, the JVM's compilers among them. */
-	PROCESSOR("ms of processor time until then"),
+	STARTUP_CPU("CPU time until healthy, ms", 0),
 
-	/** The start with an AOT cache from an earlier run. */
-	CACHED_START("ms of a start with an AOT cache"),
+	CACHED_STARTUP("Startup with an AOT cache, ms", 0),
 
-	/** Live objects on the heap. */
-	HEAP("MiB of live heap"),
+	CLASSES("Loaded classes", 0),
 
-	/** The resident memory of the process. */
-	RESIDENT("MiB resident"),
+	IDLE_CPU("Idle CPU, % of a core", 2),
 
-	/** Including those of the JVM. */
-	THREADS("threads"),
+	WAKE_UPS("Idle wake-ups per second", 1),
 
-	/** Of all threads, the JVM's compilers among them; 10,000 is 1 % of a core. */
-	IDLE("us of processor per idle second"),
+	THREADS("Threads", 0),
 
-	/** Level INFO and above. */
-	LINES("lines of log"),
+	HEAP("Live heap, MB", 1),
 
-	/** Warnings and errors. */
-	WARNINGS("of them above INFO"),
+	RESIDENT("Resident memory, MB", 0),
 
-	/** All jars. */
-	JARS("MB of jars");
+	LINES("Log messages", 0),
 
-	private final String title;
+	WARNINGS("Warnings and errors", 0),
 
-	Figure(String title) {
+	JARS("Jars, MB", 1);
+
+	final String title;
+
+	final int decimals;
+
+	Figure(String title, int decimals) {
 		this.title = title;
-	}
-
-	String title() {
-		return this.title;
+		this.decimals = decimals;
 	}
 
 }

@@ -1,169 +1,190 @@
 package io.submarine.cluster.benchmark.footprint;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.testing.FreePorts;
+
 /**
- * Starts the same application with and without the starter in turn, and prints medians
- * and what the starter adds. Arguments: the folder with the built application, the number
- * of starts, and the seconds for which idle processor time is measured (0 for not at
- * all).
+ * Starts the same application with different libraries in turn, and prints what each
+ * library adds. The first argument is the build directory of this module. The options are
+ * described in {@code benchmarks/README.md}.
  */
 public final class Footprint {
-
-	private static final int ROUNDS = 5;
-
-	private static final int IDLE_SECONDS = 60;
 
 	/** The options for a small container. */
 	private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC");
 
-	/** The first JDK that creates a cache in one run. */
+	/** The first JDK that creates an AOT cache in one run. */
 	private static final int AOT_CACHE = 25;
 
 	private final Path home;
 
-	private final Path caches;
+	private final Path temporary;
 
-	private final List<Map<Figure, Long>> without = new ArrayList<>();
+	private final int redisPort = FreePorts.next();
 
-	private final List<Map<Figure, Long>> with = new ArrayList<>();
+	private final List<Variant> variants = new ArrayList<>();
 
-	private Footprint(Path home, Path caches) {
+	private Footprint(Path home, Path temporary) {
 		this.home = home;
-		this.caches = caches;
+		this.temporary = temporary;
 	}
 
 	public static void main(String[] arguments) throws IOException, InterruptedException {
-		Path caches = Files.createTempDirectory("footprint-caches");
-		Footprint footprint = new Footprint(Path.of(arguments[0]), caches);
-		int rounds = (arguments.length > 1) ? Integer.parseInt(arguments[1]) : ROUNDS;
-		for (int round = 0; round < rounds; round++) {
-			footprint.without.add(footprint.run("class-path-without.txt"));
-			footprint.with.add(footprint.run("class-path.txt"));
-		}
-		int idleSeconds = (arguments.length > 2) ? Integer.parseInt(arguments[2]) : IDLE_SECONDS;
-		if (idleSeconds > 0) {
-			footprint.addIdle(footprint.without, "class-path-without.txt", idleSeconds);
-			footprint.addIdle(footprint.with, "class-path.txt", idleSeconds);
-		}
-		delete(caches);
-		footprint.print();
-	}
-
-	private Map<Figure, Long> run(String classPathFile) throws IOException, InterruptedException {
-		Map<Figure, Long> figures = start(classPathFile, List.of());
-		if (Runtime.version().feature() >= AOT_CACHE) {
-			Path cache = this.caches.resolve(classPathFile);
-			if (!Files.exists(cache)) {
-				start(classPathFile, List.of("-XX:AOTCacheOutput=" + cache));
+		Map<String, String> options = new HashMap<>();
+		for (int i = 1; i < arguments.length; i++) {
+			if (!arguments[i].matches("--((idle-)?rounds=\\d+|other=.+|smoke-test)")) {
+				throw new IllegalArgumentException(
+						"Unknown option %s. Use --rounds=N, --idle-rounds=N, --other=DIRECTORY or --smoke-test."
+							.formatted(arguments[i]));
 			}
-			figures.put(Figure.CACHED_START,
-					start(classPathFile, List.of("-XX:AOTCache=" + cache)).getOrDefault(Figure.START, 0L));
+			String[] parts = arguments[i].split("=", 2);
+			options.put(parts[0], parts[parts.length - 1]);
 		}
-		return figures;
-	}
-
-	/** Takes minutes, so one measurement counts for all runs. */
-	private void addIdle(List<Map<Figure, Long>> runs, String classPathFile, int seconds)
-			throws IOException, InterruptedException {
-		long idle = start(classPathFile, List.of("-D%s=%s".formatted(EmptyApplication.IDLE_SECONDS, seconds)))
-			.getOrDefault(Figure.IDLE, 0L);
-		runs.forEach((run) -> run.put(Figure.IDLE, idle));
-	}
-
-	private Map<Figure, Long> start(String classPathFile, List<String> options)
-			throws IOException, InterruptedException {
-		String classPath = Files.readString(this.home.resolve(classPathFile)).strip();
-		Path data = Files.createTempDirectory("footprint");
-		List<String> command = java();
-		command.addAll(options);
-		command.addAll(List.of("-cp", application() + File.pathSeparator + classPath, EmptyApplication.class.getName(),
-				"--server.port=0", "--server.address=127.0.0.1", "--spring.main.banner-mode=off",
-				"--logging.pattern.console=LINE %p %m%n", "--submarine.cluster.data-dir=" + data));
-		Map<Figure, Long> figures = new EnumMap<>(Figure.class);
-		figures.put(Figure.JARS, megabytes(classPath));
-		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-		try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-			for (String line = output.readLine(); line != null; line = output.readLine()) {
-				read(line, figures);
+		Path temporary = Files.createTempDirectory("footprint");
+		try {
+			new Footprint(Path.of(arguments[0]), temporary).run(options);
+		}
+		finally {
+			try (Stream<Path> files = Files.walk(temporary)) {
+				for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+					Files.delete(file);
+				}
 			}
 		}
-		if (process.waitFor() != 0) {
-			throw new IllegalStateException("%s ended with %s".formatted(command, process.exitValue()));
-		}
-		delete(data);
-		return figures;
 	}
 
-	/** The beginning of a command that runs the application. */
-	static List<String> java() {
+	private void run(Map<String, String> options) throws IOException, InterruptedException {
+		for (String name : List.of("none", "unused", "used", "redis", "hazelcast")) {
+			String classPath = Files.readString(this.home.resolve("class-path-" + name + ".txt")).strip();
+			List<Path> jars = Stream.of(classPath.split(File.pathSeparator)).map(Path::of).toList();
+			this.variants.add(new Variant(name, name, jars, new ArrayList<>()));
+			String other = options.get("--other");
+			if (other != null && name.endsWith("used")) {
+				this.variants.add(new Variant("other-" + name, name, withLibraryOf(other, jars), new ArrayList<>()));
+			}
+		}
+		Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
+				Integer.toString(this.redisPort), "--save", "", "--loglevel", "warning")
+			.directory(this.temporary.toFile())
+			.inheritIO()
+			.start();
+		try {
+			if (options.containsKey("--smoke-test")) {
+				round(0, Duration.ZERO, Duration.ofSeconds(1));
+			}
+			else {
+				int idleRounds = Integer.parseInt(options.getOrDefault("--idle-rounds", "2"));
+				for (int i = 0; i < Integer.parseInt(options.getOrDefault("--rounds", "7")); i++) {
+					boolean idle = i < idleRounds;
+					round(i, Duration.ofSeconds(idle ? 30 : 4), Duration.ofSeconds(idle ? 15 : 0));
+				}
+			}
+		}
+		finally {
+			redis.destroyForcibly().waitFor();
+		}
+		print();
+	}
+
+	private static List<Path> withLibraryOf(String checkout, List<Path> jars) throws IOException {
+		List<Path> replaced = new ArrayList<>(jars);
+		for (String module : List.of("submarine-cluster-core", "submarine-cluster-autoconfigure")) {
+			Path other = mainJar(Path.of(checkout, module, "target"));
+			replaced.replaceAll((jar) -> jar.getFileName().toString().startsWith(module) ? other : jar);
+		}
+		return replaced;
+	}
+
+	private static Path mainJar(Path directory) throws IOException {
+		try (Stream<Path> files = Files.list(directory)) {
+			return files.filter((file) -> file.toString().matches(".*(\\d|SNAPSHOT)\\.jar"))
+				.findFirst()
+				.orElseThrow(() -> new IllegalStateException(directory + " contains no jar. Run 'mvn package' first."));
+		}
+	}
+
+	private void round(int number, Duration settle, Duration window) throws IOException, InterruptedException {
+		// Rotate the order, so that no variant is always the first of its round.
+		List<Variant> order = new ArrayList<>(this.variants);
+		Collections.rotate(order, number);
+		for (Variant variant : order) {
+			Map<Figure, Double> figures = launch(variant, settle, window);
+			figures.put(Figure.JARS, variant.jars().stream().mapToLong((jar) -> jar.toFile().length()).sum() / 1e6);
+			if (Runtime.version().feature() >= AOT_CACHE) {
+				Path cache = this.temporary.resolve(variant.title() + ".aot");
+				if (!Files.exists(cache)) {
+					launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCacheOutput=" + cache);
+				}
+				figures.put(Figure.CACHED_STARTUP, Objects.requireNonNull(
+						launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCache=" + cache).get(Figure.STARTUP)));
+			}
+			variant.runs().add(figures);
+			System.out.printf(Locale.ROOT, "Round %d: %s started in %.0f ms%n", number + 1, variant.title(),
+					figures.get(Figure.STARTUP));
+		}
+	}
+
+	private Map<Figure, Double> launch(Variant variant, Duration settle, Duration window, String... options)
+			throws IOException, InterruptedException {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
 		command.addAll(JVM);
-		return command;
-	}
-
-	/** A cache only supports jars. */
-	private Path application() throws IOException {
-		try (Stream<Path> files = Files.list(this.home)) {
-			return files.filter((file) -> file.toString().endsWith(".jar")).findFirst().orElseThrow();
-		}
-	}
-
-	private static void read(String line, Map<Figure, Long> figures) {
-		String[] words = line.split(" ", 3);
-		if (words[0].equals("figure")) {
-			figures.put(Figure.valueOf(words[1].toUpperCase(Locale.ROOT)), Long.parseLong(words[2]));
-		}
-		else if (words[0].equals("LINE")) {
-			figures.merge(Figure.LINES, 1L, Long::sum);
-			figures.merge(Figure.WARNINGS, words[1].equals("INFO") ? 0L : 1L, Long::sum);
-		}
-		else {
-			System.err.println(line);
-		}
-	}
-
-	private static long megabytes(String classPath) {
-		return Stream.of(classPath.split(File.pathSeparator)).mapToLong((jar) -> new File(jar).length()).sum()
-				/ 1_000_000;
-	}
-
-	static void delete(Path folder) throws IOException {
-		try (Stream<Path> files = Files.walk(folder)) {
-			for (Path file : files.sorted((one, other) -> other.compareTo(one)).toList()) {
-				Files.delete(file);
-			}
+		command.addAll(List.of(options));
+		// An AOT cache supports only jars, so the directory of classes is not used.
+		List<String> jars = Stream.concat(Stream.of(mainJar(this.home)), variant.jars().stream())
+			.map(Path::toString)
+			.toList();
+		command.addAll(List.of("-cp", String.join(File.pathSeparator, jars), EmptyApplication.class.getName(),
+				"--spring.profiles.active=" + variant.profile(), "--server.port=0", "--server.address=127.0.0.1",
+				"--spring.main.banner-mode=off", "--logging.pattern.console=LOG %p %replace(%m){'\\n',' '}%n",
+				"--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + this.redisPort,
+				"--submarine.cluster.data-dir=" + Files.createTempDirectory(this.temporary, "data")));
+		try (Launch launch = new Launch(command)) {
+			return launch.measure(settle, window);
 		}
 	}
 
 	private void print() {
-		System.out.println("%-34s %10s %10s %10s".formatted("", "without", "with", "added"));
+		System.out.printf(Locale.ROOT, "%n%-30s", "Medians");
+		this.variants.forEach((variant) -> System.out.printf(Locale.ROOT, "%13s", variant.title()));
 		for (Figure figure : Figure.values()) {
-			long before = median(this.without, figure);
-			long after = median(this.with, figure);
-			System.out.println("%-34s %10s %10s %10s".formatted(figure.title(), before, after, after - before));
+			double baseline = this.variants.get(0).median(figure);
+			if (!Double.isNaN(baseline)) {
+				System.out.printf(Locale.ROOT, "%n%-30s%13." + figure.decimals + "f", figure.title, baseline);
+				for (Variant variant : this.variants.subList(1, this.variants.size())) {
+					System.out.printf(Locale.ROOT, "%+13." + figure.decimals + "f", variant.median(figure) - baseline);
+				}
+			}
 		}
+		System.out.println();
 	}
 
-	private static long median(List<Map<Figure, Long>> runs, Figure figure) {
-		return runs.stream()
-			.map((run) -> run.getOrDefault(figure, 0L))
-			.sorted()
-			.skip((runs.size() - 1) / 2)
-			.findFirst()
-			.orElse(0L);
+	private record Variant(String title, String profile, List<Path> jars, List<Map<Figure, Double>> runs) {
+
+		/** Returns NaN if the figure has not been measured. */
+		double median(Figure figure) {
+			List<Double> values = this.runs.stream()
+				.flatMap((run) -> Stream.ofNullable(run.get(figure)))
+				.sorted()
+				.toList();
+			return values.isEmpty() ? Double.NaN
+					: (values.get((values.size() - 1) / 2) + values.get(values.size() / 2)) / 2;
+		}
+
 	}
 
 }

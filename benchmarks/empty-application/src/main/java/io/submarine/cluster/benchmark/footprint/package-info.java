@@ -1,6 +1,6 @@
 /**
- * What the starter adds to an application that does nothing: time to start, memory,
- * threads, lines of log, size. Run by {@code benchmarks/footprint}.
+ * Measures what the starter and its alternatives add to an application that does nothing.
+ * The script {@code benchmarks/footprint} runs the benchmark.
  */
 @NullMarked
 package io.submarine.cluster.benchmark.footprint;
