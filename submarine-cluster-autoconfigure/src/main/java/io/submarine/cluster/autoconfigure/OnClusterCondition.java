@@ -69,7 +69,7 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 		if (role.server()) {
 			// Start preloading now, because this is the earliest point at which the
 			// instance is known to be a server.
-			Preloader.start();
+			Preloader.start(!role.embedded());
 		}
 		return new ConditionOutcome(role.server(),
 				message.because("%s: %s".formatted(role.server() ? "server" : "client", role.reason())));

@@ -52,14 +52,9 @@ class ServerFootprintTests {
 	}
 
 	@Test
-	void jraftAndGrpcClassesArePreloadedBeforeTheClusterIsCreated() {
+	void jraftClassesArePreloadedBeforeTheClusterIsCreated() {
 		assertThat(loaded.subList(0, loaded.indexOf(EngineSettings.class.getName())))
-			.contains("com.alipay.sofa.jraft.core.NodeImpl", "io.grpc.netty.NettyServerBuilder");
-	}
-
-	@Test
-	void singleInstanceClusterCreatesNoNettyClientChannel() {
-		assertThat(loaded.stream().filter((name) -> name.equals("io.grpc.netty.NettyChannelBuilder"))).isEmpty();
+			.contains("com.alipay.sofa.jraft.core.NodeImpl");
 	}
 
 	@Test

@@ -3,9 +3,11 @@ package io.submarine.cluster.internal.check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -36,6 +38,7 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -50,6 +53,8 @@ import org.springframework.util.StringUtils;
 public final class PropertyCheck {
 
 	private static final Logger log = Loggers.get(PropertyCheck.class);
+
+	private static final List<String> ROOTS = List.of("submarine", "workbench");
 
 	/**
 	 * Prefixes under which every unknown name fails startup.
@@ -107,6 +112,8 @@ public final class PropertyCheck {
 	private static final Pattern WORDS_FOR_THE_LIST = Pattern
 		.compile("add?r.*|servers?|peers|nodes|hosts|members|seeds");
 
+	private static final Pattern WORD_SEPARATOR = Pattern.compile("[.-]");
+
 	private final Environment environment;
 
 	public PropertyCheck(Environment environment) {
@@ -134,7 +141,7 @@ public final class PropertyCheck {
 						action);
 			}
 		}
-		for (String property : KNOWN) {
+		for (String property : configuredNames()) {
 			boolean used = property.equals(cluster.addressProperty())
 					|| Stream.of(cluster.prefix(), ClusterProperties.PREFIX, InterpreterProperties.PREFIX)
 						.anyMatch(property::startsWith);
@@ -147,6 +154,40 @@ public final class PropertyCheck {
 							.formatted(property));
 			}
 		}
+	}
+
+	/**
+	 * Returns the values of the valid properties that are set, with their placeholders
+	 * resolved. The result can contain secrets.
+	 */
+	public Map<String, List<String>> configuredValues() {
+		Map<String, List<String>> values = new HashMap<>();
+		for (String property : configuredNames()) {
+			values.put(property, rawValues(property).stream().map(this.environment::resolvePlaceholders).toList());
+		}
+		return values;
+	}
+
+	/**
+	 * Returns the valid properties that are set. Looking up a name is much cheaper than
+	 * binding it, and also works for sources that cannot list their names.
+	 */
+	private Set<String> configuredNames() {
+		Set<String> configured = new TreeSet<>();
+		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(this.environment)) {
+			if (ROOTS.stream()
+				.anyMatch((root) -> source
+					.containsDescendantOf(ConfigurationPropertyName.of(root)) != ConfigurationPropertyState.ABSENT)) {
+				for (String property : KNOWN) {
+					ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+					if (source.getConfigurationProperty(name) != null
+							|| source.getConfigurationProperty(name.append("[0]")) != null) {
+						configured.add(property);
+					}
+				}
+			}
+		}
+		return configured;
 	}
 
 	/**
@@ -237,10 +278,11 @@ public final class PropertyCheck {
 			if (source instanceof IterableConfigurationPropertySource names) {
 				boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
 				names.stream()
+					.filter((name) -> resemblesOurs(name.toString()))
 					.filter((name) -> !(variables && (isServiceVariable(source, name) || isLinkVariable(name))))
 					.map(ConfigurationPropertyName::toString)
 					.map((name) -> name.replaceFirst("(\\[\\d+]|\\.\\d+)$", ""))
-					.filter((name) -> resemblesOurs(name) && !isKnown(name, variables) && !isEmptyGroup(name))
+					.filter((name) -> name.contains(".") && !isKnown(name, variables) && !isEmptyGroup(name))
 					.forEach(unknown::add);
 			}
 		}
@@ -298,8 +340,13 @@ public final class PropertyCheck {
 	}
 
 	private static boolean resemblesOurs(String name) {
-		String root = withoutSpring(name).replaceFirst("[.-].*", "");
-		return name.contains(".") && (distance(root, "submarine") <= 2 || distance(root, "workbench") <= 2);
+		String first = WORD_SEPARATOR.split(withoutSpring(name), 2)[0];
+		for (String root : ROOTS) {
+			if (Math.abs(first.length() - root.length()) <= 2 && distance(first, root) <= 2) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/**
@@ -307,7 +354,7 @@ public final class PropertyCheck {
 	 * file often moves properties under that prefix.
 	 */
 	private static String withoutSpring(String name) {
-		return name.replaceFirst("^spring\\.", "");
+		return name.startsWith("spring.") ? name.substring("spring.".length()) : name;
 	}
 
 	/**

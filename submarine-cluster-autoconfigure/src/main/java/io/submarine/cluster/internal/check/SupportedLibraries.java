@@ -1,10 +1,16 @@
 package io.submarine.cluster.internal.check;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.URL;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.jar.Attributes;
+import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,7 +29,8 @@ import org.springframework.util.ClassUtils;
  * Checks at startup that the versions of Spring Boot, Netty, gRPC and Protocol Buffers
  * are supported. The application's dependency management determines these versions.
  * Without this check, an incompatible version would fail later on a background thread,
- * typically with a {@link NoSuchMethodError}.
+ * typically with a {@link NoSuchMethodError}. The classes of gRPC and Netty are looked up
+ * as resources, because a single instance does not load them.
  */
 public final class SupportedLibraries {
 
@@ -80,7 +87,7 @@ public final class SupportedLibraries {
 	}
 
 	static void checkNetty(ClassLoader loader) {
-		if (!ClassUtils.isPresent("io.netty.channel.IoHandler", loader)) {
+		if (loader.getResource("io/netty/channel/IoHandler.class") == null) {
 			throw new ClusterStartException(
 					"Submarine Cluster requires Netty 4.2, but the application uses an older version.",
 					"Use the version of io.netty:netty-bom that Spring Boot manages.");
@@ -96,20 +103,26 @@ public final class SupportedLibraries {
 		Map<String, String> versions = new TreeMap<>();
 		Set<String> jars = new HashSet<>();
 		GRPC_MODULES.forEach((module, className) -> {
-			try {
-				Class<?> type = Class.forName(className, false, LOADER);
-				jars.add(String.valueOf(type.getProtectionDomain().getCodeSource()));
-				String version = type.getPackage().getImplementationVersion();
-				if (version != null) {
-					versions.put(module, version);
-				}
-			}
-			catch (ClassNotFoundException | LinkageError ex) {
-				jars.add(module);
-				versions.put(module, "missing");
+			String file = ClassUtils.convertClassNameToResourcePath(className) + ClassUtils.CLASS_FILE_SUFFIX;
+			URL location = LOADER.getResource(file);
+			jars.add((location != null) ? location.toString().replace(file, "") : module);
+			String version = (location != null) ? versionOfJar(location) : "missing";
+			if (version != null) {
+				versions.put(module, version);
 			}
 		});
 		return (jars.size() > 1) ? versions : Map.of();
+	}
+
+	private static @Nullable String versionOfJar(URL entry) {
+		try {
+			Manifest manifest = (entry.openConnection() instanceof JarURLConnection jar) ? jar.getManifest() : null;
+			return (manifest != null) ? manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION)
+					: null;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Cannot read the manifest of the jar that contains " + entry, ex);
+		}
 	}
 
 	/**

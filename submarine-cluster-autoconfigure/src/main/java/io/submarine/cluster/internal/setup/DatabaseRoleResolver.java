@@ -88,9 +88,7 @@ final class DatabaseRoleResolver {
 	 * database on the loopback interface is no hint, because it may be a proxy.
 	 */
 	String detectHost(@Nullable String databaseHost) {
-		return routeTo(addressesOf(databaseHost))
-			.or(() -> this.local.addresses(LocalAddresses.hostName()).stream().filter(this::isReachable).findFirst())
-			.orElseGet(this::defaultHost);
+		return hostDetector(databaseHost).get();
 	}
 
 	/**

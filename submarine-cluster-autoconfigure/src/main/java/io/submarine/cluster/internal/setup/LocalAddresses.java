@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -154,13 +153,11 @@ public interface LocalAddresses {
 		};
 	}
 
+	/**
+	 * Returns the name of this machine without resolving it.
+	 */
 	static String hostName() {
-		try {
-			return InetAddress.getLocalHost().getHostName();
-		}
-		catch (UnknownHostException ex) {
-			return "unknown-host";
-		}
+		return MachineName.get();
 	}
 
 	/**

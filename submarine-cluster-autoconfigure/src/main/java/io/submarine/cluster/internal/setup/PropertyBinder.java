@@ -1,5 +1,10 @@
 package io.submarine.cluster.internal.setup;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+
 import io.submarine.cluster.internal.check.PropertyCheck;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
@@ -15,13 +20,27 @@ import org.springframework.core.env.Environment;
  */
 public final class PropertyBinder {
 
+	/**
+	 * The result for each environment, which conditions and beans share. It is reused
+	 * only while the values are unchanged, because a post-processor can add or decrypt
+	 * properties after the conditions have been evaluated.
+	 */
+	private static final Map<Environment, Bound> BOUND = Collections.synchronizedMap(new WeakHashMap<>());
+
 	private PropertyBinder() {
 	}
 
 	public static ClusterProperties bind(ClusterName name, Environment environment) {
-		new PropertyCheck(environment).rejectMistakes(name);
-		ClusterProperties shared = Binder.get(environment)
-			.bindOrCreate(ClusterProperties.PREFIX, ClusterProperties.class);
+		PropertyCheck check = new PropertyCheck(environment);
+		check.rejectMistakes(name);
+		Map<String, List<String>> values = check.configuredValues();
+		Bound bound = BOUND.get(environment);
+		if (bound == null || !bound.values().equals(values)) {
+			bound = new Bound(values,
+					Binder.get(environment).bindOrCreate(ClusterProperties.PREFIX, ClusterProperties.class));
+			BOUND.put(environment, bound);
+		}
+		ClusterProperties shared = bound.properties();
 		return (name == ClusterName.WORKBENCH) ? bindWorkbench(environment, shared) : shared;
 	}
 
@@ -38,6 +57,9 @@ public final class PropertyBinder {
 			}
 		}
 		return WorkbenchClusterProperties.of(environment).applyTo(shared, self, bind);
+	}
+
+	private record Bound(Map<String, List<String>> values, ClusterProperties properties) {
 	}
 
 }

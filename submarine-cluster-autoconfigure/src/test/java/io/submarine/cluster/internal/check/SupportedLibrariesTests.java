@@ -7,6 +7,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.core.io.ClassPathResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,7 +23,9 @@ class SupportedLibrariesTests {
 	void unsupportedSpringBootOrNettyVersionIsRejected() {
 		assertRefused(() -> SupportedLibraries.checkBoot("3.5.16"),
 				"requires Spring Boot 4, but the application uses Spring Boot 3.5.16");
-		assertRefused(() -> SupportedLibraries.checkNetty(new FilteredClassLoader("io.netty.channel.IoHandler")),
+		assertRefused(
+				() -> SupportedLibraries
+					.checkNetty(new FilteredClassLoader(new ClassPathResource("io/netty/channel/IoHandler.class"))),
 				"requires Netty 4.2");
 	}
 

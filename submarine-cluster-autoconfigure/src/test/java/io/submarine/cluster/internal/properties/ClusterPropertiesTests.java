@@ -6,6 +6,7 @@ import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.core.env.PropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,25 @@ import static org.assertj.core.api.Assertions.assertThatException;
 class ClusterPropertiesTests {
 
 	private final MockEnvironment environment = new MockEnvironment();
+
+	@Test
+	void propertiesAreBoundAgainOnlyIfAValueHasChanged() {
+		MockEnvironment changing = new MockEnvironment().withProperty("submarine.cluster.zone", "${rack}")
+			.withProperty("rack", "a");
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing))
+			.isSameAs(PropertyBinder.bind(ClusterName.SUBMARINE, changing));
+		changing.setProperty("rack", "b");
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing).zone()).isEqualTo("b");
+		changing.getPropertySources().addFirst(new PropertySource<>("not enumerable") {
+
+			@Override
+			public Object getProperty(String name) {
+				return name.equals("submarine.cluster.security.secret[0]") ? "late" : null;
+			}
+
+		});
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing).security().secret()).containsExactly("late");
+	}
 
 	@Test
 	void heartbeatIntervalDefaultsToOneThirdOfTheTimeout() {

@@ -101,7 +101,8 @@ class DatabaseRoleResolverTests {
 
 		@Override
 		public List<String> addresses(String host) {
-			return host.equals("shop") ? this.named : List.of();
+			assertThat(host).as("the only name that may be resolved").isEqualTo("shop");
+			return this.named;
 		}
 
 		@Override

@@ -19,6 +19,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventListenerRegistry;
 import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.support.classpath.BeanMethods;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,9 +37,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -91,13 +90,13 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	private static Map<Method, ClusterEventListener> methods(Class<?> type) {
-		if (!AnnotationUtils.isCandidateClass(type, ClusterEventListener.class)) {
-			return Map.of();
-		}
 		try {
-			return MethodIntrospector.selectMethods(type,
-					(MethodIntrospector.MetadataLookup<@Nullable ClusterEventListener>) (
-							method) -> AnnotatedElementUtils.findMergedAnnotation(method, ClusterEventListener.class));
+			Map<Method, ClusterEventListener> found = new LinkedHashMap<>();
+			for (Method method : BeanMethods.annotatedWith(type, ClusterEventListener.class)) {
+				found.put(method, Objects
+					.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterEventListener.class)));
+			}
+			return found;
 		}
 		catch (IllegalStateException ex) {
 			// A method signature refers to a class that is not on the classpath. Such a

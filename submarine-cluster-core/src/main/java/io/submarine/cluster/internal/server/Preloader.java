@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import com.alipay.sofa.jraft.storage.FileService;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -31,21 +32,31 @@ public final class Preloader {
 	/**
 	 * Starts preloading in the background and returns immediately. Only the first call in
 	 * a JVM has an effect.
+	 * @param network whether the server will have connections, unlike a single instance
 	 */
-	public static void start() {
+	public static void start(boolean network) {
 		if (STARTED.compareAndSet(false, true)) {
-			DaemonThreads.create("submarine-cluster-preloader", Preloader::load).start();
+			DaemonThreads.create("submarine-cluster-preloader", () -> load(network)).start();
 		}
 	}
 
-	private static void load() {
+	private static void load(boolean network) {
 		try {
 			RaftEnvironment.prepare();
-			for (Class<?> type : ClusterPort.slowClasses()) {
-				MethodHandles.publicLookup().ensureInitialized(type);
+			if (network) {
+				for (Class<?> type : ClusterPort.slowClasses()) {
+					MethodHandles.publicLookup().ensureInitialized(type);
+				}
 			}
 			// Duration uses BigDecimal for multiplication and division.
 			MethodHandles.publicLookup().ensureInitialized(BigDecimal.class);
+			if (network) {
+				// This class resolves the machine's own name, which can take seconds.
+				// That
+				// would otherwise delay the first server that needs a snapshot from this
+				// one.
+				MethodHandles.publicLookup().ensureInitialized(FileService.class);
+			}
 		}
 		catch (IllegalAccessException | RuntimeException | LinkageError ex) {
 			// Log the cause here. The server startup will fail as well, but its

@@ -228,7 +228,7 @@ final class ServerRuntime implements ManagedRuntime {
 		// the directory, so a directory that is in use would be reported as a busy port.
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
-		this.address = bind(this.port, settings);
+		this.address = bind(this.port, settings, this.failure);
 		this.raft.identify(this.address);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
 		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
@@ -288,17 +288,21 @@ final class ServerRuntime implements ManagedRuntime {
 				this.threads.timer, this.port.threads(), this.threads.background);
 	}
 
-	private static ServerAddress bind(ClusterPort port, ServerSettings settings) {
+	private static ServerAddress bind(ClusterPort port, ServerSettings settings, ServerFailure failure) {
 		try {
-			if (settings.self().port() != 0) {
-				// Set the addresses before opening the port, so that they are known when
-				// the first call arrives.
-				port.identify(settings.self());
-				port.otherServers(settings.peers());
+			if (settings.self().port() == 0) {
+				// Only a single instance uses a free port, to which usually nothing
+				// connects.
+				ServerAddress bound = port.startOnDemand((cause) -> failure
+					.report("the cluster port could not accept its first connection", cause, false));
+				return new ServerAddress(settings.self().host(), bound.port());
 			}
-			ServerAddress bound = port.start();
-			return (settings.self().port() != 0) ? settings.self()
-					: new ServerAddress(settings.self().host(), bound.port());
+			// Set the addresses before opening the port, so that they are known when the
+			// first call arrives.
+			port.identify(settings.self());
+			port.otherServers(settings.peers());
+			port.start();
+			return settings.self();
 		}
 		catch (IllegalStateException ex) {
 			throw new ServerStartException(Problem.PORT_UNAVAILABLE, String.valueOf(ex.getMessage()), ex);

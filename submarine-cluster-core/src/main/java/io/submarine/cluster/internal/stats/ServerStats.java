@@ -110,7 +110,7 @@ public record ServerStats(long lastIndex, long committedIndex, long appliedIndex
 	 *
 	 * @param connections the number of open connections
 	 * @param refused the number of connections that the server has rejected or closed
-	 * since startup, by reason
+	 * since startup, by reason. A reason that has not occurred may be absent
 	 * @param receivedBytes the number of bytes received over accepted connections since
 	 * startup
 	 * @param sentBytes the number of bytes sent over accepted connections since startup

@@ -1,18 +1,22 @@
 package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.StreamSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
@@ -29,6 +33,7 @@ import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterPort implements AutoCloseable {
 
-	private static final long CLOSE_SECONDS = 5;
+	/** The operating system reduces this value to its own limit. */
+	private static final int BACKLOG = Integer.MAX_VALUE;
 
 	private final String cluster;
 
@@ -51,17 +57,9 @@ public final class ClusterPort implements AutoCloseable {
 
 	private final TransportSettings settings;
 
-	private final PortGuard guard;
-
 	private final EventLoops loops = new EventLoops();
 
-	/**
-	 * A dedicated event loop for the listening socket. It runs nothing else, so the
-	 * socket can be closed even while one of the worker event loops is blocked.
-	 */
-	private final EventLoops acceptor = new EventLoops(1);
-
-	private final List<ServerServiceDefinition> services = new CopyOnWriteArrayList<>();
+	private final List<Service> services = new CopyOnWriteArrayList<>();
 
 	/**
 	 * The open outgoing connections. The set is also the lock that orders
@@ -69,7 +67,7 @@ public final class ClusterPort implements AutoCloseable {
 	 * deadlock, because callers connect while they hold a lock that their close callback
 	 * needs.
 	 */
-	private final Set<GrpcConnection> outgoing = ConcurrentHashMap.newKeySet();
+	private final Set<Connection> outgoing = ConcurrentHashMap.newKeySet();
 
 	private final List<Runnable> closing = new CopyOnWriteArrayList<>();
 
@@ -79,9 +77,18 @@ public final class ClusterPort implements AutoCloseable {
 	 */
 	private volatile String member = "";
 
-	private @Nullable Server server;
+	private volatile Set<String> otherServers = Set.of();
 
-	private boolean closed;
+	private volatile int number = -1;
+
+	private @Nullable ServerSocketChannel socket;
+
+	/** Reports the first connection to a port that is started on demand. */
+	private @Nullable Selector firstConnection;
+
+	private volatile @Nullable GrpcServer server;
+
+	private volatile boolean closed;
 
 	/**
 	 * Creates a port without binding it.
@@ -94,8 +101,6 @@ public final class ClusterPort implements AutoCloseable {
 		this.cluster = cluster;
 		this.bind = bind;
 		this.settings = settings;
-		this.guard = new PortGuard(settings.limits(), settings.links().silence(), settings.security(),
-				(name) -> name.equals(cluster) ? this.member : null);
 	}
 
 	/**
@@ -115,16 +120,16 @@ public final class ClusterPort implements AutoCloseable {
 	 * @param service the service that handles client requests
 	 */
 	public void serve(ClusterService service) {
-		this.services.add(ClusterMethods.definition(service));
+		this.services.add((registry) -> registry.accept(ClusterMethods.definition(service)));
 	}
 
 	/**
 	 * Registers a service that only the other servers may call. Must be called before
 	 * {@link #start()}.
-	 * @param service the gRPC service definition
+	 * @param service the gRPC service
 	 * @param onClose a callback that runs when this port is closed
 	 */
-	public void servePeers(ServerServiceDefinition service, Runnable onClose) {
+	public void servePeers(Service service, Runnable onClose) {
 		this.services.add(service);
 		this.closing.add(onClose);
 	}
@@ -145,7 +150,7 @@ public final class ClusterPort implements AutoCloseable {
 	 * @param servers the addresses, which replace any that were set earlier
 	 */
 	public void otherServers(Collection<ServerAddress> servers) {
-		this.guard.otherServers(servers);
+		this.otherServers = servers.stream().map(ServerAddress::toString).collect(Collectors.toSet());
 	}
 
 	/**
@@ -178,50 +183,98 @@ public final class ClusterPort implements AutoCloseable {
 	 * closed
 	 */
 	public synchronized ServerAddress start() {
-		if (this.closed) {
-			throw new IllegalStateException(
-					"cluster port %s could not be opened: it has already been closed".formatted(this.bind));
+		try {
+			startServer();
+			return new ServerAddress(this.bind.host(), this.number);
 		}
-		if (this.server == null) {
-			List<InetAddress> addresses = HostNames.lookUp(this.bind.host());
-			if (addresses.isEmpty()) {
-				throw new IllegalStateException(
-						"cluster port %s could not be opened: the host name cannot be resolved".formatted(this.bind));
-			}
-			Server built = build(new InetSocketAddress(addresses.get(0), this.bind.port()));
-			try {
-				this.server = built.start();
-			}
-			catch (IOException ex) {
-				Throwable reason = (ex.getCause() != null) ? ex.getCause() : ex;
-				throw new IllegalStateException(
-						"cluster port %s could not be opened: %s".formatted(this.bind, reason.getMessage()), reason);
-			}
+		catch (IOException ex) {
+			throw cannotOpen(ex.getMessage(), ex);
 		}
-		return new ServerAddress(this.bind.host(), port());
 	}
 
-	private Server build(InetSocketAddress address) {
-		LinkSettings links = this.settings.links();
-		NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-			.bossEventLoopGroup(this.acceptor.group())
-			.workerEventLoopGroup(this.loops.group())
-			.directExecutor()
-			.decompressorRegistry(ReconnectingChannel.NO_COMPRESSION)
-			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
-			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
-			.flowControlWindow(ReconnectingChannel.WINDOW_BYTES);
-		this.guard.protect(builder, ClusterMethods.SERVICE, this.settings.environment());
-		this.services.forEach(builder::addService);
-		return builder.build();
+	/**
+	 * Binds the port, but starts gRPC only when the first connection arrives. That
+	 * connection waits in the backlog of the socket in the meantime. Call this method at
+	 * most once, instead of {@link #start()}.
+	 * @param onFailure receives the cause if gRPC cannot be started, and must then have
+	 * this port closed
+	 * @return the bound address, including the actual port number
+	 * @throws IllegalStateException if the address cannot be bound or this port has been
+	 * closed
+	 */
+	public synchronized ServerAddress startOnDemand(Consumer<Throwable> onFailure) {
+		try {
+			ServerSocketChannel bound = boundSocket();
+			Selector selector = Selector.open();
+			this.firstConnection = selector;
+			bound.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+			new DaemonThreads("submarine-cluster-port").newThread(() -> awaitConnection(selector, onFailure)).start();
+			return new ServerAddress(this.bind.host(), this.number);
+		}
+		catch (IOException ex) {
+			throw cannotOpen(ex.getMessage(), ex);
+		}
+	}
+
+	private void awaitConnection(Selector selector, Consumer<Throwable> onFailure) {
+		try {
+			// After a spurious wake-up, gRPC merely starts earlier than necessary.
+			selector.select();
+			synchronized (this) {
+				selector.close();
+				startServer();
+			}
+		}
+		catch (IOException | RuntimeException | Error ex) {
+			// Closing the port ends the wait with an exception.
+			if (!this.closed) {
+				onFailure.accept(ex);
+			}
+		}
+	}
+
+	private ServerSocketChannel boundSocket() throws IOException {
+		if (this.closed) {
+			throw cannotOpen("it has already been closed", null);
+		}
+		if (this.socket == null) {
+			this.socket = ServerSocketChannel.open();
+		}
+		if (this.number < 0) {
+			List<InetAddress> addresses = HostNames.lookUp(this.bind.host());
+			if (addresses.isEmpty()) {
+				throw cannotOpen("the host name cannot be resolved", null);
+			}
+			// Unlike the channel, its socket view reports an unsupported address family
+			// as an IOException.
+			this.socket.socket().bind(new InetSocketAddress(addresses.get(0), this.bind.port()), BACKLOG);
+			this.number = this.socket.socket().getLocalPort();
+		}
+		return this.socket;
+	}
+
+	private void startServer() throws IOException {
+		ServerSocketChannel bound = boundSocket();
+		if (this.server == null) {
+			GrpcServer created = new GrpcServer(this.settings,
+					new PortGuard(this.settings.limits(), this.settings.links().silence(), this.settings.security(),
+							(name) -> name.equals(this.cluster) ? this.member : null,
+							(address) -> this.otherServers.contains(address)));
+			this.server = created;
+			created.start(bound, this.loops, this.services);
+		}
+	}
+
+	private IllegalStateException cannotOpen(@Nullable String reason, @Nullable Throwable cause) {
+		return new IllegalStateException("cluster port %s could not be opened: %s".formatted(this.bind, reason), cause);
 	}
 
 	/**
 	 * Returns the port number that this port is bound to.
 	 * @return the port number, or -1 if the port has not been started
 	 */
-	public synchronized int port() {
-		return (this.server != null) ? this.server.getPort() : -1;
+	public int port() {
+		return this.number;
 	}
 
 	/**
@@ -230,7 +283,8 @@ public final class ClusterPort implements AutoCloseable {
 	 * transferred bytes since the port was created
 	 */
 	public ServerStats.Port stats() {
-		return this.guard.stats();
+		GrpcServer started = this.server;
+		return (started != null) ? started.stats() : new ServerStats.Port(0, Map.of(), 0, 0);
 	}
 
 	/**
@@ -259,10 +313,11 @@ public final class ClusterPort implements AutoCloseable {
 
 	/**
 	 * Returns the event loops that serve this port's connections.
-	 * @return one executor for each event loop thread
+	 * @return one executor for each event loop thread. Until the event loops are needed,
+	 * the executors run their tasks on the calling thread
 	 */
 	public List<Executor> threads() {
-		return StreamSupport.stream(this.loops.group().spliterator(), false).<Executor>map((loop) -> loop).toList();
+		return this.loops.threads();
 	}
 
 	/**
@@ -277,18 +332,39 @@ public final class ClusterPort implements AutoCloseable {
 		}
 		this.closing.forEach(Runnable::run);
 		// gRPC logs an error if a channel outlives its event loop.
-		this.outgoing.forEach(GrpcConnection::close);
-		if (this.server != null) {
-			this.server.shutdownNow();
-			try {
-				this.server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
+		this.outgoing.forEach(Connection::close);
+		GrpcServer started = this.server;
+		if (started != null) {
+			started.close();
 		}
 		this.loops.close();
-		this.acceptor.close();
+		try {
+			// A socket is not released while it is registered with an open selector.
+			if (this.firstConnection != null) {
+				this.firstConnection.close();
+			}
+			if (this.socket != null) {
+				this.socket.close();
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Cannot close cluster port " + this.bind, ex);
+		}
+	}
+
+	/**
+	 * A gRPC service that is defined only when gRPC starts. A {@code Supplier} would not
+	 * work, because creating a lambda loads the class of its result.
+	 */
+	@FunctionalInterface
+	public interface Service {
+
+		/**
+		 * Creates the definition of the service.
+		 * @param registry receives the definition
+		 */
+		void define(Consumer<ServerServiceDefinition> registry);
+
 	}
 
 }

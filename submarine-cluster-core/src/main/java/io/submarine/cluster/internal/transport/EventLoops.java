@@ -1,8 +1,11 @@
 package io.submarine.cluster.internal.transport;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
 import io.netty.channel.EventLoop;
@@ -13,10 +16,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group of Netty event loop threads that serves all connections of one
- * {@link ClusterPort} or {@link GrpcConnector}.
+ * {@link ClusterPort} or {@link GrpcConnector}. The group is created on first use,
+ * because a single instance never needs it. This class is thread-safe.
  */
 final class EventLoops implements AutoCloseable {
 
@@ -24,33 +29,65 @@ final class EventLoops implements AutoCloseable {
 
 	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
-	private final EventLoopGroup group;
+	private final int threads;
+
+	private final @Nullable ThreadFactory factory;
+
+	private volatile @Nullable Group group;
+
+	private boolean closed;
 
 	EventLoops() {
 		this(THREADS);
 	}
 
 	EventLoops(int threads) {
-		this(threads, new DefaultThreadFactory(PortGuard.THREADS, true));
+		this(threads, null);
 	}
 
-	EventLoops(int threads, ThreadFactory factory) {
-		// Netty starts each thread when its event loop is first used, which can be the
-		// connection to a new Raft leader. The event loop queues its tasks until the
-		// thread has started.
-		Executor starter = (loop) -> DaemonThreads.start(PortGuard.THREADS, factory, DaemonThreads.asEngine(loop));
-		this.group = new MultiThreadIoEventLoopGroup(threads, starter, NioIoHandler.newFactory());
+	EventLoops(int threads, @Nullable ThreadFactory factory) {
+		this.threads = threads;
+		this.factory = factory;
 	}
 
 	EventLoopGroup group() {
-		return this.group;
+		Group present = this.group;
+		return ((present != null) ? present : create()).loops;
+	}
+
+	private synchronized Group create() {
+		Group present = this.group;
+		if (present == null) {
+			present = new Group(this.threads, this.factory);
+			if (this.closed) {
+				present.close();
+			}
+			this.group = present;
+		}
+		return present;
+	}
+
+	/**
+	 * Returns an executor for each thread. Until the group has been created, the
+	 * executors run their tasks on the calling thread.
+	 */
+	List<Executor> threads() {
+		return IntStream.range(0, this.threads).<Executor>mapToObj((index) -> (task) -> {
+			Group present = this.group;
+			if (present != null) {
+				present.executors.get(index).execute(task);
+			}
+			else {
+				task.run();
+			}
+		}).toList();
 	}
 
 	/**
 	 * Returns the event loop to use for a new outgoing connection.
 	 */
 	EventLoop next() {
-		return this.group.next();
+		return group().next();
 	}
 
 	/**
@@ -59,21 +96,50 @@ final class EventLoops implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		try {
-			ServerNameResolver.awaitDeliveries(CLOSE_SECONDS);
+		synchronized (this) {
+			this.closed = true;
 		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+		Group present = this.group;
+		if (present != null) {
+			present.close();
 		}
-		var unused = this.group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
-		try {
-			if (StreamSupport.stream(this.group.spliterator(), false).noneMatch(EventExecutor::inEventLoop)) {
-				this.group.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+	}
+
+	/** Contains all code whose verification would load Netty's classes. */
+	private static final class Group {
+
+		private final EventLoopGroup loops;
+
+		private final List<Executor> executors = new ArrayList<>();
+
+		Group(int threads, @Nullable ThreadFactory custom) {
+			ThreadFactory factory = (custom != null) ? custom : new DefaultThreadFactory(PortGuard.THREADS, true);
+			// Netty starts each thread when its event loop is first used, which can be
+			// the connection to a new Raft leader. The event loop queues its tasks until
+			// the thread has started.
+			Executor starter = (loop) -> DaemonThreads.start(PortGuard.THREADS, factory, DaemonThreads.asEngine(loop));
+			this.loops = new MultiThreadIoEventLoopGroup(threads, starter, NioIoHandler.newFactory());
+			this.loops.forEach(this.executors::add);
+		}
+
+		void close() {
+			try {
+				ServerNameResolver.awaitDeliveries(CLOSE_SECONDS);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+			var unused = this.loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
+			try {
+				if (StreamSupport.stream(this.loops.spliterator(), false).noneMatch(EventExecutor::inEventLoop)) {
+					this.loops.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+				}
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
 			}
 		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+
 	}
 
 }

@@ -21,9 +21,13 @@ public final class GrpcConnector implements Connector {
 
 	private final EventLoops loops = new EventLoops();
 
-	private final Set<GrpcConnection> connections = ConcurrentHashMap.newKeySet();
+	private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
-	private volatile boolean closed;
+	/**
+	 * Guarded by {@code this}, so that {@link #close} sees every connection. gRPC logs an
+	 * error if a channel outlives its event loop.
+	 */
+	private boolean closed;
 
 	/**
 	 * Creates a connector for one client of one cluster.
@@ -41,7 +45,7 @@ public final class GrpcConnector implements Connector {
 	 * @throws IllegalStateException if this connector has been closed
 	 */
 	@Override
-	public Connection connect(ServerAddress address) {
+	public synchronized Connection connect(ServerAddress address) {
 		if (this.closed) {
 			throw new IllegalStateException("Cannot connect to %s because the connector for cluster '%s' is closed"
 				.formatted(address, this.self.cluster()));
@@ -55,8 +59,10 @@ public final class GrpcConnector implements Connector {
 
 	@Override
 	public void close() {
-		this.closed = true;
-		this.connections.forEach(GrpcConnection::close);
+		synchronized (this) {
+			this.closed = true;
+		}
+		this.connections.forEach(Connection::close);
 		this.loops.close();
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -10,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.ServerAddress;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.condition.OS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.Mockito.spy;
 
 /** Ports and connectors release their threads and sockets. */
 @Tag("server")
@@ -101,7 +106,7 @@ class ClusterPortLifecycleTests {
 	void connectDoesNotDeadlockWhileACloseCallbackRuns() {
 		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		CompletableFuture<Connection> connected = new CompletableFuture<>();
-		port.servePeers(ServerServiceDefinition.builder("test").build(),
+		port.servePeers((registry) -> registry.accept(ServerServiceDefinition.builder("test").build()),
 				() -> assertThat(connected.completeAsync(() -> port.connect(Loopback.ANY_PORT, Loopback.ANY_PORT)))
 					.succeedsWithin(Duration.ofSeconds(30)));
 		port.close();
@@ -121,6 +126,82 @@ class ClusterPortLifecycleTests {
 			connection.call(Loopback.request(1), inbox);
 			assertThat(inbox.failures).singleElement().asString().contains("closed by this instance");
 		}
+	}
+
+	@Test
+	void portThatStartsOnDemandServesItsFirstConnection() throws IOException {
+		ClusterPort port = unstartedPort();
+		CompletableFuture<Throwable> failure = new CompletableFuture<>();
+		ServerAddress address = port.startOnDemand(failure::complete);
+		Executor loop = port.threads().get(0);
+		assertThat(CompletableFuture.supplyAsync(Thread::currentThread, loop).join()).isSameAs(Thread.currentThread());
+		// A plain socket does not reconnect, so this is really the first connection.
+		try (Socket first = new Socket(address.host(), address.port())) {
+			first.setSoTimeout(60_000);
+			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+			assertThat(port.stats().connections()).isOne();
+		}
+		this.loopback.connected(port);
+		assertThat(CompletableFuture.supplyAsync(Thread::currentThread, loop).join().getName())
+			.startsWith("submarine-cluster-io");
+		assertThat(failure).isNotDone();
+	}
+
+	@Test
+	void portThatStartsOnDemandIsReservedUntilItIsClosed() throws IOException {
+		Set<Thread> before = threads();
+		ClusterPort port = unstartedPort();
+		CompletableFuture<Throwable> failure = new CompletableFuture<>();
+		int number = port.startOnDemand(failure::complete).port();
+		assertThatExceptionOfType(BindException.class)
+			.isThrownBy(() -> new ServerSocket(number, 1, InetAddress.getLoopbackAddress()).close());
+		port.close();
+		new ServerSocket(number, 1, InetAddress.getLoopbackAddress()).close();
+		Loopback.soon()
+			.until(() -> threads().stream()
+				.filter((thread) -> thread.getName().startsWith("submarine-cluster-port"))
+				.allMatch(before::contains));
+		assertThat(failure).isNotDone();
+	}
+
+	@Test
+	void failureToStartOnDemandIsReported() throws IOException {
+		ClusterPort port = unstartedPort();
+		Error cause = new NoSuchMethodError();
+		port.servePeers((registry) -> {
+			throw cause;
+		}, () -> {
+		});
+		CompletableFuture<Throwable> failure = new CompletableFuture<>();
+		ServerAddress address = port.startOnDemand(failure::complete);
+		new Socket(address.host(), address.port()).close();
+		assertThat(failure).succeedsWithin(Duration.ofSeconds(60)).isSameAs(cause);
+	}
+
+	private ClusterPort unstartedPort() {
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
+		this.loopback.atEnd(port::close);
+		port.serve(ScriptedService.answering());
+		return port;
+	}
+
+	@Test
+	void connectionThatIsBeingCreatedIsClosedWithItsConnector() throws InterruptedException {
+		AtomicReference<Thread> closing = new AtomicReference<>();
+		TransportSettings settings = spy(TransportSettings.DEFAULT);
+		// The interceptors are requested in the middle of connect().
+		willAnswer((call) -> {
+			closing.get().start();
+			Loopback.soon().until(() -> !closing.get().isAlive() || closing.get().getState() == Thread.State.BLOCKED);
+			return List.of();
+		}).willCallRealMethod().given(settings).interceptors();
+		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, settings);
+		closing.set(new Thread(connector::close));
+		Connection connection = connector.connect(Loopback.ANY_PORT);
+		closing.get().join();
+		Inbox inbox = new Inbox();
+		connection.call(Loopback.request(1), inbox);
+		assertThat(inbox.failures).singleElement().asString().contains("closed by this instance");
 	}
 
 	@Test

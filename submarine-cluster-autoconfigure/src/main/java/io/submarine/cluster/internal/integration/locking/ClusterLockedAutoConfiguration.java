@@ -7,8 +7,9 @@ import org.aopalliance.aop.Advice;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.aop.support.annotation.AnnotationMethodMatcher;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -51,8 +52,10 @@ final class ClusterLockedAutoConfiguration {
 		@Bean(LockedMethodCheck.ADVISOR)
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static Advisor clusterLockedAdvisor(ConfigurableBeanFactory beans) {
-			return advisor(new AnnotationMatchingPointcut(null, ClusterLocked.class, true), new LockInterceptor(beans),
-					Ordered.LOWEST_PRECEDENCE - 1);
+			// Without the class filter, Spring would inspect every method of every bean.
+			Pointcut locked = new ComposablePointcut((type) -> !LockedMethodCheck.lockedMethods(type).isEmpty(),
+					new AnnotationMethodMatcher(ClusterLocked.class, true));
+			return advisor(locked, new LockInterceptor(beans), Ordered.LOWEST_PRECEDENCE - 1);
 		}
 
 		@Bean("submarine.transactionManagerPostProcessor")

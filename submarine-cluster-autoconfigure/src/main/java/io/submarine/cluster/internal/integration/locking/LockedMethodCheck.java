@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.support.classpath.BeanMethods;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +26,8 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Detects {@link ClusterLocked} methods that would run without their lock, and either
@@ -95,14 +93,12 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 		}
 	}
 
-	private static Set<Method> lockedMethods(Class<?> type) {
-		MethodFilter locked = (method) -> AnnotatedElementUtils.hasAnnotation(method, ClusterLocked.class);
-		return AnnotationUtils.isCandidateClass(type, ClusterLocked.class)
-				? MethodIntrospector.selectMethods(type, locked) : Set.of();
+	static Set<Method> lockedMethods(Class<?> type) {
+		return BeanMethods.annotatedWith(type, ClusterLocked.class);
 	}
 
 	private Set<Method> check(Class<?> type) {
-		if (AnnotatedElementUtils.hasAnnotation(type, ClusterLocked.class)) {
+		if (!BeanMethods.isFrameworkClass(type) && AnnotatedElementUtils.hasAnnotation(type, ClusterLocked.class)) {
 			throw new IllegalStateException(("Class %s has an annotation that is composed of @ClusterLocked, which has "
 					+ "no effect on a class. Move the annotation to the methods that need the lock.")
 				.formatted(type.getName()));

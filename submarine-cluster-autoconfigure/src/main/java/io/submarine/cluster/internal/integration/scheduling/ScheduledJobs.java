@@ -18,6 +18,7 @@ import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
+import io.submarine.cluster.internal.support.classpath.BeanMethods;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,8 @@ import org.springframework.context.event.ContextPausedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
@@ -52,7 +51,6 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils.MethodFilter;
 import org.springframework.util.StringUtils;
 
 /**
@@ -164,9 +162,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			return Set.of();
 		}
 		return this.methods.computeIfAbsent(AopProxyUtils.ultimateTargetClass(bean), (type) -> {
-			MethodFilter isJob = (method) -> !jobSchedules(method).isEmpty();
-			Set<Method> found = AnnotationUtils.isCandidateClass(type, List.of(Scheduled.class, Schedules.class))
-					? MethodIntrospector.selectMethods(type, isJob) : Set.of();
+			Set<Method> found = BeanMethods.annotatedWith(type, Scheduled.class);
+			found.removeIf((method) -> jobSchedules(method).isEmpty());
 			found.forEach((method) -> warnIfAsynchronous(method, type));
 			return found.isEmpty() ? Set.of() : found;
 		});

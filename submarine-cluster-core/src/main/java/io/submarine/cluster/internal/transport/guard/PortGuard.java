@@ -1,18 +1,18 @@
 package io.submarine.cluster.internal.transport.guard;
 
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -24,7 +24,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
@@ -82,7 +81,7 @@ public final class PortGuard {
 	 */
 	private final Map<ConnectionRefusal, RateLimitedLog> logs = new ConcurrentHashMap<>();
 
-	private volatile Set<String> otherServers = Set.of();
+	private final Predicate<String> isOtherServer;
 
 	/**
 	 * Creates the guard for one port.
@@ -93,13 +92,16 @@ public final class PortGuard {
 	 * @param members a function that maps a cluster name to this server's address in that
 	 * cluster. It returns an empty string while the server is starting, and {@code null}
 	 * if the server does not belong to the cluster
+	 * @param isOtherServer tests whether an address belongs to another server of the
+	 * cluster. Calls that are addressed to such a server are rejected
 	 */
 	public PortGuard(PortLimits limits, Duration silence, ConnectionSecurity security,
-			Function<String, @Nullable String> members) {
+			Function<String, @Nullable String> members, Predicate<String> isOtherServer) {
 		this.limits = limits;
 		this.silence = silence;
 		this.security = security;
 		this.members = members;
+		this.isOtherServer = isOtherServer;
 		this.quota = new ConnectionQuota<>(limits.connectionsPerAddress(), limits.connections());
 		for (ConnectionRefusal refusal : ConnectionRefusal.values()) {
 			this.refused.put(refusal, 0L);
@@ -109,14 +111,16 @@ public final class PortGuard {
 	/**
 	 * Installs all checks and limits on the gRPC server of a port.
 	 * @param port the builder of the gRPC server
+	 * @param socket the bound socket from which the server accepts connections
 	 * @param clientService the name of the service that clients may call; only servers
 	 * may call the other services
 	 * @param environment the name of this server's environment, or {@code null}; callers
 	 * from a different environment are rejected
 	 */
-	public void protect(NettyServerBuilder port, String clientService, @Nullable String environment) {
+	public void protect(NettyServerBuilder port, ServerSocketChannel socket, String clientService,
+			@Nullable String environment) {
 		GrpcLogFilter.install();
-		port.channelFactory(ListeningChannel::new)
+		port.channelFactory(() -> new ListeningChannel(socket))
 			.handshakeTimeout(this.limits.handshake().toNanos(), TimeUnit.NANOSECONDS)
 			.maxInboundMessageSize(this.limits.messageBytes())
 			.maxInboundMetadataSize(PortLimits.METADATA_BYTES)
@@ -137,17 +141,7 @@ public final class PortGuard {
 					return new MessageGuard(PortGuard.this.limits, PortGuard.this.incompleteBytes);
 				}
 			})
-			.intercept(new CallGuard(this.members, (name) -> this.otherServers.contains(name), environment,
-					clientService, this.quota));
-	}
-
-	/**
-	 * Sets the addresses of the other servers in the cluster. Calls that are addressed to
-	 * one of those servers are rejected.
-	 * @param servers the addresses, which replace any that were set earlier
-	 */
-	public void otherServers(Collection<ServerAddress> servers) {
-		this.otherServers = servers.stream().map(ServerAddress::toString).collect(Collectors.toSet());
+			.intercept(new CallGuard(this.members, this.isOtherServer, environment, clientService, this.quota));
 	}
 
 	@Nullable String member(String cluster) {
@@ -311,6 +305,26 @@ public final class PortGuard {
 		 * The connections that have been accepted since accepting was last paused.
 		 */
 		private final List<Channel> batch = new ArrayList<>();
+
+		private volatile boolean started;
+
+		ListeningChannel(ServerSocketChannel bound) {
+			super(bound);
+		}
+
+		@Override
+		protected void doBind(SocketAddress address) {
+			this.started = true;
+		}
+
+		/**
+		 * Hides that the socket is already bound until gRPC asks to bind it. Otherwise,
+		 * Netty could accept a waiting connection before the handlers are installed.
+		 */
+		@Override
+		public boolean isActive() {
+			return this.started && super.isActive();
+		}
 
 		@Override
 		protected int doReadMessages(List<Object> accepted) throws Exception {

@@ -73,27 +73,7 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	ServerServiceDefinition definition() {
-		ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RaftRequestType.SERVICE)
-			.addMethod(RequestListener.method(RaftFrame.ENTRIES, this::startEntries))
-			.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)));
-		for (RaftRequestType type : RaftRequestType.values()) {
-			if (!type.streamed()) {
-				// Register the method as streaming, because a stream may end without a
-				// message. If a unary call ended that way, gRPC would log an internal
-				// error.
-				MethodDescriptor<Message, Message> method = type.method()
-					.toBuilder()
-					.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-					.build();
-				service.addMethod(RequestListener.method(method, (call, headers) -> new CallHandler(type, call)));
-			}
-		}
-		return service.build();
-	}
-
-	private RequestListener<RaftFrame, RaftFrame> startEntries(ServerCall<?, RaftFrame> call, Metadata headers) {
-		AcceptedConnection.of(call).becomePeer(headers);
-		return new StreamHandler(call);
+		return new Methods().definition();
 	}
 
 	private void dispatch(RaftRequestType type, Message request, AcceptedConnection connection,
@@ -204,6 +184,38 @@ final class GrpcRaftServer implements RpcServer {
 	public void shutdown() {
 		throw new UnsupportedOperationException(
 				"JRaft cannot shut down the cluster port. Use ClusterPort.close() instead.");
+	}
+
+	/**
+	 * Contains the code whose verification loads gRPC, which a single instance avoids.
+	 */
+	private final class Methods {
+
+		ServerServiceDefinition definition() {
+			ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RaftRequestType.SERVICE)
+				.addMethod(RequestListener.method(RaftFrame.ENTRIES, this::startEntries))
+				.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)));
+			for (RaftRequestType type : RaftRequestType.values()) {
+				if (!type.streamed()) {
+					// Register the method as streaming, because a stream may end without
+					// a
+					// message. If a unary call ended that way, gRPC would log an internal
+					// error.
+					MethodDescriptor<Message, Message> method = type.method()
+						.toBuilder()
+						.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+						.build();
+					service.addMethod(RequestListener.method(method, (call, headers) -> new CallHandler(type, call)));
+				}
+			}
+			return service.build();
+		}
+
+		private RequestListener<RaftFrame, RaftFrame> startEntries(ServerCall<?, RaftFrame> call, Metadata headers) {
+			AcceptedConnection.of(call).becomePeer(headers);
+			return new StreamHandler(call);
+		}
+
 	}
 
 	/**

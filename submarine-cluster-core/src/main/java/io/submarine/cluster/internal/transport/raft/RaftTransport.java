@@ -102,7 +102,7 @@ public final class RaftTransport {
 		this.server = new GrpcRaftServer(port);
 		this.self = new Identity(port.cluster(), "", true);
 		serve(StringValue.class, this::onPeerStopping, Runnable::run);
-		port.servePeers(this.server.definition(), this::close);
+		port.servePeers((registry) -> registry.accept(this.server.definition()), this::close);
 	}
 
 	/**

@@ -1,0 +1,136 @@
+package io.submarine.cluster.integration.endtoend;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.OwnedProcess;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Verifies that a single instance with a job stays within its recorded budget. The tests
+ * assert counts, because times depend on the machine. They share one process, in which
+ * every lookup of a host name blocks forever.
+ */
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FootprintBudgetTests {
+
+	/**
+	 * The classes and lambdas that the application may load, except for those of the JDK,
+	 * which depend on its version. The budget is about 2% above the measured count. If
+	 * you have to raise it, measure the effect with {@code benchmarks/footprint}.
+	 */
+	private static final int CLASSES = 5400;
+
+	private static final Duration LIMIT = Duration.ofMinutes(2);
+
+	private static final String READY = "Ready on port ";
+
+	private static OwnedProcess process;
+
+	private static int port;
+
+	private static List<String> loaded;
+
+	@BeforeAll
+	static void startInstance(@TempDir Path folder) throws IOException {
+		Path log = folder.resolve("log");
+		// Reading a named pipe blocks for as long as nothing writes to it.
+		assertThat(OwnedProcess.start(List.of("mkfifo", "hosts"), folder, log).awaitEnd(LIMIT)).hasValue(0);
+		List<String> command = Jvm.command(Application.class, "--submarine.cluster.data-dir=data");
+		command.addAll(1, List.of("-Djdk.net.hosts.file=hosts", "-Xlog:class+load:file=classes:none:filecount=0"));
+		process = OwnedProcess.start(command, folder, log);
+		String output = await("a startup that resolves no host name").atMost(LIMIT)
+			.until(() -> Files.readString(log), (text) -> text.contains(READY) || !process.isAlive());
+		Matcher ready = Pattern.compile(READY + "(\\d+)").matcher(output);
+		assertThat(ready.find()).as("the application has started: %s", output).isTrue();
+		port = Integer.parseInt(ready.group(1));
+		loaded = Files.readAllLines(folder.resolve("classes"))
+			.stream()
+			.map((line) -> line.split(" ", 2)[0])
+			.filter((name) -> !name.matches("(javax?|jdk|sun|com\\.sun)\\..*"))
+			.toList();
+		assertThat(loaded).contains("com.alipay.sofa.jraft.core.NodeImpl");
+	}
+
+	@AfterAll
+	static void stopInstance() {
+		if (process != null) {
+			process.kill();
+		}
+	}
+
+	@Test
+	void loadedClassesStayWithinTheBudget() {
+		Map<String, Integer> byPackage = new TreeMap<>();
+		loaded.forEach(
+				(name) -> byPackage.merge(name.replaceFirst("^(\\w+(\\.[a-z]\\w*){0,2}).*", "$1"), 1, Integer::sum));
+		System.out.println("A single instance has loaded %s classes: %s".formatted(loaded.size(), byPackage));
+		assertThat(loaded.size()).as("the loaded classes, %s", byPackage).isLessThanOrEqualTo(CLASSES);
+	}
+
+	@Test
+	void grpcAndNettyAreNotLoaded() {
+		assertThat(loaded.stream().filter((name) -> name.matches("io\\.(grpc|netty)\\..*"))).isEmpty();
+	}
+
+	/** Runs last, because the connection starts the network threads. */
+	@Test
+	@Order(Integer.MAX_VALUE)
+	void firstConnectionIsServed() throws IOException {
+		try (Socket first = new Socket(InetAddress.getLoopbackAddress(), port)) {
+			first.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
+			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+		}
+	}
+
+	@EnableAutoConfiguration
+	@EnableScheduling
+	static class Application {
+
+		public static void main(String[] arguments) throws IOException, InterruptedException {
+			try (ConfigurableApplicationContext context = SpringApplication.run(Application.class, arguments)) {
+				Cluster cluster = context.getBean(Cluster.class);
+				while (cluster.self().isEmpty() || cluster.jobs().list().isEmpty()) {
+					Thread.sleep(100);
+				}
+				System.out.println(READY + cluster.server().orElseThrow().address().port());
+				System.in.readAllBytes();
+			}
+		}
+
+		@Scheduled(cron = "0 0 3 29 2 *", scheduler = "clusterScheduler")
+		void runOnLeapDays() {
+		}
+
+	}
+
+}

@@ -1,0 +1,75 @@
+package io.submarine.cluster.internal.transport;
+
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.transport.guard.PortGuard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gRPC server that accepts the connections of a {@link ClusterPort}. It is a separate
+ * class so that a port to which nothing connects never loads gRPC or Netty.
+ */
+final class GrpcServer {
+
+	private static final long CLOSE_SECONDS = 5;
+
+	/**
+	 * A dedicated event loop for the listening socket. It runs nothing else, so the
+	 * socket can be closed even while one of the worker event loops is blocked.
+	 */
+	private final EventLoops acceptor = new EventLoops(1);
+
+	private final TransportSettings settings;
+
+	private final PortGuard guard;
+
+	private @Nullable Server server;
+
+	GrpcServer(TransportSettings settings, PortGuard guard) {
+		this.settings = settings;
+		this.guard = guard;
+	}
+
+	/**
+	 * Takes over a bound socket, including the connections that wait in its backlog. The
+	 * caller must close this server even if the method fails.
+	 */
+	void start(ServerSocketChannel socket, EventLoops workers, List<ClusterPort.Service> services) throws IOException {
+		LinkSettings links = this.settings.links();
+		NettyServerBuilder builder = NettyServerBuilder.forAddress(socket.getLocalAddress())
+			.bossEventLoopGroup(this.acceptor.group())
+			.workerEventLoopGroup(workers.group())
+			.directExecutor()
+			.decompressorRegistry(ReconnectingChannel.NO_COMPRESSION)
+			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
+			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
+			.flowControlWindow(ReconnectingChannel.WINDOW_BYTES);
+		this.guard.protect(builder, socket, ClusterMethods.SERVICE, this.settings.environment());
+		services.forEach((service) -> service.define(builder::addService));
+		this.server = builder.build().start();
+	}
+
+	ServerStats.Port stats() {
+		return this.guard.stats();
+	}
+
+	void close() {
+		if (this.server != null) {
+			this.server.shutdownNow();
+			try {
+				this.server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+			}
+		}
+		this.acceptor.close();
+	}
+
+}
