@@ -97,6 +97,15 @@ class ArchitectureTests {
 			.getDetails()).hasSize(3);
 	}
 
+	/** Any other class would bypass {@code NioOnlyClassLoader} and load native code. */
+	@Test
+	void onlyNettyGrpcBuildersUsesGrpcsNettyTransport() {
+		assertThat(LIBRARY.stream()
+			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
+			.filter((dependency) -> dependency.getTargetClass().getPackageName().equals("io.grpc.netty"))
+			.map((dependency) -> dependency.getOriginClass().getSimpleName())).containsOnly("NettyGrpcBuilders");
+	}
+
 	@Test
 	void onlyJavaFormatUsesJavaDeserialization() {
 		assertThat(LIBRARY.stream()

@@ -32,8 +32,17 @@ class ThreeServersTests {
 		for (String address : addresses) {
 			String name = "server-" + (this.servers.size() + 1);
 			this.servers.add(new ServerProcess(address, String.join(",", addresses), data.resolve(name),
-					logs.resolve(getClass().getName() + "-" + name + ".log")));
+					logs.resolve(getClass().getName() + "-" + name + ".log"), jvmOptions()));
 		}
+	}
+
+	/**
+	 * Denies Unsafe on the first server. The other servers keep the default, because a
+	 * library that merely tries to use Unsafe causes a warning only with the default.
+	 */
+	private List<String> jvmOptions() {
+		return (this.servers.isEmpty() && Runtime.version().feature() >= 25)
+				? List.of("--sun-misc-unsafe-memory-access=deny") : List.of();
 	}
 
 	@AfterEach
@@ -42,7 +51,7 @@ class ThreeServersTests {
 	}
 
 	@Test
-	void valuesLocksAndJobsSurviveTheLossOfTheLeader() {
+	void valuesLocksAndJobsSurviveTheLossOfTheLeader() throws IOException {
 		this.servers.get(0).call("put greeting hello");
 		assertThat(responses("get greeting")).containsExactly("hello", "hello", "hello");
 		await("three voters").until(() -> responses("voters").equals(List.of("3", "3", "3")));
@@ -57,6 +66,7 @@ class ThreeServersTests {
 
 		leader.kill();
 		this.servers.remove(leader);
+		assertNoJvmWarnings(leader);
 
 		assertThat(responses("get greeting")).containsExactly("hello", "hello");
 		this.servers.get(0).call("put greeting again");
@@ -64,6 +74,16 @@ class ThreeServersTests {
 		assertThat(acquireLock(this.servers.get(0))).isGreaterThan(firstToken);
 		assertThat(this.servers.get(1).call("lock report")).isEqualTo("busy");
 		awaitJobOnOneServer();
+		for (ServerProcess server : this.servers) {
+			assertNoJvmWarnings(server);
+		}
+	}
+
+	private static void assertNoJvmWarnings(ServerProcess server) throws IOException {
+		// JDK 24 already warns about Unsafe, but Netty avoids Unsafe only from JDK 25 on.
+		if (Runtime.version().feature() != 24) {
+			assertThat(server.jvmWarnings()).isEmpty();
+		}
 	}
 
 	/** Waits until the server holds the lock, and returns the fencing token. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
+import io.grpc.ServerBuilder;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +42,14 @@ final class GrpcServer {
 	 */
 	void start(ServerSocketChannel socket, EventLoops workers, List<ClusterPort.Service> services) throws IOException {
 		LinkSettings links = this.settings.links();
-		NettyServerBuilder builder = NettyServerBuilder.forAddress(socket.getLocalAddress())
-			.bossEventLoopGroup(this.acceptor.group())
-			.workerEventLoopGroup(workers.group())
+		ServerBuilder<?> builder = GrpcBuilders.INSTANCE
+			.server(socket.getLocalAddress(), () -> this.guard.listenOn(socket), this.acceptor.group(), workers.group(),
+					ReconnectingChannel.WINDOW_BYTES)
 			.directExecutor()
 			.decompressorRegistry(ReconnectingChannel.NO_COMPRESSION)
 			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
-			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
-			.flowControlWindow(ReconnectingChannel.WINDOW_BYTES);
-		this.guard.protect(builder, socket, ClusterMethods.SERVICE, this.settings.environment());
+			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS);
+		this.guard.protect(builder, ClusterMethods.SERVICE, this.settings.environment());
 		services.forEach((service) -> service.define(builder::addService));
 		this.server = builder.build().start();
 	}

@@ -19,9 +19,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.InternalNettyChannelBuilder;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -181,15 +178,12 @@ public final class ReconnectingChannel {
 		LinkSettings links = settings.links();
 		// gRPC is configured for plaintext because ConnectionSecurity adds encryption
 		// and authentication to the socket's pipeline, underneath gRPC.
-		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(ServerNameResolver.target(server))
+		return GrpcBuilders.INSTANCE.channel(ServerNameResolver.target(server), () -> {
+			NioSocketChannel socket = new NioSocketChannel();
+			settings.security().connect(socket, self, server);
+			return socket;
+		}, loop, Math.toIntExact(links.connectTimeout().toMillis()), WINDOW_BYTES)
 			.usePlaintext()
-			.eventLoopGroup(loop)
-			.channelFactory(() -> {
-				NioSocketChannel socket = new NioSocketChannel();
-				settings.security().connect(socket, self, server);
-				return socket;
-			})
-			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(links.connectTimeout().toMillis()))
 			.directExecutor()
 			.offloadExecutor(ServerNameResolver.THREADS)
 			.setNameResolverArg(ServerNameResolver.ON_UNKNOWN_HOST, onUnknownHost)
@@ -199,15 +193,11 @@ public final class ReconnectingChannel {
 			.decompressorRegistry(NO_COMPRESSION)
 			.maxInboundMessageSize(settings.limits().messageBytes())
 			.maxInboundMetadataSize(PortLimits.METADATA_BYTES)
-			.flowControlWindow(WINDOW_BYTES)
 			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveWithoutCalls(true)
-			.intercept(settings.interceptors());
-		// With tracing enabled, gRPC searches the class path for OpenCensus for every
-		// new channel. That search takes longer than the rest of the connection setup.
-		InternalNettyChannelBuilder.setTracingEnabled(builder, false);
-		return builder.build();
+			.intercept(settings.interceptors())
+			.build();
 	}
 
 	/**

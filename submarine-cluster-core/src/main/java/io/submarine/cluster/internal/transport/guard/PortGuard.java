@@ -17,12 +17,13 @@ import java.util.function.Predicate;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -109,23 +110,28 @@ public final class PortGuard {
 	}
 
 	/**
-	 * Installs all checks and limits on the gRPC server of a port.
+	 * Creates the channel that accepts connections and applies the connection limits.
+	 * @param socket the bound socket from which the channel accepts connections
+	 * @return the listening channel for the gRPC server
+	 */
+	public ServerChannel listenOn(ServerSocketChannel socket) {
+		return new ListeningChannel(socket);
+	}
+
+	/**
+	 * Installs the checks and limits for calls on the gRPC server of a port. The server
+	 * must accept its connections through {@link #listenOn}.
 	 * @param port the builder of the gRPC server
-	 * @param socket the bound socket from which the server accepts connections
 	 * @param clientService the name of the service that clients may call; only servers
 	 * may call the other services
 	 * @param environment the name of this server's environment, or {@code null}; callers
 	 * from a different environment are rejected
 	 */
-	public void protect(NettyServerBuilder port, ServerSocketChannel socket, String clientService,
-			@Nullable String environment) {
+	public void protect(ServerBuilder<?> port, String clientService, @Nullable String environment) {
 		GrpcLogFilter.install();
-		port.channelFactory(() -> new ListeningChannel(socket))
-			.handshakeTimeout(this.limits.handshake().toNanos(), TimeUnit.NANOSECONDS)
+		port.handshakeTimeout(this.limits.handshake().toNanos(), TimeUnit.NANOSECONDS)
 			.maxInboundMessageSize(this.limits.messageBytes())
 			.maxInboundMetadataSize(PortLimits.METADATA_BYTES)
-			.maxConcurrentCallsPerConnection(PortLimits.CALLS_PER_CONNECTION)
-			.maxRstFramesPerWindow(PortLimits.RESETS_PER_WINDOW, Math.toIntExact(PortLimits.WINDOW.toSeconds()))
 			.permitKeepAliveTime(PortLimits.PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
 			.permitKeepAliveWithoutCalls(true)
 			.maxConnectionIdle(this.limits.idle().toNanos(), TimeUnit.NANOSECONDS)

@@ -43,13 +43,13 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	 * The time window for {@link #RESETS_PER_WINDOW} and
 	 * {@link #CONTROL_FRAMES_PER_WINDOW}.
 	 */
-	static final Duration WINDOW = Duration.ofSeconds(10);
+	public static final Duration WINDOW = Duration.ofSeconds(10);
 
 	/**
 	 * The maximum number of HTTP/2 streams that a connection may reset within one
 	 * {@link #WINDOW}.
 	 */
-	static final int RESETS_PER_WINDOW = 500;
+	public static final int RESETS_PER_WINDOW = 500;
 
 	/**
 	 * The maximum number of SETTINGS, PRIORITY and empty frames that a connection may
