@@ -113,7 +113,7 @@ class ValueRoundTripTests {
 		ignoring.cached = ignoring.password = "x";
 		return Stream.of(1.5, 0.1f, Double.NaN, 'c', true, (byte) -3, new BigDecimal("1.234567890123456789010"),
 				DayOfWeek.MONDAY, UUID.randomUUID(), URI.create("a:b"), Locale.GERMANY, ZoneId.of("Europe/Paris"),
-				Path.of("/a"), ZonedDateTime.of(2026, 1, 2, 3, 4, 5, 6, ZoneId.of("Europe/Paris")),
+				Path.of("/a").toAbsolutePath(), ZonedDateTime.of(2026, 1, 2, 3, 4, 5, 6, ZoneId.of("Europe/Paris")),
 				Date.from(Instant.EPOCH), new int[] { 1 }, Set.of(7L, 1L << 40),
 				Map.of(UUID.randomUUID(), List.of(new Item("a"))), EnumSet.of(DayOfWeek.FRIDAY),
 				new TreeMap<>(Map.of(2, Instant.EPOCH, 10, Instant.MAX)), Arrays.asList("a", null),
