@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.RetryingFiles;
 
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -29,7 +29,7 @@ final class MachineName {
 
 	static String get() {
 		try {
-			return Files.readString(KERNEL_FILE).strip();
+			return RetryingFiles.readString(KERNEL_FILE).strip();
 		}
 		catch (IOException ex) {
 			// Only Linux has the file, and only Windows has the variable.

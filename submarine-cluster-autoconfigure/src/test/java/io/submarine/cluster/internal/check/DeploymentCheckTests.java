@@ -11,7 +11,10 @@ import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the checks for a Kubernetes pod, whose container is represented by files in a
  * temporary directory.
  */
+@Tag("conditional")
 @ExtendWith(OutputCaptureExtension.class)
 class DeploymentCheckTests {
 
@@ -50,6 +54,7 @@ class DeploymentCheckTests {
 	}
 
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "compares a path with the mount points of Linux")
 	void dataDirectoryOutsideAVolumeIsLoggedAsAnError(CapturedOutput log) {
 		check("/shop-data-2");
 		assertThat(log).containsPattern("ERROR.*shop-data-2 is not on a volume");
