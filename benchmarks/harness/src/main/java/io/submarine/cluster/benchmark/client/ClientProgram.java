@@ -21,8 +21,8 @@ public final class ClientProgram {
 	 */
 	public static void run(Target target) {
 		CommandLoop.run(Map.of("fill", (request) -> fill(target, request), "load", load(target), "watch",
-				(request) -> WatchLatency.run(target, request), "fail-over",
-				(request) -> FailOver.run(target, request)));
+				(request) -> WatchLatency.run(target, request), "fail-over", (request) -> FailOver.run(target, request),
+				"light", (request) -> LightLoad.run(target, request)));
 	}
 
 	/**

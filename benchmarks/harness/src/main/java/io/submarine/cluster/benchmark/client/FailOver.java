@@ -29,13 +29,19 @@ final class FailOver {
 		ProcessHandle leader = ProcessHandle.of(request.number("pid")).orElseThrow();
 		long killed = System.nanoTime();
 		leader.destroyForcibly();
+		putUntilAcknowledged(target);
+		return Message.of("done").with("millis", (System.nanoTime() - killed) / 1e6);
+	}
+
+	static void putUntilAcknowledged(Target target) throws Exception {
+		long start = System.nanoTime();
 		while (true) {
 			try {
 				put(target);
-				return Message.of("done").with("millis", (System.nanoTime() - killed) / 1e6);
+				return;
 			}
 			catch (ExecutionException | TimeoutException ex) {
-				if (System.nanoTime() - killed > LONGEST_NANOS) {
+				if (System.nanoTime() - start > LONGEST_NANOS) {
 					throw ex;
 				}
 			}

@@ -58,13 +58,13 @@ final class WatchLatency {
 			.with("tail", latencies.percentile(0.99) / 1e3);
 	}
 
-	private static void awaitAll(Phaser seen) throws InterruptedException, TimeoutException {
+	static void awaitAll(Phaser seen) throws InterruptedException, TimeoutException {
 		int phase = seen.arrive();
 		seen.awaitAdvanceInterruptibly(phase, 10, TimeUnit.SECONDS);
 	}
 
 	/** Arrives once for each number that this run wrote. */
-	private static final class Reader implements LongConsumer {
+	static final class Reader implements LongConsumer {
 
 		private final Phaser seen;
 

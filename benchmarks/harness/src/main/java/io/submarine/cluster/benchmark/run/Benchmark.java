@@ -2,13 +2,13 @@ package io.submarine.cluster.benchmark.run;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.benchmark.run.Extras.Kind;
 
 /**
  * Compares this project with plain JRaft on one machine. The systems run at the same time
@@ -48,19 +48,43 @@ public final class Benchmark {
 	private void run() throws IOException {
 		Files.createDirectories(this.options.folder());
 		Extras extras = new Extras(this.options.plan(), this.results);
-		withNewClusters((clusters) -> {
-			runLoads(clusters);
-			if (this.options.extras()) {
-				extras.watchesAndLocalCalls(clusters);
+		if (measures(Kind.COLD)) {
+			// Each system runs alone, because its JIT compilers would slow down the
+			// others.
+			for (String name : this.options.systems()) {
+				SystemUnderTest system = SystemUnderTest.named(name, this.options.benchmarks()).withDefaultHeap();
+				progress("cold and light load of " + system.name());
+				try (TestCluster cluster = TestCluster.start(system, this.options.folder())) {
+					extras.coldAndLight(cluster);
+				}
 			}
-		});
-		if (this.options.extras()) {
-			// Plain JRaft has no snapshots: a restart would replay all the loads.
+		}
+		if (!this.options.plan().cells().isEmpty() || measures(Kind.WATCH) || measures(Kind.LOCAL)) {
 			withNewClusters((clusters) -> {
-				extras.idle(clusters);
-				extras.failOvers(clusters);
+				runLoads(clusters);
+				if (measures(Kind.WATCH)) {
+					extras.watches(clusters);
+				}
+				if (measures(Kind.LOCAL)) {
+					extras.localCalls(clusters);
+				}
 			});
 		}
+		if (measures(Kind.IDLE) || measures(Kind.FAILOVER)) {
+			// Plain JRaft has no snapshots: a restart would replay all the loads.
+			withNewClusters((clusters) -> {
+				if (measures(Kind.IDLE)) {
+					extras.idle(clusters);
+				}
+				if (measures(Kind.FAILOVER)) {
+					extras.failOvers(clusters);
+				}
+			});
+		}
+	}
+
+	private boolean measures(Kind extra) {
+		return this.options.extras().contains(extra);
 	}
 
 	private void withNewClusters(Phase phase) throws IOException {

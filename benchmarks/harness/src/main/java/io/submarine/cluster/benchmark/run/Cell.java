@@ -11,9 +11,9 @@ import java.util.Locale;
  */
 record Cell(String operation, int bytes, int callers) {
 
-	/** Plain JRaft has only puts and reads. */
+	/** Plain JRaft runs only puts and reads, and ZooKeeper runs only puts. */
 	boolean isFor(String system) {
-		return this.operation.equals("PUT") || isRead() || !system.equals("plain");
+		return this.operation.equals("PUT") || (!system.equals("zookeeper") && (isRead() || !system.equals("plain")));
 	}
 
 	boolean isRead() {

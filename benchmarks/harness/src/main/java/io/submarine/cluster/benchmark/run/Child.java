@@ -92,7 +92,18 @@ final class Child implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.process.destroyForcibly().onExit().join();
+		this.process.destroyForcibly();
+		awaitExit();
+	}
+
+	void awaitExit() {
+		try {
+			// onExit() would wait for the process ID, which may already have been reused.
+			this.process.waitFor();
+		}
+		catch (InterruptedException ex) {
+			throw new IllegalStateException("Interrupted", ex);
+		}
 	}
 
 	private Message awaitAnswer(Message request, Duration limit) {

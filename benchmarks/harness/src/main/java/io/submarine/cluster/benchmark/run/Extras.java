@@ -7,10 +7,14 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.Message;
 
-/** Measurements other than load: watches, calls inside a server, idling, fail-overs. */
+/** The measurements that are taken separately from the throughput loads. */
 final class Extras {
 
 	private static final int MANY = 100;
+
+	private static final int LIGHT_RATE = 20;
+
+	private static final int COLD_SECONDS = 60;
 
 	private final Plan plan;
 
@@ -21,11 +25,33 @@ final class Extras {
 		this.results = results;
 	}
 
-	void watchesAndLocalCalls(List<TestCluster> clusters) {
+	/** Measures a light load on a cluster that has just started. */
+	void coldAndLight(TestCluster cluster) {
+		Message done = cluster.askClient(Message.of("light")
+			.with("servers", cluster.allAddresses())
+			.with("pids", cluster.pids())
+			.with("readers", MANY)
+			.with("rate", LIGHT_RATE)
+			.with("count", LIGHT_RATE * COLD_SECONDS));
+		add("cold and light: writes/s", cluster, done.decimal("rate"));
+		add("cold and light: three servers, % of a core", cluster, done.decimal("cpu"));
+		add("cold and light: client, % of a core", cluster, done.decimal("client-cpu"));
+		for (String latency : List.of("write", "watch")) {
+			add("cold and light: %s p50 ms".formatted(latency), cluster, done.decimal(latency + "-median"));
+			add("cold and light: %s p99 ms".formatted(latency), cluster, done.decimal(latency + "-tail"));
+		}
+	}
+
+	void watches(List<TestCluster> clusters) {
 		for (TestCluster cluster : clusters) {
 			Benchmark.progress("watches of " + cluster.system().name());
 			watch(cluster, "follower", cluster.followerAddress());
 			watch(cluster, "leader", cluster.leaderAddress());
+		}
+	}
+
+	void localCalls(List<TestCluster> clusters) {
+		for (TestCluster cluster : clusters) {
 			if (cluster.system().name().equals("product")) {
 				Benchmark.progress("inside the leader");
 				insideLeader(cluster);
@@ -94,6 +120,13 @@ final class Extras {
 
 	private void add(String name, TestCluster cluster, double value) {
 		this.results.addFigure(name, cluster.system().name(), value);
+	}
+
+	/** The values of the {@code --extras} option. */
+	enum Kind {
+
+		COLD, WATCH, LOCAL, IDLE, FAILOVER
+
 	}
 
 }

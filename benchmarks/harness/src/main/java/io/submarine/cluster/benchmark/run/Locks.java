@@ -20,6 +20,8 @@ import io.submarine.cluster.benchmark.Message;
  */
 public final class Locks {
 
+	private static final String HAND_OVER = "--hand-over";
+
 	private static final int PROCESSES = 10;
 
 	private static final int ROUNDS = 5;
@@ -39,8 +41,10 @@ public final class Locks {
 	}
 
 	public static void main(String[] arguments) throws IOException {
+		boolean onlyHandOver = List.of(arguments).contains(HAND_OVER);
 		Options options = Options
 			.parse(Stream.concat(Stream.of("--systems=product,zookeeper,etcd"), Stream.of(arguments))
+				.filter((argument) -> !argument.equals(HAND_OVER))
 				.toArray(String[]::new));
 		List<Locks> systems = new ArrayList<>();
 		try {
@@ -49,17 +53,22 @@ public final class Locks {
 				Benchmark.progress("starting and warming " + system.name());
 				Locks started = new Locks(TestCluster.start(system, options.folder()));
 				systems.add(started);
-				started.load(64, Duration.ofSeconds(50));
-				started.load(1, Duration.ofSeconds(40));
+				started.load(64, Duration.ofSeconds(onlyHandOver ? 25 : 50));
+				started.load(1, Duration.ofSeconds(onlyHandOver ? 15 : 40));
 			}
-			compare("1 caller, locks/s", systems, ROUNDS, (system) -> system.load(1, ROUND));
-			compare("64 callers, locks/s", systems, ROUNDS, (system) -> system.load(64, ROUND));
+			if (!onlyHandOver) {
+				compare("1 caller, locks/s", systems, ROUNDS, (system) -> system.load(1, ROUND));
+				compare("64 callers, locks/s", systems, ROUNDS, (system) -> system.load(64, ROUND));
+			}
 			for (Locks system : systems) {
 				system.startClients();
 			}
 			compare("hand-over, ms", systems, ROUNDS, (system) -> system.handOver(ROUND));
 			compare("next holder after close, ms", systems, ROUNDS,
 					(system) -> system.nextHolder((holder) -> holder.ask(Message.of("release"), LIMIT).number("at")));
+			if (onlyHandOver) {
+				return;
+			}
 			compare("next holder after SIGTERM, ms", systems, ENDS,
 					(system) -> system.nextHolder((holder) -> system.end(holder, ProcessHandle::destroy)));
 			compare("next holder after kill -9, ms", systems, ENDS,
@@ -146,7 +155,7 @@ public final class Locks {
 		ProcessHandle process = ProcessHandle.of(holder.pid()).orElseThrow();
 		long at = System.nanoTime();
 		signal.accept(process);
-		process.onExit().join();
+		holder.awaitExit();
 		return at;
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.benchmark.run;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,14 +18,20 @@ import java.util.stream.Stream;
  * @param serverMain the main class of its servers: arguments self, all, folder
  * @param clientMain the main class of its client: argument all
  * @param options further options of its JVMs
+ * @param defaultHeap whether its JVMs choose their own heap size
  */
-record SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options) {
+record SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options,
+		boolean defaultHeap) {
 
 	/** The same for all systems and processes. */
 	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError",
 			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true", "-Dsofa.middleware.log.disable=true");
 
 	private static final Pattern DELAYED = Pattern.compile("([0-9]+)ms(-serial)?");
+
+	SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options) {
+		this(name, module, serverMain, clientMain, options, false);
+	}
 
 	/** A system by its name, or the product of another checkout by its folder. */
 	static SystemUnderTest named(String name, Path benchmarks) {
@@ -38,6 +45,9 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 			// With values of 16 KiB, a server of plain JRaft has run out of 1 GiB.
 			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
 					base + "PlainClient", List.of("-Xmx4g"));
+			case "zookeeper" -> new SystemUnderTest(name, benchmarks.resolve("other-locks"),
+					"io.submarine.cluster.benchmark.other.ZooKeeperServer",
+					"io.submarine.cluster.benchmark.other.ZooKeeperClient", List.of());
 			case "product" -> product(benchmarks, name);
 			case "secret", "mtls" -> product(benchmarks, name, "-Dbenchmark.security=" + name);
 			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
@@ -85,12 +95,22 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 		};
 	}
 
+	SystemUnderTest withDefaultHeap() {
+		return new SystemUnderTest(this.name, this.module, this.serverMain, this.clientMain, this.options, true);
+	}
+
 	List<String> command(String main, List<String> arguments) throws IOException {
 		String dependencies = Files.readString(this.module.resolve("target/class-path.txt")).strip();
-		return Stream.of(Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),
-				JVM_OPTIONS.stream(), this.options.stream(),
-				Stream.of("-cp", this.module.resolve("target/classes") + ":" + dependencies, main), arguments.stream())
+		// This harness comes first, so that another checkout is measured by the same
+		// code.
+		Path harness = Path.of(URI.create(getClass().getProtectionDomain().getCodeSource().getLocation().toString()));
+		return Stream
+			.of(Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()), JVM_OPTIONS.stream(),
+					this.options.stream(),
+					Stream.of("-cp", harness + ":" + this.module.resolve("target/classes") + ":" + dependencies, main),
+					arguments.stream())
 			.flatMap((words) -> words)
+			.filter((word) -> !this.defaultHeap || !word.startsWith("-Xm"))
 			.collect(Collectors.toList());
 	}
 

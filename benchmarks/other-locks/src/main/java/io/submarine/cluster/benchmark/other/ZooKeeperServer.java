@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.submarine.cluster.benchmark.CommandLoop;
+import io.submarine.cluster.benchmark.server.ServerProgram;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /**
  * A server of ZooKeeper with the times of its sample configuration. Arguments: own
  * address, all addresses, data folder. It also uses the two ports after its own.
  */
-public final class ZooKeeperServer {
+public final class ZooKeeperServer extends QuorumPeerMain {
 
 	private ZooKeeperServer() {
 	}
@@ -32,8 +32,25 @@ public final class ZooKeeperServer {
 				.add("server.%s=127.0.0.1:%s:%s;%s".formatted(all.indexOf(address) + 1, port + 1, port + 2, address));
 		}
 		Path file = Files.write(folder.resolve("zoo.cfg"), settings);
-		new Thread(() -> QuorumPeerMain.main(new String[] { file.toString() })).start();
-		CommandLoop.run(Map.of());
+		ZooKeeperServer server = new ZooKeeperServer();
+		new Thread(() -> server.run(file)).start();
+		ServerProgram.run(server::status, Map.of());
+	}
+
+	private void run(Path settings) {
+		try {
+			initializeAndRun(new String[] { settings.toString() });
+		}
+		catch (Exception ex) {
+			throw new IllegalStateException("The ZooKeeper server failed", ex);
+		}
+	}
+
+	private ServerProgram.Status status() {
+		var active = (this.quorumPeer != null) ? this.quorumPeer.getActiveServer() : null;
+		return (active != null && active.isRunning())
+				? new ServerProgram.Status(active.getState().equals("leader"), active.getLastProcessedZxid())
+				: new ServerProgram.Status(false, -1);
 	}
 
 }

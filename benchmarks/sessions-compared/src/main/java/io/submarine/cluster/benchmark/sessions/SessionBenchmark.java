@@ -125,7 +125,15 @@ public final class SessionBenchmark {
 	}
 
 	private void stop() {
-		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+		// onExit() waits for a process ID, which may have been reused after an early
+		// exit.
+		for (Process process : this.processes) {
+			if (process.isAlive()) {
+				var exit = process.onExit();
+				process.destroyForcibly();
+				exit.join();
+			}
+		}
 		FileSystemUtils.deleteRecursively(this.data.toFile());
 	}
 
