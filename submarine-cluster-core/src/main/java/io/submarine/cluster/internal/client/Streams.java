@@ -44,6 +44,8 @@ final class Streams {
 
 	private final Set<ResumedStream<?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
+	private final SharedFeeds feeds = new SharedFeeds((request, receiver) -> begin(new Feed(this, request, receiver)));
+
 	private volatile boolean stopped;
 
 	Streams(ClientThread thread, Router router, Duration scanLimit) {
@@ -53,7 +55,17 @@ final class Streams {
 	}
 
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return begin(new Feed(this, request, receiver));
+		return this.feeds.open(request, receiver);
+	}
+
+	/**
+	 * Returns the request that continues a change feed after the given chunk. A lagging
+	 * server does not move the position back, unless the data has been replaced.
+	 */
+	static FeedRequest after(FeedRequest request, FeedChunk chunk) {
+		long next = chunk.getGap().getReplaced() ? 1 : request.getFromRevision();
+		FeedRequest.Builder position = request.toBuilder().setFromRevision(Math.max(next, chunk.getReadTo() + 1));
+		return ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
 	}
 
 	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
@@ -169,9 +181,7 @@ final class Streams {
 		@Override
 		FeedChunk advance(FeedChunk chunk) {
 			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
-			FeedRequest.Builder position = this.request.toBuilder()
-				.setFromRevision(Math.max(next, chunk.getReadTo() + 1));
-			this.request = ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
+			this.request = after(this.request, chunk);
 			if (chunk.getItemsCount() == 0 || chunk.getItems(0).getRevision() >= next) {
 				return chunk;
 			}
