@@ -231,7 +231,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		}
 		else if (request.hasQuery()) {
 			Query query = request.getQuery();
-			this.reader.await(query.getConsistency(), query.getMinRevision(), null,
+			this.reader.await(query, null,
 					new PendingRead(deadline(request.getTimeoutMillis()), () -> query(query, respond), reject));
 		}
 		else {

@@ -92,6 +92,7 @@ final class Simulation {
 		}
 		recover();
 		checkRecovered();
+		checkHandoverAfterShortWait();
 		if (this.faults.contains(Fault.RELEASE_IN_GAP)) {
 			checkHandoverInGap();
 		}
@@ -278,6 +279,39 @@ final class Simulation {
 	}
 
 	/**
+	 * Releases a lock before, while or after the leader delays the waiter's query. The
+	 * response may be late, and the waiter may already follow the change feed for another
+	 * lock.
+	 */
+	private void checkHandoverAfterShortWait() {
+		SimulatedProcess holder = anyOf(this.processes);
+		List<SimulatedProcess> waiters = this.processes.stream().filter((other) -> other != holder).toList();
+		SimulatedProcess last = waiters.get(1);
+		holder.locks.request("x", true);
+		holder.locks.request("x/y", true);
+		advance(Duration.ofMillis(200));
+		waiters.get(0).locks.request("x", true);
+		boolean follows = this.random.nextBoolean();
+		if (follows) {
+			last.locks.request("x/y", true);
+		}
+		advance(upTo(800));
+		this.cluster.queryDelay = this.random.nextBoolean() ? upTo(700) : Duration.ZERO;
+		last.locks.request("x", true);
+		advance(upTo(800));
+		// The preceding ticket is deleted first, which does not make the last waiter the
+		// holder.
+		waiters.get(0).locks.releaseAll();
+		advance(upTo(200));
+		holder.locks.releaseAll();
+		advance(Duration.ofSeconds(2));
+		History.require(last.locks.heldTokens().size() == (follows ? 2 : 1), "a waiter misses a release", last.name);
+		this.cluster.queryDelay = Duration.ZERO;
+		last.locks.releaseAll();
+		advance(Duration.ofMillis(500));
+	}
+
+	/**
 	 * Releases two locks during a gap in the change feed, while the waiter may still be
 	 * listing the tickets. This check runs without other faults, because any later gap or
 	 * lost lease would rescue a waiter that has missed the release.
@@ -290,12 +324,13 @@ final class Simulation {
 		advance(Duration.ofMillis(500));
 		// The first request opens the subscription that both requests share.
 		waiter.locks.request("x", true);
-		advance(Duration.ofMillis(500));
+		advance(Duration.ofMillis(800));
 		this.cluster.queryDelay = upTo(1_000).plusMillis(900);
 		waiter.locks.request("x/y", true);
 		advance(Duration.ofMillis(100));
 		releaseInGap();
-		advance(Duration.ofSeconds(1));
+		// A delay that continues lets the query for the preceding ticket time out.
+		advance(Duration.ofSeconds(this.random.nextBoolean() ? 1 : 3));
 		this.cluster.queryDelay = Duration.ZERO;
 		advance(Duration.ofSeconds(4));
 		History.require(waiter.locks.heldTokens().size() == 2, "a waiter misses a release during a gap", waiter.name);

@@ -34,6 +34,12 @@ final class LockCalls implements Executor {
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
 
+	/**
+	 * The timeout of {@link #listAfterDeletion}, which limits how long an unresponsive
+	 * server can delay a waiter.
+	 */
+	private static final Duration DELETION_TIMEOUT = Duration.ofMillis(500);
+
 	final ClusterClient client;
 
 	final Duration timeout;
@@ -155,7 +161,7 @@ final class LockCalls implements Executor {
 	}
 
 	CompletableFuture<Listing> list(String prefix, Query.Consistency consistency) {
-		return list(prefix, Query.newBuilder().setConsistency(consistency), this.client::query);
+		return list(prefix, Query.newBuilder().setConsistency(consistency), this.client::query, this.timeout);
 	}
 
 	/**
@@ -165,12 +171,26 @@ final class LockCalls implements Executor {
 	 */
 	CompletableFuture<Listing> listFrom(String prefix, long revision) {
 		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision),
-				this.client::queryLeader);
+				this.client::queryLeader, this.timeout);
 	}
 
-	private CompletableFuture<Listing> list(String prefix, Query.Builder how, PrefixReader.QuerySender queries) {
+	/**
+	 * Lists the tickets like {@link #listFrom}, but lets the server wait briefly for the
+	 * deletion of the given ticket. The result may still contain that ticket.
+	 */
+	CompletableFuture<Listing> listAfterDeletion(String prefix, long revision, String ticket) {
+		return list(prefix,
+				Query.newBuilder()
+					.setConsistency(Query.Consistency.LOCAL)
+					.setMinRevision(revision)
+					.setAwaitDeletion(ticket),
+				this.client::queryLeader, DELETION_TIMEOUT);
+	}
+
+	private CompletableFuture<Listing> list(String prefix, Query.Builder how, PrefixReader.QuerySender queries,
+			Duration limit) {
 		return new PrefixReader(this.client.scheduler(), queries, this.client::scan)
-			.read("list '" + prefix + "'", how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(), this.timeout)
+			.read("list '" + prefix + "'", how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(), limit)
 			.thenApply((reply) -> new Listing(reply.getList()
 				.getEntriesList()
 				.stream()

@@ -4,10 +4,12 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
@@ -246,11 +248,18 @@ final class LockQueue {
 		 */
 		private @Nullable FeedCursor unfollowed;
 
+		/**
+		 * Whether the next wait starts with {@link #awaitPredecessor}. Election
+		 * candidates skip that step, because they usually wait for a long time.
+		 */
+		private boolean expectsShortWait;
+
 		Turn(LockLease lease, Waiter first) {
 			this.lease = lease;
 			this.feed = (first.kind == Waiter.Kind.CANDIDATE) ? lease.feedOfElection(LockQueue.this.name) : lease.feed;
 			this.key = lease.nextKey(LockQueue.this.name);
 			this.purpose = first.purpose;
+			this.expectsShortWait = first.kind != Waiter.Kind.CANDIDATE;
 		}
 
 		void put() {
@@ -339,15 +348,52 @@ final class LockQueue {
 			LockQueue.this.warned = false;
 			this.state = State.WAITING;
 			lineChanged();
-			this.unfollowed = isWaiting() ? null : listing.cursor();
-			if (isWaiting() && !this.feed.follow(listing.cursor())) {
+			if (isWaiting() && this.expectsShortWait) {
+				this.expectsShortWait = false;
+				awaitPredecessor(listing.cursor());
+			}
+			else {
+				followIfWaiting(listing.cursor());
+			}
+		}
+
+		/**
+		 * Asks the Raft leader to respond when the preceding ticket has been deleted. The
+		 * change feed would report that deletion later, and to every waiter. A ticket
+		 * that is still waiting afterward follows the change feed, regardless of the
+		 * outcome of this request.
+		 */
+		private void awaitPredecessor(FeedCursor listed) {
+			this.unfollowed = listed;
+			String predecessor = List.copyOf(this.line.keySet()).get(this.line.size() - 2);
+			LockCalls calls = LockQueue.this.lockCalls;
+			calls.when(calls.listAfterDeletion(Ticket.prefixOf(LockQueue.this.name), listed.nextRevision() - 1,
+					predecessor), (listing) -> {
+						if (isWaiting() && listing.cursor().dataSet() == listed.dataSet()) {
+							// Only remove tickets. If the subscription is open, it may
+							// already have reported deletions that are newer than this
+							// listing.
+							this.line.keySet()
+								.retainAll(listing.tickets().stream().map(Entry::getKey).collect(Collectors.toSet()));
+							lineChanged();
+							followIfWaiting(listing.cursor());
+						}
+						else {
+							followIfWaiting(listed);
+						}
+					}, (failure) -> followIfWaiting(listed));
+		}
+
+		private void followIfWaiting(FeedCursor listed) {
+			this.unfollowed = isWaiting() ? null : listed;
+			if (isWaiting() && !this.feed.follow(listed)) {
 				list();
 			}
 		}
 
 		@Override
 		public boolean isFollowing() {
-			return isWaiting() || this.state == State.HELD;
+			return (isWaiting() && this.unfollowed == null) || this.state == State.HELD;
 		}
 
 		private boolean isWaiting() {

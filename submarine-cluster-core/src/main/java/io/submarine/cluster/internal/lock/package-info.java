@@ -12,8 +12,11 @@
  * <li>Store the ticket. This takes one Raft log entry.</li>
  * <li>List the lock's tickets, as of the revision at which the ticket was stored or any
  * later revision.</li>
- * <li>Wait until the {@code TicketFeed} has reported the deletion of all older tickets.
- * If the change feed has a gap, list the tickets again.</li>
+ * <li>If older tickets exist, list the tickets again with a query that the Raft leader
+ * delays until the preceding ticket is deleted, but only for a fraction of a second.</li>
+ * <li>If older tickets remain, wait until the {@code TicketFeed} has reported the
+ * deletion of all older tickets. If the change feed has a gap, list the tickets
+ * again.</li>
  * <li>Return a {@code HeldLock} to the caller, provided that the lease was renewed
  * recently enough.</li>
  * <li>Starting with the next lease renewal, watch the change feed for the deletion of the

@@ -51,6 +51,11 @@ final class Instrumentation {
 	}
 
 	void read(long begin, Query query, boolean answered) {
+		if (!query.getAwaitDeletion().isEmpty()) {
+			// The duration depends on a lock holder, so it would distort the read
+			// latency.
+			return;
+		}
 		Consistency consistency = (query.getConsistency() == Query.Consistency.LOCAL) ? Consistency.LOCAL
 				: Consistency.LINEARIZABLE;
 		reportSince(begin, (to, nanos) -> to.read(consistency, answered, nanos));

@@ -215,8 +215,7 @@ class ServerCalls implements ClusterService {
 	private void query(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		Query query = request.getQuery();
 		long begin = server.instrumentation.begin();
-		server.reader.await(query.getConsistency(), query.getMinRevision(),
-				server.status.now().readRefusal(query.getConsistency()),
+		server.reader.await(query, server.status.now().readRefusal(query.getConsistency()),
 				new PendingRead(deadline(request.getTimeoutMillis()), () -> {
 					QueryReply reply = server.reader.query(query);
 					if (query.getConsistency() == Query.Consistency.LOCAL) {

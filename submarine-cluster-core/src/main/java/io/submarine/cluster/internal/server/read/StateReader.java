@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.raft.ReadIndexSource;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * set ID until then.
  */
 public final class StateReader {
+
+	/**
+	 * The maximum time for which a query waits for a deletion. Such a query is checked
+	 * after every log entry, and a client retries a query that takes twice as long.
+	 */
+	private static final long DELETION_WAIT_NANOS = Duration.ofMillis(250).toNanos();
 
 	private final Replica replica;
 
@@ -89,11 +96,26 @@ public final class StateReader {
 	 * {@code null} if it accepts them
 	 */
 	public void await(Query.Consistency consistency, long minRevision, @Nullable Refusal refusal, PendingRead read) {
+		await(consistency, minRevision, "", refusal, read);
+	}
+
+	/**
+	 * Lets the read proceed once the state is recent enough for the query and any wait
+	 * for a deletion has finished.
+	 */
+	public void await(Query query, @Nullable Refusal refusal, PendingRead read) {
+		await(query.getConsistency(), query.getMinRevision(), query.getAwaitDeletion(), refusal, read);
+	}
+
+	private void await(Query.Consistency consistency, long minRevision, String deletion, @Nullable Refusal refusal,
+			PendingRead read) {
 		if (refusal != null) {
 			read.refuse(refusal);
 			return;
 		}
-		PendingRead next = (minRevision > 0) ? read.thenAwait((self) -> this.revisions.await(minRevision, self)) : read;
+		PendingRead last = deletion.isEmpty() ? read
+				: read.thenAwait((self) -> awaitDeletion(deletion, this.clock.nanoTime() + DELETION_WAIT_NANOS, self));
+		PendingRead next = (minRevision > 0) ? last.thenAwait((self) -> this.revisions.await(minRevision, self)) : last;
 		if (consistency != Query.Consistency.LOCAL) {
 			this.reads.await(next);
 		}
@@ -109,6 +131,19 @@ public final class StateReader {
 	 */
 	public void awaitLeadership(PendingRead read) {
 		this.confirmations.await(read);
+	}
+
+	private void awaitDeletion(String key, long untilNanos, PendingRead read) {
+		ClusterState state = this.replica.state();
+		if (state.get(key) == null || this.clock.nanoTime() - untilNanos >= 0) {
+			read.proceed();
+		}
+		else {
+			// The state is already recent enough, so the read also proceeds if this wait
+			// times out or is canceled.
+			this.revisions.await(state.revision() + 1, new PendingRead(untilNanos,
+					() -> awaitDeletion(key, untilNanos, read), (refusal) -> read.proceed()));
+		}
 	}
 
 	/**

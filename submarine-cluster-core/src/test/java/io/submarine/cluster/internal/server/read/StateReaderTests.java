@@ -6,6 +6,7 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
@@ -40,6 +41,23 @@ class StateReaderTests {
 		ScanRequest all = ScanRequest.newBuilder().setConsistency(Query.Consistency.LOCAL).build();
 		this.reader.scan(all, new PageCollector(pages), Long.MAX_VALUE, () -> null).request(1);
 		assertThat(pages).extracting(ScanPage::getDataSet).containsExactly(DATA_SET);
+	}
+
+	@Test
+	void queryThatAwaitsADeletionProceedsAfterALimitedTime() {
+		SimulatedScheduler time = new SimulatedScheduler();
+		ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).withInitialEntry("k", ByteString.EMPTY);
+		StateReader delaying = new StateReader(new Replica(state), () -> DATA_SET, new UnresponsiveNode(),
+				Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1), time.clock());
+		List<String> outcomes = new ArrayList<>();
+		delaying.await(Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setAwaitDeletion("k").build(), null,
+				new PendingRead(Long.MAX_VALUE, () -> outcomes.add("proceeded"),
+						(refusal) -> outcomes.add("rejected")));
+		delaying.tick();
+		assertThat(outcomes).isEmpty();
+		time.advance(Duration.ofMillis(300));
+		delaying.tick();
+		assertThat(outcomes).containsExactly("proceeded");
 	}
 
 	private record PageCollector(List<ScanPage> pages) implements StreamReceiver<ScanPage> {

@@ -1,0 +1,55 @@
+package io.submarine.cluster.simulation;
+
+import java.time.Duration;
+
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.LockRequest;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.verify;
+
+class LockContentionTests {
+
+	private final SimulatedScheduler time = new SimulatedScheduler(1);
+
+	private final SimulatedCluster cluster = new SimulatedCluster(this.time, new History(this.time));
+
+	@Test
+	void lockIsHandedOverWithoutTheChangeFeedAfterAShortWait() {
+		RoutedClusterClient waiting = spy(client("waiter"));
+		LockRequest holder = request(client("holder"));
+		this.time.advance(Duration.ofSeconds(2));
+		assertThat(holder.result()).isCompleted();
+		LockRequest waiter = request(waiting);
+		this.time.advance(Duration.ofMillis(150));
+		assertThat(waiter.result()).isNotDone();
+		holder.end();
+		this.time.advance(Duration.ofMillis(50));
+		assertThat(waiter.result()).isCompleted();
+		verify(waiting, never()).feed(any(), any());
+	}
+
+	private static LockRequest request(RoutedClusterClient client) {
+		return new LockRequest(
+				new TicketLocks(client, () -> "instance", LockWorkload.TTL, SimulatedProcess.LIMIT, (event) -> {
+				}), "x", true);
+	}
+
+	private RoutedClusterClient client(String name) {
+		SimulatedScheduler scheduler = this.time.newProcess();
+		RoutedClusterClient client = new RoutedClusterClient(
+				ClientSettings.of(SimulatedCluster.NAME, name,
+						this.cluster.servers.stream().map((server) -> server.address).toList()),
+				new SimulatedNetwork(this.cluster, scheduler.newLoop("network"), this.time), null, scheduler);
+		client.start();
+		return client;
+	}
+
+}
