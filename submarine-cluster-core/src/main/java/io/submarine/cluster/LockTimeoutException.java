@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when a lock cannot be acquired because other callers held it for the entire wait
  * time. The code that the lock protects was not executed. The {@linkplain #reason()
  * reason} is always {@link NotAppliedException.Reason#LOCK_TAKEN}, and the message
- * identifies the lock holder if the holder is known.
+ * identifies the last known lock holder, if any.
  */
 public final class LockTimeoutException extends NotAppliedException {
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.simulation;
 
 import java.time.Duration;
+import java.util.List;
 
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
@@ -11,8 +12,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 class LockContentionTests {
@@ -36,10 +39,27 @@ class LockContentionTests {
 		verify(waiting, never()).feed(any(), any());
 	}
 
+	@Test
+	void numberOfDelayedQueriesIsLimited() {
+		RoutedClusterClient waiting = spy(client("waiter"));
+		for (TicketLocks locks : List.of(locks(client("holder")), locks(waiting))) {
+			for (int i = 0; i < 70; i++) {
+				var unused = new LockRequest(locks, "lock-" + i, true);
+				// The simulated leader accepts only a few writes at a time.
+				this.time.advance(Duration.ofMillis(2));
+			}
+			this.time.advance(Duration.ofSeconds(2));
+		}
+		verify(waiting, times(64)).queryLeader(any(), argThat((query) -> !query.getAwaitDeletion().isEmpty()), any());
+	}
+
 	private static LockRequest request(RoutedClusterClient client) {
-		return new LockRequest(
-				new TicketLocks(client, () -> "instance", LockWorkload.TTL, SimulatedProcess.LIMIT, (event) -> {
-				}), "x", true);
+		return new LockRequest(locks(client), "x", true);
+	}
+
+	private static TicketLocks locks(RoutedClusterClient client) {
+		return new TicketLocks(client, () -> "instance", LockWorkload.TTL, SimulatedProcess.LIMIT, (event) -> {
+		});
 	}
 
 	private RoutedClusterClient client(String name) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
@@ -40,6 +41,13 @@ final class LockCalls implements Executor {
 	 */
 	private static final Duration DELETION_TIMEOUT = Duration.ofMillis(500);
 
+	/**
+	 * The maximum number of concurrent {@link #listAfterDeletion} requests. A server
+	 * stops reading from a client that has too many pending requests, which would delay
+	 * writes and lease renewals.
+	 */
+	private static final int MAX_DELETION_QUERIES = 64;
+
 	final ClusterClient client;
 
 	final Duration timeout;
@@ -53,6 +61,8 @@ final class LockCalls implements Executor {
 	 * step has failed.
 	 */
 	private final Loop steps;
+
+	private final AtomicInteger deletionQueries = new AtomicInteger();
 
 	private volatile Runnable recovery = () -> {
 	};
@@ -179,12 +189,18 @@ final class LockCalls implements Executor {
 	 * deletion of the given ticket. The result may still contain that ticket.
 	 */
 	CompletableFuture<Listing> listAfterDeletion(String prefix, long revision, String ticket) {
-		return list(prefix,
+		CompletableFuture<Listing> listing = list(prefix,
 				Query.newBuilder()
 					.setConsistency(Query.Consistency.LOCAL)
 					.setMinRevision(revision)
 					.setAwaitDeletion(ticket),
 				this.client::queryLeader, DELETION_TIMEOUT);
+		this.deletionQueries.incrementAndGet();
+		return listing.whenComplete((found, failure) -> this.deletionQueries.decrementAndGet());
+	}
+
+	boolean canListAfterDeletion() {
+		return this.deletionQueries.get() < MAX_DELETION_QUERIES;
 	}
 
 	private CompletableFuture<Listing> list(String prefix, Query.Builder how, PrefixReader.QuerySender queries,

@@ -348,7 +348,7 @@ final class LockQueue {
 			LockQueue.this.warned = false;
 			this.state = State.WAITING;
 			lineChanged();
-			if (isWaiting() && this.expectsShortWait) {
+			if (isWaiting() && this.expectsShortWait && LockQueue.this.lockCalls.canListAfterDeletion()) {
 				this.expectsShortWait = false;
 				awaitPredecessor(listing.cursor());
 			}
