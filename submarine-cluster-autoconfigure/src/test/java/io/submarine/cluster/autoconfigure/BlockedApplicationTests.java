@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
@@ -20,6 +21,21 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.noop.NoopDistributionSummary;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.util.ClassUtils;
+
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
@@ -33,21 +49,6 @@ import io.submarine.cluster.metadata.WatchOptions;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.Instances;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.cache.Cache;
-import org.springframework.cache.CacheManager;
-import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.event.EventListener;
-import org.springframework.util.ClassUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -132,7 +133,10 @@ class BlockedApplicationTests {
 
 	@Test
 	void thirdPartyLoggingDoesNotBlockInternalThreadsAfterLogbackIsReconfigured() {
-		this.root.getLoggerContext().resetTurboFilterList();
+		// Imitate a reconfiguration, but keep the appenders.
+		LoggerContext logback = this.root.getLoggerContext();
+		logback.getCopyOfListenerList().forEach((listener) -> listener.onReset(logback));
+		logback.resetTurboFilterList();
 		await().until(() -> !this.root.getLoggerContext().getTurboFilterList().isEmpty());
 		this.root.addAppender(this.appender);
 		Loop engine = Scheduler.SYSTEM.newLoop("engine");

@@ -14,6 +14,8 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -22,6 +24,8 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -34,6 +38,7 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
+import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.ReadIndexSource;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.Replica;
@@ -45,7 +50,6 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A server from its startup to its crash. It runs the real classes for writes, reads,
@@ -79,6 +83,10 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private final Ticker ticker;
 
+	private final RestState rest;
+
+	long ticks;
+
 	private final ObservedFeeds feeds;
 
 	/** The log entries that this server has proposed and that have no outcome yet. */
@@ -106,7 +114,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		long origin = clock().nanoTime();
 		this.logClock = new LogClock(clock()::wallMillis, () -> (clock().nanoTime() - origin) / 1_000_000);
 		this.logClock.loaded(state().timeMillis(), state().wallOffsetMillis());
-		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
+		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
+		this.rest = new RestState(clock(), this::tickSoon);
 		this.reader = new StateReader(this.replica, () -> state().dataSet(), this,
 				(retry) -> this.loop.schedule(retry, Duration.ofMillis(100)), this.loop, this.loop,
 				Duration.ofSeconds(1), clock());
@@ -114,7 +123,22 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
 		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this);
-		this.ticker.start(List.of(this.reader::tick, this.liveness::tick));
+		this.reader.whenWaiting(this.rest::wake);
+		this.ticker.start(List.of(this.reader::tick, this::decideRest, this.liveness::tick));
+	}
+
+	private long decideRest() {
+		this.ticks++;
+		return this.rest.tick(this.cluster.leaderMayRest && this.leading && this.commits.isIdle());
+	}
+
+	@Override
+	public boolean isResting() {
+		return this.rest.isResting();
+	}
+
+	@Nullable KeepAliveReply renewAlone(KeepAlive request) {
+		return this.liveness.renewAlone(request);
 	}
 
 	void crash() {
@@ -223,6 +247,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 			reject.accept(otherData);
 		}
 		else if (request.hasCommand()) {
+			this.rest.wake();
 			this.commits.submit(
 					new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
 							deadline(request.getTimeoutMillis()),
@@ -240,7 +265,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	private void query(Query query, Consumer<CallReply.Builder> respond) {
-		CallReply.Builder result = CallReply.newBuilder().setQuery(this.reader.query(paged(query)));
+		CallReply.Builder result = CallReply.newBuilder()
+			.setQuery(this.liveness.withLatestHeartbeats(this.reader.query(paged(query))));
 		if (this.cluster.queryDelay.isZero()) {
 			respond.accept(result);
 		}

@@ -6,16 +6,18 @@ import java.util.List;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.LogMessage;
 import io.submarine.cluster.internal.support.concurrent.LogQueue;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 
 /**
  * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
@@ -23,9 +25,9 @@ import org.slf4j.Marker;
  * create their own loggers, so only the logging system can intercept their messages. Also
  * drops JRaft's errors about an interrupted election. Requires Logback on the class path.
  */
-public final class DependencyLogFilter extends TurboFilter implements AutoCloseable {
+public final class DependencyLogFilter extends TurboFilter implements LoggerContextListener, AutoCloseable {
 
-	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+	private static final Duration REINSTALL_DELAY = Duration.ofSeconds(1);
 
 	/**
 	 * The errors that JRaft logs if a node shuts down or steps down during an election,
@@ -53,15 +55,41 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 		}
 	}
 
-	/**
-	 * Adds this filter again if it is missing. Spring Boot removes all filters and
-	 * listeners when it reconfigures Logback, so a listener could not restore the filter.
-	 */
 	private synchronized void keepInstalled() {
 		if (!this.closed) {
+			if (!this.logback.getCopyOfListenerList().contains(this)) {
+				this.logback.addListener(this);
+			}
 			this.logback.getTurboFilterList().addIfAbsent(this);
-			this.check = Scheduler.SYSTEM.schedule(this::keepInstalled, CHECK_INTERVAL, Runnable::run);
 		}
+	}
+
+	/**
+	 * Installs this filter again after a delay. When Spring Boot reconfigures Logback, it
+	 * removes all filters and listeners after this callback, so an immediate installation
+	 * would not last.
+	 */
+	@Override
+	public synchronized void onReset(LoggerContext context) {
+		this.check.cancel();
+		this.check = Scheduler.SYSTEM.schedule(this::keepInstalled, REINSTALL_DELAY, Runnable::run);
+	}
+
+	@Override
+	public boolean isResetResistant() {
+		return true;
+	}
+
+	@Override
+	public void onStart(LoggerContext context) {
+	}
+
+	@Override
+	public void onStop(LoggerContext context) {
+	}
+
+	@Override
+	public void onLevelChange(Logger logger, Level level) {
 	}
 
 	@Override
@@ -98,6 +126,7 @@ public final class DependencyLogFilter extends TurboFilter implements AutoClosea
 	public synchronized void close() {
 		this.closed = true;
 		this.check.cancel();
+		this.logback.removeListener(this);
 		this.logback.getTurboFilterList().remove(this);
 	}
 

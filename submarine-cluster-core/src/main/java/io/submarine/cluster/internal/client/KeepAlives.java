@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
@@ -16,9 +18,9 @@ import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveBatch;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends lease renewals and member heartbeats to the current read server, which forwards
@@ -96,7 +98,15 @@ final class KeepAlives {
 	}
 
 	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait) {
-		Renewal renewal = new Renewal(this.thread, request.build(), limit);
+		KeepAlive message = request.build();
+		// Batching and timeouts would wake two more threads, and a resting server needs
+		// neither.
+		LocalServer resting = this.router.restingServer();
+		KeepAliveReply reply = (resting != null) ? resting.renewWhileResting(message) : null;
+		if (reply != null) {
+			return CompletableFuture.completedFuture(reply);
+		}
+		Renewal renewal = new Renewal(this.thread, message, limit);
 		if (wait.isZero()) {
 			this.thread.add(renewal);
 		}

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongPredicate;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the two servers to which calls are routed: the leader for writes, and the
@@ -110,6 +112,16 @@ final class Router implements StatusRequests.Listener {
 
 	@Nullable ServerRoute leader() {
 		return this.leaders.leader();
+	}
+
+	/**
+	 * Returns the local server if it handles all calls and is resting, and {@code null}
+	 * otherwise.
+	 */
+	@Nullable LocalServer restingServer() {
+		ServerRoute route = leader();
+		LocalServer local = (route != null && route == readServer()) ? route.localServer() : null;
+		return (local != null && local.isResting()) ? local : null;
 	}
 
 	/**
@@ -267,6 +279,9 @@ final class Router implements StatusRequests.Listener {
 	private void poll() {
 		this.thread.schedule(this::poll, this.statusInterval);
 		this.routes.closeIdle(readServer(), leader(), this.thread.nanoTime());
+		if (restingServer() != null) {
+			return;
+		}
 		this.statusRequests.ask(this.routes.local());
 		if (this.thread.nanoTime() - this.statusAt >= this.statusInterval) {
 			this.statusRequests.ask(readServer());

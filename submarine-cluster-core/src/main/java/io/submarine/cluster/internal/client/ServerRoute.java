@@ -23,7 +23,7 @@ final class ServerRoute implements TopicTransport.Server {
 
 	private final ServerAddress address;
 
-	private final @Nullable ClusterService local;
+	private final @Nullable LocalServer local;
 
 	private final @Nullable Connector connector;
 
@@ -90,7 +90,7 @@ final class ServerRoute implements TopicTransport.Server {
 
 	long lastUsed;
 
-	private ServerRoute(ServerAddress address, @Nullable ClusterService local, @Nullable Connector connector,
+	private ServerRoute(ServerAddress address, @Nullable LocalServer local, @Nullable Connector connector,
 			LongSupplier dataSet) {
 		this.address = address;
 		this.identity = address;
@@ -109,6 +109,10 @@ final class ServerRoute implements TopicTransport.Server {
 
 	boolean isLocal() {
 		return this.local != null;
+	}
+
+	@Nullable LocalServer localServer() {
+		return this.local;
 	}
 
 	boolean isTo(ServerAddress server) {

@@ -70,7 +70,8 @@ final class LockLease {
 	LockLease(LockCalls lockCalls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
 		this.lockCalls = lockCalls;
 		this.id = id;
-		this.trusted = () -> lockCalls.client.limitLockTrust(LockTrust.of(ttl));
+		Duration wanted = LockTrust.of(ttl);
+		this.trusted = () -> lockCalls.client.limitLockTrust(wanted);
 		this.onLost = onLost;
 		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
 		this.keeper = new LeaseKeeper(id, sentAt,

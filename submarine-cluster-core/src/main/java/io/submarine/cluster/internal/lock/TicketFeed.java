@@ -95,9 +95,12 @@ final class TicketFeed implements FeedFollower.Reader {
 	 */
 	void review() {
 		List.copyOf(this.readers.values()).forEach(Place::followIfHeld);
-		if (this.readers.values().stream().noneMatch(Place::isFollowing)) {
-			close();
+		for (Place reader : this.readers.values()) {
+			if (reader.isFollowing()) {
+				return;
+			}
 		}
+		close();
 	}
 
 	@Override

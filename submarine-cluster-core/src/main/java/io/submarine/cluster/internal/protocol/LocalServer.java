@@ -1,8 +1,11 @@
 package io.submarine.cluster.internal.protocol;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
 
 /**
  * The server that runs in this process. In addition to the calls that every server
@@ -55,5 +58,25 @@ public interface LocalServer extends ClusterService {
 	 * Raft leader, or 0 if the server is the leader
 	 */
 	long stalenessMillis();
+
+	/**
+	 * Returns whether the server is the only server, and has been available and idle for
+	 * several seconds.
+	 * @return {@code true} if the client does not need to poll the server's status
+	 */
+	default boolean isResting() {
+		return false;
+	}
+
+	/**
+	 * Renews leases on the calling thread if the server {@linkplain #isResting is
+	 * resting}. Never blocks.
+	 * @param request the leases and the heartbeats
+	 * @return the response, or {@code null} if nothing was renewed and the request must
+	 * be sent as a regular call
+	 */
+	default @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+		return null;
+	}
 
 }

@@ -84,4 +84,9 @@ record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 		this.server.ticker.tickSoon();
 	}
 
+	@Override
+	public boolean isResting() {
+		return this.server.rest.isResting();
+	}
+
 }

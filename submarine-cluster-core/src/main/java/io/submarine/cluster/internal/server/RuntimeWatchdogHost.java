@@ -88,4 +88,9 @@ record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) 
 		return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
 	}
 
+	@Override
+	public boolean isResting() {
+		return this.server.rest.isResting();
+	}
+
 }

@@ -5,6 +5,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -17,6 +20,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.LocalServer;
@@ -39,7 +43,6 @@ import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.write.PendingCommand;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles client requests by dispatching them to the current {@link ServerRuntime}.
@@ -118,6 +121,11 @@ class ServerCalls implements ClusterService {
 	}
 
 	private void dispatch(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
+		// Remote callers depend on the network threads, which the watchdog must then
+		// monitor.
+		if (request.hasCommand() || !isLocal()) {
+			server.rest.wake();
+		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
@@ -217,7 +225,7 @@ class ServerCalls implements ClusterService {
 		long begin = server.instrumentation.begin();
 		server.reader.await(query, server.status.now().readRefusal(query.getConsistency()),
 				new PendingRead(deadline(request.getTimeoutMillis()), () -> {
-					QueryReply reply = server.reader.query(query);
+					QueryReply reply = server.liveness.withLatestHeartbeats(server.reader.query(query));
 					if (query.getConsistency() == Query.Consistency.LOCAL) {
 						reply = reply.toBuilder().setStalenessMillis(server.status.stalenessMillis()).build();
 					}
@@ -394,6 +402,28 @@ class ServerCalls implements ClusterService {
 		@Override
 		public ClusterView view() {
 			return this.server.view();
+		}
+
+		@Override
+		public boolean isResting() {
+			return resting() != null;
+		}
+
+		private @Nullable ServerRuntime resting() {
+			ServerRuntime present = this.lifecycle.runtime();
+			return (present != null && present.rest.isResting() && !present.failure.hasHappened()
+					&& present.status.now().status() == ClusterStatus.AVAILABLE) ? present : null;
+		}
+
+		@Override
+		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+			ServerRuntime present = resting();
+			if (present != null && present.node.timeoutExtension().toSeconds() > 0) {
+				// A tick is overdue or was late, so let the watchdog examine the timer
+				// thread.
+				present.rest.wake();
+			}
+			return (present != null && present.node.leadsAlone()) ? present.liveness.renewAlone(request) : null;
 		}
 
 		@Override

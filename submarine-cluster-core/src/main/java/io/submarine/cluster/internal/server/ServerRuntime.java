@@ -25,6 +25,9 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -40,6 +43,7 @@ import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
+import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.raft.LeaderProbe;
 import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
@@ -79,8 +83,6 @@ import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Holds the components of a server from one startup to the next shutdown or failure. Each
@@ -95,6 +97,8 @@ final class ServerRuntime implements ManagedRuntime {
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+	private static final long RESTING_UPKEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -144,6 +148,8 @@ final class ServerRuntime implements ManagedRuntime {
 	final Threads threads;
 
 	final Ticker ticker;
+
+	final RestState rest = new RestState(Clock.SYSTEM, this::restEnded);
 
 	final ClusterPort port;
 
@@ -217,7 +223,7 @@ final class ServerRuntime implements ManagedRuntime {
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
-		this.ticker = new Ticker(this.threads.timer, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
+		this.ticker = new Ticker(this.threads.timer, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
@@ -335,7 +341,7 @@ final class ServerRuntime implements ManagedRuntime {
 
 	private void start() {
 		this.reports.disk().check();
-		this.threads.disk.repeat(this::checkDisk, DISK_CHECK_NANOS);
+		this.reader.whenWaiting(this.rest::wake);
 		this.open.push(this::stopNode);
 		this.raft.serveReports(this.voters::answer, this.threads.raft);
 		this.raft.whenConnected(this.voters::connected);
@@ -346,21 +352,42 @@ final class ServerRuntime implements ManagedRuntime {
 				this.node::alive, this.raft::isRestarting, this.raft::wasNeverReached, Clock.SYSTEM::nanoTime);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
 
-		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, this.liveness::tick,
-				() -> checkLeader(probe)));
 		this.directory.updateUsage();
-		this.threads.timer.repeat(() -> {
+		Housekeeping housekeeping = new Housekeeping(Clock.SYSTEM, this.rest::isResting);
+		AtomicBoolean diskCheckQueued = new AtomicBoolean();
+		housekeeping.every(DISK_CHECK_NANOS, 2 * SECOND_NANOS,
+				() -> this.threads.disk.scheduleOnce(diskCheckQueued, this::checkDisk, 0));
+		housekeeping.every(SECOND_NANOS, SECOND_NANOS, this.relay::expire);
+		housekeeping.every(SECOND_NANOS, RESTING_UPKEEP_NANOS, () -> {
 			this.threads.background.execute(this.directory::tidyLog);
 			this.threads.background.execute(this.directory::updateUsage);
 			this.threads.background.execute(this::storeLockTrust);
+			this.threads.background.execute(this.node::releaseAppliedReads);
 			peers.check();
-			this.relay.expire();
 			compareState();
 			newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
 				this.stateMachine.configure();
 			}
-		}, SECOND_NANOS);
+		});
+		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, () -> this.rest.tick(mayRest()),
+				this.liveness::tick, () -> checkLeader(probe), housekeeping::tick));
+	}
+
+	/**
+	 * Returns whether this server has nothing to monitor. In database mode, even the only
+	 * server must monitor its lease and look for new instances.
+	 */
+	private boolean mayRest() {
+		return !this.databaseMode && this.settings.peers().size() == 1 && this.node.leadsAlone()
+				&& this.commits.isIdle() && !this.snapshots.isLogFull();
+	}
+
+	private void restEnded() {
+		this.ticker.tickSoon();
+		if (this.watchdog.wake()) {
+			this.failure.wakeSupervisor();
+		}
 	}
 
 	/**
@@ -524,6 +551,7 @@ final class ServerRuntime implements ManagedRuntime {
 	 * failed node does not cause an endless wait.
 	 */
 	private void snapshot(Closure done, int checks) {
+		this.rest.wake();
 		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex()
 				&& this.threads.timer.schedule(() -> this.threads.background.execute(() -> snapshot(done, checks - 1)),
 						BATCH_CHECK_NANOS) != Loop.Task.DROPPED;
@@ -557,6 +585,9 @@ final class ServerRuntime implements ManagedRuntime {
 		boolean isStandby = now.client() && this.databaseMode && !this.voters.hasVote();
 		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
+		if (!settled) {
+			this.rest.wake();
+		}
 		return settled ? Long.MAX_VALUE : 0;
 	}
 
@@ -607,6 +638,11 @@ final class ServerRuntime implements ManagedRuntime {
 	@Override
 	public @Nullable String checkForStall() {
 		return this.watchdog.check();
+	}
+
+	@Override
+	public long nanosUntilStallCheck() {
+		return this.watchdog.nanosUntilCheck();
 	}
 
 	@Override

@@ -5,15 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Detects that a component of a running server is hanging, such as the disk, the state
@@ -33,6 +35,10 @@ import org.slf4j.Logger;
  * Progress is sampled on the server's timer thread, because sampling can hang as well.
  * {@link #check} evaluates the latest sample, and must always be called by the same
  * thread.
+ * <p>
+ * While the server is resting, the watchdog sleeps after each sample that shows no
+ * problem. New work wakes the watchdog, so a stall that delays work is detected just as
+ * quickly.
  */
 final class Watchdog {
 
@@ -40,6 +46,9 @@ final class Watchdog {
 	 * The interval at which {@link #check} must be called.
 	 */
 	static final long PERIOD_NANOS = Supervisor.STALL_CHECK_NANOS;
+
+	/** The time between two samples of a resting server. */
+	static final long REST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	/**
 	 * The number of stall timeouts for which slow work may continue without visible
@@ -93,6 +102,8 @@ final class Watchdog {
 
 	private final StallTimer sinceLeaderRequest = new StallTimer();
 
+	private final AtomicBoolean asleep = new AtomicBoolean();
+
 	private long checkedNanos;
 
 	private boolean warned;
@@ -133,6 +144,7 @@ final class Watchdog {
 	 * should stay in service.
 	 */
 	@Nullable String check() {
+		this.asleep.set(false);
 		long now = this.clock.nanoTime();
 		boolean late = now - this.checkedNanos > PERIOD_NANOS + PERIOD_NANOS / 2;
 		this.checkedNanos = now;
@@ -152,6 +164,9 @@ final class Watchdog {
 		}
 		if (progress != null) {
 			reportDisks(progress);
+			if (trySleep(progress)) {
+				return null;
+			}
 		}
 		boolean probe = progress != null && progress.leader() != null && progress.last() == progress.committed()
 				&& (isDiskStalled() || progress.leader().stalledFollowers() > 0);
@@ -159,6 +174,33 @@ final class Watchdog {
 		boolean pingBackground = this.background.part.stall.nanos() >= this.timeoutNanos;
 		this.timer.thread.execute(() -> takeSample(probe, pingBackground));
 		return null;
+	}
+
+	private boolean trySleep(Progress now) {
+		// The background thread is pinged only once its stall time has reached the
+		// timeout.
+		if (this.host.isResting() && now.applied() >= now.last() && !now.locked() && this.parts.stream()
+			.allMatch((part) -> part.stall.nanos() < ((part == this.background.part) ? this.timeoutNanos : 1))) {
+			this.asleep.set(true);
+			// The server may have woken up before the flag was set.
+			if (!this.host.isResting()) {
+				this.asleep.set(false);
+			}
+		}
+		return this.asleep.get();
+	}
+
+	/** Returns the delay until the next call of {@link #check}. */
+	long nanosUntilCheck() {
+		return this.asleep.get() ? REST_NANOS : PERIOD_NANOS;
+	}
+
+	/**
+	 * Ends the sleep after the server has stopped resting. May be called on any thread.
+	 * @return whether the watchdog was asleep, in which case {@link #check} must run now
+	 */
+	boolean wake() {
+		return this.asleep.getAndSet(false);
 	}
 
 	private void takeSample(boolean probe, boolean pingBackground) {
@@ -374,6 +416,9 @@ final class Watchdog {
 		 * Samples the server's progress. Called on the timer thread.
 		 */
 		Progress progress();
+
+		/** Returns whether the server is resting. Must not block. */
+		boolean isResting();
 
 		/**
 		 * Proposes a log entry that changes nothing. Called on the timer thread.

@@ -9,6 +9,9 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -21,8 +24,7 @@ import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
+import io.submarine.cluster.internal.support.concurrent.Ticker;
 
 /**
  * Sends the messages of this instance to every server, with one request in flight per
@@ -36,7 +38,7 @@ final class TopicSender {
 	private static final long TICK = Duration.ofSeconds(1).toNanos();
 
 	/** The probe interval while there are no messages that a restarted relay needs. */
-	private static final int IDLE_PROBE_TICKS = 5;
+	private static final long IDLE_TICK = Duration.ofSeconds(5).toNanos();
 
 	private static final int TIMEOUT_MILLIS = 2000;
 
@@ -56,7 +58,9 @@ final class TopicSender {
 
 	private boolean flushing;
 
-	private long ticks;
+	private final Ticker ticker;
+
+	private boolean ticked;
 
 	/** The highest cursor that any server has acknowledged. */
 	private long acknowledged;
@@ -67,31 +71,49 @@ final class TopicSender {
 		this.log = log;
 		this.transport = transport;
 		this.loop = transport.loop();
+		this.ticker = new Ticker(this.loop, TICK, IDLE_TICK);
 		this.random = random;
 		this.expired = expired;
 	}
 
 	void start() {
-		this.loop.repeat(this::tick, TICK);
+		this.ticker.start(List.of(this::tick));
 	}
 
-	private void tick() {
+	/**
+	 * Sends a message that has been added to the log, and probes frequently until it
+	 * expires.
+	 */
+	void published() {
+		send();
+		this.ticker.tickSoon();
+	}
+
+	private long tick() {
 		boolean warn;
+		boolean idle;
+		boolean probes;
 		synchronized (this.log) {
 			this.log.expire(this.loop.clock().nanoTime());
-			if (++this.ticks % IDLE_PROBE_TICKS == 0 || !this.log.isEmpty()) {
+			idle = this.log.isEmpty();
+			probes = !idle || !this.ticked || !this.transport.isServerResting();
+			if (probes) {
 				this.destinations.forEach((destination) -> destination.probe = true);
 			}
-			boolean lost = this.ticks > 1 && this.acknowledged < this.log.droppedEnd();
+			boolean lost = this.ticked && this.acknowledged < this.log.droppedEnd();
 			warn = lost && !this.warned;
 			this.warned = lost;
+			this.ticked = true;
 		}
 		if (warn) {
 			logger.warn("Topic messages were dropped before any server had received them, because the servers are "
 					+ "unreachable or the messages are published too quickly. Subscribers on other instances will be "
 					+ "notified of a gap. To absorb larger bursts, increase submarine.cluster.topics.buffer-size.");
 		}
-		updateServers(List.of());
+		if (probes) {
+			updateServers(List.of());
+		}
+		return idle ? IDLE_TICK : TICK;
 	}
 
 	/** Must be called on the loop. */

@@ -220,7 +220,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		}
 		TopicSender current = this.sender;
 		if (current != null) {
-			current.send();
+			current.published();
 		}
 		this.firstUse.complete(null);
 	}

@@ -57,6 +57,33 @@ class WatchdogTests {
 		assertThat(run(20)).isNull();
 	}
 
+	@Test
+	void watchdogOfARestingServerSleepsUntilWorkArrives() {
+		this.server.resting = true;
+		while (this.watchdog.nanosUntilCheck() != Watchdog.REST_NANOS) {
+			assertThat(this.clock.elapsed()).isLessThan(Duration.ofSeconds(23));
+			this.clock.advance(this.checkInterval);
+			assertThat(this.watchdog.check()).isNull();
+		}
+		this.clock.advance(Duration.ofSeconds(20));
+		this.server.resting = false;
+		this.server.locked = true;
+		assertThat(this.watchdog.wake()).isTrue();
+		assertThat(this.watchdog.wake()).isFalse();
+		assertThat(this.watchdog.check()).isNull();
+		assertThat(run(4)).isNull();
+		assertThat(run(1)).contains("the Raft node has been blocked");
+	}
+
+	@Test
+	void watchdogOfARestingServerStaysAwakeWhileAThreadDoesNotRespond() {
+		this.network.hangs = true;
+		assertThat(run(1)).isNull();
+		this.server.resting = true;
+		this.beforeEachCheck = () -> assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
+		assertThat(run(5)).contains("a network thread");
+	}
+
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void serverStaysInServiceWhileAllDisksAreStalled(boolean leader) {
@@ -329,6 +356,8 @@ class WatchdogTests {
 
 		private boolean locked;
 
+		private boolean resting;
+
 		private boolean writingVote;
 
 		private boolean canReplicate = true;
@@ -338,6 +367,11 @@ class WatchdogTests {
 		private long cpuNanos;
 
 		private @Nullable String rejection;
+
+		@Override
+		public boolean isResting() {
+			return this.resting;
+		}
 
 		void commitAll() {
 			this.committed = this.last;

@@ -108,7 +108,6 @@ public final class LeaseKeeper {
 	 */
 	public void startNow() {
 		renew();
-		watchDeadline();
 	}
 
 	/**
@@ -183,6 +182,9 @@ public final class LeaseKeeper {
 				return;
 			}
 			scheduleRenewal(0);
+			// Move the deadline's timer, so that it wakes no thread while renewals
+			// succeed.
+			watchDeadline();
 			sentAt = this.loop.clock().now();
 			left = left();
 		}
@@ -215,6 +217,7 @@ public final class LeaseKeeper {
 
 	private synchronized void watchDeadline() {
 		if (this.policy.lossIsFinal() && isAlive()) {
+			this.deadline.cancel();
 			this.deadline = this.loop.schedule(this::watchDeadline, left());
 		}
 	}

@@ -148,7 +148,9 @@ public final class Supervisor<S extends Supervisor.Server> {
 		if (!server.failure().hasHappened()) {
 			String stall = server.checkForStall();
 			if (stall == null) {
-				return STALL_CHECK_NANOS;
+				// Waiting for a lock during the check may have consumed the unpark permit
+				// of a failure.
+				return server.failure().hasHappened() ? 0 : server.nanosUntilStallCheck();
 			}
 			server.failure().report(stall, null, false);
 		}
@@ -243,6 +245,11 @@ public final class Supervisor<S extends Supervisor.Server> {
 		 * {@code null} if there is none.
 		 */
 		@Nullable String checkForStall();
+
+		/** Returns the delay until the next call of {@link #checkForStall}. */
+		default long nanosUntilStallCheck() {
+			return STALL_CHECK_NANOS;
+		}
 
 		/**
 		 * Rejects all calls and starts closing all resources in the background.

@@ -99,21 +99,32 @@ final class Heartbeats {
 	}
 
 	private void answer(PendingKeepAlive pending) {
-		KeepAlive request = pending.request();
-		List<Long> ttls = this.leases.renew(request.getLeaseIdsList());
-		if (ttls == null) {
+		KeepAliveReply reply = renew(pending.request());
+		if (reply == null) {
 			// This server has lost leadership and must not confirm a renewal, because an
 			// expiry command that it proposed as the leader may still be committed.
 			Refusal refusal = this.notLeading.get();
 			pending.refuse((refusal != null) ? refusal : RequestRefusals.notLeader(null));
 			return;
 		}
+		if (pending.request().getHeartbeatsCount() > 0) {
+			this.received.accept(pending.request().getHeartbeatsCount());
+		}
+		pending.complete(reply);
+	}
+
+	/**
+	 * Applies a request for which leadership has been confirmed. Returns {@code null} if
+	 * this server is no longer the leader.
+	 */
+	@Nullable KeepAliveReply renew(KeepAlive request) {
+		List<Long> ttls = this.leases.renew(request.getLeaseIdsList());
+		if (ttls == null) {
+			return null;
+		}
 		KeepAliveReply.Builder reply = KeepAliveReply.newBuilder().addAllTtlMillis(ttls);
 		request.getHeartbeatsList().forEach((heartbeat) -> reply.addMemberLeaseIds(this.members.heartbeat(heartbeat)));
-		if (request.getHeartbeatsCount() > 0) {
-			this.received.accept(request.getHeartbeatsCount());
-		}
-		pending.complete(reply.build());
+		return reply.build();
 	}
 
 }

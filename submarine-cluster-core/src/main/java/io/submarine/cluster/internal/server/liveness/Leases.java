@@ -117,6 +117,18 @@ final class Leases {
 		return this.endsSoon && this.ends != null;
 	}
 
+	/** Returns the nanoseconds until the first lease expires, or 0 during an expiry. */
+	long nanosUntilFirstEnd() {
+		Map<Long, Long> all = this.ends;
+		long first = Long.MAX_VALUE;
+		if (all != null) {
+			for (Long end : all.values()) {
+				first = Math.min(first, isEnding(end) ? 0 : end - this.time.now());
+			}
+		}
+		return first;
+	}
+
 	/**
 	 * Restarts the time to live of the given leases. Returns the time to live of each
 	 * lease in milliseconds, with 0 for a lease that has expired or is being expired.
@@ -124,7 +136,14 @@ final class Leases {
 	 */
 	@Nullable List<Long> renew(List<Long> ids) {
 		Map<Long, Long> all = this.ends;
-		return (all != null) ? ids.stream().map((id) -> renew(all, id)).toList() : null;
+		if (all == null) {
+			return null;
+		}
+		List<Long> ttls = new ArrayList<>(ids.size());
+		for (Long id : ids) {
+			ttls.add(renew(all, id));
+		}
+		return ttls;
 	}
 
 	private long renew(Map<Long, Long> all, Long id) {
@@ -147,8 +166,8 @@ final class Leases {
 	}
 
 	/**
-	 * Proposes the expiration of all leases whose deadline has passed. Called a few times
-	 * per second.
+	 * Proposes the expiration of all leases whose deadline has passed. Called at most a
+	 * few times per second.
 	 */
 	void expire() {
 		Map<Long, Long> all = this.ends;

@@ -5,16 +5,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.Member;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps leases and members alive for as long as their holders send heartbeats. The leader
@@ -29,7 +34,7 @@ public final class Liveness {
 
 	/**
 	 * The maximum interval between calls to {@link #tick}, which applies while the server
-	 * is idle.
+	 * is idle but not {@linkplain RestState resting}.
 	 */
 	public static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -119,6 +124,41 @@ public final class Liveness {
 	}
 
 	/**
+	 * Handles a keep-alive request on the calling thread. The caller must have verified,
+	 * after the request was made, that this server is the leader and the only voter.
+	 * @return the response, or {@code null} if this server cannot respond as the leader
+	 */
+	public @Nullable KeepAliveReply renewAlone(KeepAlive request) {
+		if (this.host.notLeading() != null) {
+			return null;
+		}
+		this.time.raiseUpperBound(this.clock.nanoTime());
+		KeepAliveReply reply = this.heartbeats.renew(request);
+		if (this.members.hasChanged()) {
+			this.host.tickSoon();
+		}
+		return reply;
+	}
+
+	/**
+	 * Adds the heartbeats that a resting server has not written to the log to the result
+	 * of a query.
+	 */
+	public QueryReply withLatestHeartbeats(QueryReply reply) {
+		if (!reply.hasMembers()) {
+			return reply;
+		}
+		List<Member> latest = reply.getMembers()
+			.getMembersList()
+			.stream()
+			.map(this.members::withLatestHeartbeat)
+			.toList();
+		return reply.toBuilder()
+			.setMembers(reply.getMembers().toBuilder().clearMembers().addAllMembers(latest))
+			.build();
+	}
+
+	/**
 	 * Performs the periodic work: relays or confirms queued keep-alive requests, expires
 	 * leases and entries, and reports member changes.
 	 * @return the nanoseconds until this method must be called again
@@ -144,12 +184,26 @@ public final class Liveness {
 		long delay = IDLE_TICK_NANOS;
 		if (this.self.equals(this.host.leader())) {
 			this.entries.expire();
-			delay = Math.min(this.expiredNanos + EXPIRE_NANOS - now, this.entries.nanosUntilDue());
+			long untilExpiry = this.expiredNanos + EXPIRE_NANOS - now;
+			delay = Math.min(this.host.isResting() ? Math.max(untilExpiry, restNanos()) : untilExpiry,
+					this.entries.nanosUntilDue());
 		}
+		this.members.setResting(this.host.isResting());
 		this.members.tick();
 		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
 		this.time.expectTickAfter(delay);
 		return delay;
+	}
+
+	/**
+	 * Returns how long a resting server may sleep. A pause of the process cannot be
+	 * detected during that time, so the server sleeps for only half of the time that any
+	 * lease or member has left. After a pause of any length, the holder still has the
+	 * other half for its renewal.
+	 */
+	private long restNanos() {
+		return Math.min(RestState.MAX_TICK_NANOS,
+				Math.min(this.leases.nanosUntilFirstEnd(), this.members.updateNextSuspect()) / 2);
 	}
 
 	/**
@@ -188,6 +242,9 @@ public final class Liveness {
 		 * {@code null} if it can.
 		 */
 		@Nullable Refusal notLeading();
+
+		/** Returns whether the server is {@linkplain RestState resting}. */
+		boolean isResting();
 
 		/**
 		 * Returns whether this leader rejects all heartbeats because it has no database

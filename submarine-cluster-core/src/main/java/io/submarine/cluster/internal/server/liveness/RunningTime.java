@@ -16,10 +16,13 @@ final class RunningTime {
 
 	private volatile long upperBound;
 
-	private long lastTick;
+	/** The running time at {@link #readNanos}, which can be after the last tick. */
+	private volatile long latest;
+
+	private long readNanos;
 
 	/**
-	 * The maximum amount by which the next tick advances the clock. Any elapsed time
+	 * The maximum amount by which the clock advances between two ticks. Any elapsed time
 	 * beyond this amount is treated as a pause.
 	 */
 	private long maxStepNanos;
@@ -31,26 +34,42 @@ final class RunningTime {
 	 */
 	RunningTime(long tickNanos, long nowNanos) {
 		this.tickNanos = tickNanos;
-		this.lastTick = nowNanos;
+		this.readNanos = nowNanos;
 		this.upperBound = tickNanos;
 		expectTickAfter(tickNanos);
 	}
 
 	synchronized void tick(long nowNanos) {
-		this.time = timeAt(nowNanos);
+		advance(nowNanos);
+		this.time = this.latest;
 		this.upperBound = this.time + this.tickNanos;
-		this.lastTick = nowNanos;
 	}
 
 	/**
 	 * Excludes the time since the last tick, during which heartbeats were rejected.
 	 */
 	synchronized void skip(long nowNanos) {
-		this.lastTick = nowNanos;
+		this.readNanos = nowNanos;
 	}
 
-	private long timeAt(long nowNanos) {
-		return this.time + Math.min(nowNanos - this.lastTick, this.maxStepNanos);
+	/**
+	 * Counts or discards the time since the last reading. The decision is final, because
+	 * a lease would expire early if time from before its renewal were counted afterward.
+	 */
+	private synchronized void advance(long nowNanos) {
+		long elapsed = nowNanos - this.readNanos;
+		if (elapsed > 0) {
+			this.latest = Math.max(this.latest, Math.min(this.latest + elapsed, this.time + this.maxStepNanos));
+			this.readNanos = nowNanos;
+		}
+	}
+
+	/**
+	 * Returns the running time as of the last call to {@link #tick} or
+	 * {@link #raiseUpperBound}.
+	 */
+	long latest() {
+		return this.latest;
 	}
 
 	/**
@@ -81,7 +100,8 @@ final class RunningTime {
 	 * heartbeats.
 	 */
 	synchronized void raiseUpperBound(long nowNanos) {
-		this.upperBound = Math.max(this.upperBound, timeAt(nowNanos));
+		advance(nowNanos);
+		this.upperBound = Math.max(this.upperBound, this.latest);
 	}
 
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +31,9 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -39,8 +43,6 @@ import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The server's facade for its JRaft node. Only {@link #start}, {@link #stop} and
@@ -70,6 +72,8 @@ public final class RaftNode implements ReadIndexSource {
 	private volatile List<ServerAddress> alive = List.of();
 
 	private volatile @Nullable RaftStorageFactory storage;
+
+	private volatile @Nullable LongConsumer readScan;
 
 	private volatile boolean abandoned;
 
@@ -121,6 +125,7 @@ public final class RaftNode implements ReadIndexSource {
 		Throwable cause = null;
 		try {
 			if (this.node.init(options)) {
+				this.readScan = ReadScanner.takeOver(this.node);
 				return;
 			}
 		}
@@ -409,6 +414,23 @@ public final class RaftNode implements ReadIndexSource {
 	 */
 	public void leaderStarted(long term) {
 		this.startedTerm = term;
+	}
+
+	/**
+	 * Returns whether this node is the leader and the only voter. A result of
+	 * {@code true} gives the same guarantee as {@link #confirmLeadership}.
+	 */
+	public boolean leadsAlone() {
+		long term = this.node.termAsOnlyVoter();
+		return term != 0 && term == this.startedTerm;
+	}
+
+	/** Performs the periodic work of JRaft's {@linkplain ReadScanner read scanner}. */
+	public void releaseAppliedReads() {
+		LongConsumer scan = this.readScan;
+		if (scan != null) {
+			scan.accept(lastApplied());
+		}
 	}
 
 	/**

@@ -57,6 +57,9 @@ public final class StateReader {
 
 	private final ScanStreams scans;
 
+	private volatile Runnable onWaiting = () -> {
+	};
+
 	/**
 	 * Creates a reader for the given replica.
 	 * @param replica holds the applied state
@@ -122,6 +125,17 @@ public final class StateReader {
 		else {
 			next.proceed();
 		}
+		if (!read.hasEnded()) {
+			this.onWaiting.run();
+		}
+	}
+
+	/**
+	 * Sets the callback for reads that have to wait. Such reads time out only if
+	 * {@link #tick} is called.
+	 */
+	public void whenWaiting(Runnable callback) {
+		this.onWaiting = callback;
 	}
 
 	/**

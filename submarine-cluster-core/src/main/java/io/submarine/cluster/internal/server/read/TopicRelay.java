@@ -135,7 +135,7 @@ public final class TopicRelay {
 		return stream;
 	}
 
-	/** Releases old messages. Must be called about once per second. */
+	/** Releases old messages. Must be called at least every few seconds. */
 	public synchronized void expire() {
 		this.log.expire(this.clock.nanoTime());
 	}

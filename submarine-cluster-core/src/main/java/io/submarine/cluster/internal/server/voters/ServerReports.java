@@ -419,7 +419,8 @@ public final class ServerReports {
 	 * space.
 	 */
 	public boolean allHaveDiskSpace() {
-		return this.disk.problem() == null && this.others.keySet().stream().allMatch(this::hasDiskSpace);
+		return this.disk.problem() == null
+				&& (this.others.isEmpty() || this.others.keySet().stream().allMatch(this::hasDiskSpace));
 	}
 
 	/**

@@ -333,7 +333,7 @@ public final class GroupCommit {
 		this.pendingBytes -= command.bytes();
 	}
 
-	boolean isIdle() {
+	public boolean isIdle() {
 		synchronized (this.lock) {
 			return this.pending == 0;
 		}

@@ -63,6 +63,18 @@ final class ElasticPool implements Pool {
 	}
 
 	/**
+	 * Lets the only thread of this pool act as the timer for a task that it schedules for
+	 * itself. With the shared timer, each run of a periodic task would take three
+	 * wake-ups instead of one.
+	 * @param submit submits the task to this pool when it is due, and must not block
+	 * @return {@code null} if the caller is not the only thread, and must use the shared
+	 * timer
+	 */
+	synchronized Loop.@Nullable Task trySchedule(Runnable submit, long delayNanos) {
+		return (this.limit == 1) ? this.threads.trySchedule(submit, delayNanos) : null;
+	}
+
+	/**
 	 * The threads and the task queue that are in use until the next call of
 	 * {@link ElasticPool#stop}, which replaces them. All mutable state is guarded by this
 	 * object's monitor.
@@ -76,6 +88,8 @@ final class ElasticPool implements Pool {
 		private final ThreadStarter starter;
 
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+		private final DelayedTasks delayed = new DelayedTasks(ElasticPool.this.timer);
 
 		/**
 		 * The number of threads that are running a task or are about to poll the queue.
@@ -117,7 +131,43 @@ final class ElasticPool implements Pool {
 
 		synchronized void add(Runnable task) {
 			this.waiting.add(task);
+			notifyAll();
 			wake();
+		}
+
+		synchronized Loop.@Nullable Task trySchedule(Runnable submit, long delayNanos) {
+			return (Thread.currentThread() == this.latest && !this.pool.isShutdown())
+					? this.delayed.add(submit, delayNanos) : null;
+		}
+
+		private void submitDue() {
+			for (Runnable submit = this.delayed.pollDue(); submit != null; submit = this.delayed.pollDue()) {
+				submit.run();
+			}
+		}
+
+		/** Returns the next task, and waits for it while any delayed tasks remain. */
+		private @Nullable Runnable next() {
+			for (;;) {
+				try {
+					submitDue();
+					synchronized (this) {
+						long nanos = this.delayed.nanosUntilDue();
+						if (!this.waiting.isEmpty() || nanos == Long.MAX_VALUE) {
+							return begin();
+						}
+						// Limit the wait, so that the thread exits if the task is
+						// canceled.
+						TimeUnit.NANOSECONDS.timedWait(this, Math.min(nanos, TimeUnit.SECONDS.toNanos(IDLE_SECONDS)));
+					}
+				}
+				catch (InterruptedException ex) {
+					// The interrupt was meant for a task that has finished.
+				}
+				catch (Throwable ex) {
+					tryToLog(ex);
+				}
+			}
 		}
 
 		private synchronized void startThreads() {
@@ -164,7 +214,7 @@ final class ElasticPool implements Pool {
 		}
 
 		private void work() {
-			for (Runnable task = begin(); task != null; task = begin()) {
+			for (Runnable task = next(); task != null; task = next()) {
 				try {
 					task.run();
 				}
@@ -218,6 +268,8 @@ final class ElasticPool implements Pool {
 		List<Runnable> end(Duration limit) {
 			synchronized (this) {
 				this.pool.shutdown();
+				this.delayed.moveToTimer();
+				notifyAll();
 			}
 			DaemonThreads.join(this.pool, limit);
 			synchronized (this) {

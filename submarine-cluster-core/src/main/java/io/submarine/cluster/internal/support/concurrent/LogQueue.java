@@ -50,6 +50,9 @@ public final class LogQueue {
 
 	private @Nullable Thread writer;
 
+	/** The number of open loops. The thread cannot exit while there are any. */
+	private int loops;
+
 	private long added;
 
 	private long finished;
@@ -150,6 +153,16 @@ public final class LogQueue {
 		}
 	}
 
+	synchronized void loopOpened() {
+		this.loops++;
+		start();
+	}
+
+	synchronized void loopClosed() {
+		this.loops--;
+		notifyAll();
+	}
+
 	private void run() {
 		while (isNeeded()) {
 			try {
@@ -179,7 +192,7 @@ public final class LogQueue {
 	@SuppressWarnings("WaitNotInLoop")
 	private synchronized @Nullable LogMessage poll() throws InterruptedException {
 		if (this.waiting.isEmpty()) {
-			wait(IDLE_MILLIS);
+			wait((this.loops > 0) ? 0 : IDLE_MILLIS);
 		}
 		return this.waiting.poll();
 	}

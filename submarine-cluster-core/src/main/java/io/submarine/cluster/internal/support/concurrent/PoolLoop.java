@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.support.concurrent;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A {@link Loop} that has no dedicated thread and runs its tasks one at a time on the
  * threads of a shared pool.
@@ -15,12 +17,15 @@ final class PoolLoop implements Loop {
 
 	private final Executor serial;
 
+	private final @Nullable ElasticPool elastic;
+
 	private volatile boolean closed;
 
 	PoolLoop(String name, Scheduler scheduler, Executor pool) {
 		this.name = name;
 		this.scheduler = scheduler;
 		this.serial = new SerialExecutor(pool);
+		this.elastic = (pool instanceof ElasticPool own) ? own : null;
 	}
 
 	@Override
@@ -44,7 +49,11 @@ final class PoolLoop implements Loop {
 
 	@Override
 	public Task schedule(Runnable task, long delayNanos) {
-		return this.closed ? Task.DROPPED : this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
+		if (this.closed) {
+			return Task.DROPPED;
+		}
+		Task scheduled = (this.elastic != null) ? this.elastic.trySchedule(() -> execute(task), delayNanos) : null;
+		return (scheduled != null) ? scheduled : this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
 	}
 
 	@Override

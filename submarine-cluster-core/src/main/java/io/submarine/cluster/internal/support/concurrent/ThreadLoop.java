@@ -120,7 +120,7 @@ public final class ThreadLoop implements Loop {
 		if (this.timerReservation == null && !this.executor.isShutdown()) {
 			this.timerReservation = TIMER.schedule(() -> {
 			}, MAX_DELAY_NANOS);
-			LogQueue.SHARED.start();
+			LogQueue.SHARED.loopOpened();
 		}
 	}
 
@@ -163,6 +163,8 @@ public final class ThreadLoop implements Loop {
 		Task reservation = this.timerReservation;
 		if (reservation != null) {
 			reservation.cancel();
+			this.timerReservation = null;
+			LogQueue.SHARED.loopClosed();
 		}
 	}
 

@@ -6,10 +6,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Runs all periodic checks of a server together in a single task, called a tick. Ticks
- * are frequent while a check has pending work, and infrequent while the server is idle.
- * Even if no tick is requested, the delay between two ticks never exceeds the configured
- * maximum. This class is thread-safe.
+ * Runs the periodic checks of a component together in a single task, called a tick. Ticks
+ * are frequent while a check has pending work, and infrequent while the component is
+ * idle. Even if no tick is requested, the delay between two ticks never exceeds the
+ * configured maximum. This class is thread-safe.
  */
 public final class Ticker {
 
@@ -43,6 +43,8 @@ public final class Ticker {
 	 * been superseded and does nothing.
 	 */
 	private long next;
+
+	private Loop.Task scheduled = Loop.Task.DROPPED;
 
 	/**
 	 * Creates a ticker without starting it.
@@ -93,7 +95,8 @@ public final class Ticker {
 	private void schedule(long nanos) {
 		long number = ++this.next;
 		this.extension.timerScheduled(nanos);
-		this.loop.schedule(() -> tick(number), nanos);
+		this.scheduled.cancel();
+		this.scheduled = this.loop.schedule(() -> tick(number), nanos);
 	}
 
 	private void tick(long number) {
@@ -121,8 +124,7 @@ public final class Ticker {
 			return check.getAsLong();
 		}
 		catch (RuntimeException ex) {
-			logger.error("A periodic check of the server threw an unexpected exception. The check will be retried.",
-					ex);
+			logger.error("A periodic check threw an unexpected exception. The check will be retried.", ex);
 			return 0;
 		}
 	}

@@ -163,6 +163,17 @@ class LeasesTests {
 	}
 
 	@Test
+	void pauseBeforeARenewalIsNotCountedWhenTheServerStartsToRest() {
+		long id = grant();
+		this.now += 30 * TICK;
+		this.time.raiseUpperBound(this.now);
+		this.leases.renew(List.of(id));
+		this.time.expectTickAfter(50 * TICK);
+		pass(TTL_MILLIS - 100);
+		assertThat(this.expired).isEmpty();
+	}
+
+	@Test
 	void endsSoonIsTrueOnlyDuringTheLastSecondOfALease() {
 		grant();
 		tick();
