@@ -108,11 +108,14 @@ class RestSimulationTests {
 		assertThat(this.cluster.log.size()).as("log entries").isEqualTo(logEntries);
 		assertThat(this.time.wallMillis() - member().getHeartbeatMillis()).as("age of the reported heartbeat")
 			.isEqualTo(3_000);
+		// Shift the heartbeats against the ticks.
+		heartbeat(lease);
+		pass(this.random.nextInt(3_000));
 		heartbeat(lease);
 		pass(this.random.nextInt(3_000));
 		int pause = this.random.nextInt(60_000);
 		this.cluster.leader.scheduler.pause(Duration.ofMillis(pause));
-		pass(pause + 1_000);
+		pass(pause + 2_000);
 		assertThat(isSuspect()).as("suspect after a pause of the server").isFalse();
 		heartbeat(lease);
 		expectAfter(7_500, "the member becomes suspect", this::isSuspect);

@@ -3,18 +3,17 @@ package io.submarine.cluster.integration.endtoend;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.submarine.cluster.Cluster;
-import io.submarine.cluster.integration.processes.Jvm;
-import io.submarine.cluster.integration.processes.OwnedProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -24,12 +23,15 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.OwnedProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -49,6 +51,23 @@ class FootprintBudgetTests {
 	 * you have to raise it, measure the effect with {@code benchmarks/footprint}.
 	 */
 	private static final int CLASSES = 5400;
+
+	/**
+	 * The wake-ups per second of all Java threads of an idle instance, which needs
+	 * between three and four.
+	 */
+	private static final int WAKE_UPS = 5;
+
+	private static final int WINDOW_SECONDS = 10;
+
+	/**
+	 * The threads of the JVM itself, whose activity depends on its version and on the
+	 * machine.
+	 */
+	private static final Pattern JVM_THREAD = Pattern
+		.compile("Name:\\s+(VM |C[12] Compiler|G1 |GC |Monitor Defl|Service Thread|Sweeper)");
+
+	private static final Pattern SWITCHES = Pattern.compile("\nvoluntary_ctxt_switches:\\s+(\\d+)");
 
 	private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -100,6 +119,48 @@ class FootprintBudgetTests {
 	@Test
 	void grpcAndNettyAreNotLoaded() {
 		assertThat(loaded.stream().filter((name) -> name.matches("io\\.(grpc|netty)\\..*"))).isEmpty();
+	}
+
+	/**
+	 * Waits for a quiet period, because a busy machine can delay the end of the startup.
+	 * Polling exceeds the budget in every period. Preemptions by other processes are not
+	 * counted.
+	 */
+	@Test
+	void idleWakeUpsStayWithinTheBudget() {
+		Map<String, Long> byThread = new TreeMap<>();
+		List<Long> totals = new ArrayList<>();
+		List<Long> nanos = new ArrayList<>();
+		await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+			countWakeUps(byThread);
+			totals.add(0, byThread.values().stream().mapToLong(Long::longValue).sum());
+			nanos.add(0, System.nanoTime());
+			assertThat(totals).hasSizeGreaterThan(WINDOW_SECONDS);
+			double rate = 1e9 * (totals.get(0) - totals.get(WINDOW_SECONDS))
+					/ (nanos.get(0) - nanos.get(WINDOW_SECONDS));
+			System.out.println("Wake-ups per second: " + rate);
+			assertThat(rate).as("the wake-ups per second, with these totals since startup: %s", byThread)
+				.isPositive()
+				.isLessThanOrEqualTo(WAKE_UPS);
+		});
+	}
+
+	private static void countWakeUps(Map<String, Long> byThread) throws IOException {
+		try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
+			for (Path thread : threads) {
+				try {
+					String status = Files.readString(thread.resolve("status"));
+					Matcher switches = SWITCHES.matcher(status);
+					if (!JVM_THREAD.matcher(status).lookingAt() && switches.find()) {
+						byThread.put(Files.readString(thread.resolve("comm")).strip() + "#" + thread.getFileName(),
+								Long.valueOf(switches.group(1)));
+					}
+				}
+				catch (IOException ex) {
+					// The thread has exited, and keeps its last count.
+				}
+			}
+		}
 	}
 
 	/** Runs last, because the connection starts the network threads. */

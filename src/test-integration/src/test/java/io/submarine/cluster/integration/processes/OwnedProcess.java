@@ -190,7 +190,7 @@ public final class OwnedProcess {
 		}
 	}
 
-	long pid() {
+	public long pid() {
 		return this.process.pid();
 	}
 

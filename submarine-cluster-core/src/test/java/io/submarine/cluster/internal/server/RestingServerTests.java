@@ -1,0 +1,63 @@
+package io.submarine.cluster.internal.server;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.member.HeartbeatSettings;
+import io.submarine.cluster.internal.member.MemberRecord;
+import io.submarine.cluster.internal.member.MemberRegistration;
+import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.internal.protocol.MemberStatus;
+import io.submarine.cluster.internal.protocol.MembersQuery;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.server.read.Replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests a real single server while it rests. */
+@Tag("server")
+class RestingServerTests {
+
+	@Test
+	void readersSeeCurrentHeartbeatsAndUsageThatAreNotWrittenToTheLog(@TempDir Path root) {
+		try (TestCluster cluster = new TestCluster(root, 1,
+				(settings) -> settings.reportInterval(Duration.ofMillis(100)))) {
+			RoutedClusterClient client = cluster.newClientIn(cluster.start().leader());
+			ServerRuntime server = cluster.runtime('a');
+			MemberRecord member = new MemberRecord(MemberKeys.PREFIXES.get(0) + "a", ByteString.copyFromUtf8("{}"),
+					null);
+			AtomicInteger usage = new AtomicInteger();
+			Duration limit = Duration.ofSeconds(30);
+			MemberRegistration registration = new MemberRegistration(client, () -> member,
+					new HeartbeatSettings(Duration.ofSeconds(1), limit, limit),
+					() -> new byte[] { (byte) usage.incrementAndGet() }, (lease, replaced) -> {
+					});
+			try {
+				assertThat(registration.start()).succeedsWithin(limit);
+				Query query = Query.newBuilder().setMembers(MembersQuery.getDefaultInstance()).build();
+				TestCluster.eventually().untilAsserted(() -> {
+					MemberStatus read = client.query("read the members", query, limit)
+						.join()
+						.getMembers()
+						.getMembers(0)
+						.getStatus();
+					MemberStatus logged = Replica.members(server.replica.state()).get(0).getStatus();
+					assertThat(logged.getUsage()).isNotEmpty();
+					assertThat(read.getHeartbeatMillis()).isGreaterThan(logged.getHeartbeatMillis());
+					assertThat(read.getUsage().byteAt(0) - logged.getUsage().byteAt(0)).isGreaterThan(1);
+				});
+			}
+			finally {
+				registration.close(limit);
+			}
+		}
+	}
+
+}
