@@ -39,6 +39,7 @@
 		<module>submarine-cluster-spring-boot-starter</module>
 		<module>examples</module>
 		<module>examples/chat</module>
+		<module>examples/shop</module>
 		<module>sample-app</module>
 		<module>src/test-docs</module>
 	</modules>

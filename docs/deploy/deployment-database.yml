@@ -74,6 +74,11 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+          # Keeps a terminating pod available until all proxies have stopped sending requests to it. Without this delay,
+          # any web application can lose requests in a rollout. The sleep action requires Kubernetes 1.30 or newer.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           # Optional. As for any web application, the probe keeps old pods running until new pods can serve requests.
           # Without it, the cluster pauses during a rollout, but keeps its entries.
           readinessProbe:

@@ -22,6 +22,7 @@
 		<module>database</module>
 		<module>console</module>
 		<module>web</module>
+		<module>tutorial</module>
 	</modules>
 
 	<properties>

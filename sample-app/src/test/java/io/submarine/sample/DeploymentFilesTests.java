@@ -147,6 +147,14 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void terminatingPodsOfTheDatabaseDeploymentsKeepServingUntilTheyHaveLeftTheService() throws IOException {
+		assertThat(List.of(documents("deployment-database.yml").get(1),
+				documents("../../examples/shop/kubernetes.yml").get(0)))
+			.allSatisfy((deployment) -> assertThat(container(deployment)).containsEntry("lifecycle",
+					Map.of("preStop", Map.of("sleep", Map.of("seconds", 5)))));
+	}
+
+	@Test
 	void sampleHasNoDataSourceByDefault() {
 		assertThat(this.server.context().getBeanNamesForType(DataSource.class)).isEmpty();
 	}

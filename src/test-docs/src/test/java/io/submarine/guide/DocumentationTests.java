@@ -38,6 +38,10 @@ class DocumentationTests {
 
 	private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
+	private static final Path TUTORIAL = ROOT.resolve("docs/getting-started.md");
+
+	private static final Path TUTORIAL_MANIFEST = ROOT.resolve("examples/shop/kubernetes.yml");
+
 	private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w*)\n(.*?)```");
 
 	private static final Pattern LINK = Pattern.compile("]\\(([^)#:]*)#?([^):]*)\\)");
@@ -89,7 +93,9 @@ class DocumentationTests {
 	@ParameterizedTest
 	@MethodSource("pages")
 	void everyJavaCodeBlockAppearsInACompiledSourceFile(Path page) throws IOException {
-		String sources = sources();
+		// The reader adds this attribute to the shop. TutorialTests compiles the result.
+		String sources = page.equals(TUTORIAL) ? sources(List.of("examples/shop/src/main/java"))
+			.replaceAll("@Scheduled\\([^)]+", "$0, scheduler = \"clusterScheduler\"") : sources(SOURCES);
 		assertThat(blocks(page, "java")).allSatisfy((block) -> assertThat(sources).contains(squeeze(block)));
 	}
 
@@ -101,6 +107,10 @@ class DocumentationTests {
 			List<PropertySource<?>> loaded = new YamlPropertySourceLoader().load("page",
 					new ByteArrayResource(block.getBytes(StandardCharsets.UTF_8)));
 			assertThat(loaded).isNotEmpty();
+			if (block.startsWith("apiVersion:")) {
+				assertThat(TUTORIAL_MANIFEST).hasContent(block);
+				continue;
+			}
 			for (PropertySource<?> source : loaded) {
 				assertThat(((EnumerablePropertySource<?>) source).getPropertyNames()).allMatch((name) -> known.stream()
 					.anyMatch((property) -> (name.replaceAll("\\[.*", "") + ".").startsWith(property + ".")));
@@ -208,8 +218,8 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@MethodSource("pages")
-	void mavenSnippetsMatchTheCoordinatesInTheStarterPom(Path page) throws IOException {
-		String pom = Files.readString(ROOT.resolve("submarine-cluster-spring-boot-starter/pom.xml"));
+	void mavenSnippetsMatchTheCoordinatesInAnExamplePom(Path page) throws IOException {
+		String pom = Files.readString(ROOT.resolve("examples/chat/pom.xml"));
 		for (String block : blocks(page, "xml")) {
 			for (String line : block.lines().filter((text) -> text.contains("Id>")).map(String::strip).toList()) {
 				assertThat(pom).contains(line);
@@ -257,9 +267,9 @@ class DocumentationTests {
 			.toList();
 	}
 
-	private static String sources() throws IOException {
+	private static String sources(List<String> locations) throws IOException {
 		List<String> sources = new ArrayList<>();
-		for (String source : SOURCES) {
+		for (String source : locations) {
 			try (Stream<Path> files = Files.walk(ROOT.resolve(source))) {
 				for (Path file : files.filter(Files::isRegularFile).toList()) {
 					sources.add(squeeze(Files.readString(file)));

@@ -51,9 +51,8 @@ class GuidesTests {
 	}
 
 	@Test
-	void gettingStartedClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory)
-			throws IOException {
-		String page = Files.readString(Path.of("../../docs/getting-started.md"));
+	void serverListClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory) throws IOException {
+		String page = Files.readString(Path.of("../../docs/server-list-tutorial.md"));
 		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
 		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));
 		assertThat(commands).hasSize(4);
@@ -81,8 +80,8 @@ class GuidesTests {
 	}
 
 	@Test
-	void gettingStartedJobRunsOnOnlyOneOfTwoInstances(@TempDir Path directory) throws IOException {
-		String page = Files.readString(Path.of("../../docs/getting-started.md"))
+	void serverListJobRunsOnOnlyOneOfTwoInstances(@TempDir Path directory) throws IOException {
+		String page = Files.readString(Path.of("../../docs/server-list-tutorial.md"))
 			.replace(":6060", ":" + FreePorts.next(1).get(0))
 			.replaceAll("--server.port=\\d+", "--server.port=0 --submarine.cluster.data-dir=" + directory);
 		List<String> commands = find(COMMAND, page);

@@ -1,0 +1,8 @@
+# Builds the image of the shop. First make the changes that docs/getting-started.md describes, and build the jar.
+FROM eclipse-temurin:21-jre
+RUN useradd --system --uid 10001 shop && install -d -o shop /data
+COPY target/shop.jar /opt/shop.jar
+USER 10001
+VOLUME /data
+# Starts Java without a shell, so that the JVM receives SIGTERM and shuts down gracefully.
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-jar", "/opt/shop.jar", "--submarine.cluster.data-dir=/data", "--server.address=0.0.0.0"]

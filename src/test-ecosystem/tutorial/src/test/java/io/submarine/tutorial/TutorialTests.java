@@ -1,0 +1,198 @@
+package io.submarine.tutorial;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import io.submarine.cluster.testing.FreePorts;
+import io.submarine.tutorial.Customer.Window;
+import io.submarine.tutorial.Shop.Instance;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Performs the steps of {@code docs/getting-started.md} with real processes. The changes
+ * to the shop and the expected findings are read from that page. The processes write
+ * their logs to {@code target/surefire-reports}.
+ */
+class TutorialTests {
+
+	private static final Path ROOT = Path.of("../../..");
+
+	private static final String CONNECT = "Connect two instances";
+
+	private static final String REPORT = "Follow the local-state report";
+
+	private static final String WARNING = "still local to each instance";
+
+	private static final String JOB = "Orders so far: ";
+
+	private final String databasePort = String.valueOf(FreePorts.next());
+
+	private final Customer alice = new Customer();
+
+	@Test
+	@Timeout(value = 10, unit = TimeUnit.MINUTES)
+	void shopMovesToThreeInstancesAndSurvivesTheKillOfOne(@TempDir Path directory) throws Exception {
+		String options = find("org.h2.tools.Server (.*) -baseDir", section(CONNECT)).get(0);
+		Server database = Server.createTcpServer((options.replace(' ', '\n') + "\n-baseDir\n" + directory).split("\n"))
+			.start();
+		try (Shop shop = new Shop(ROOT.resolve("examples/shop"), directory)) {
+			edit(shop, CONNECT);
+			List<Instance> two = start(shop, CONNECT);
+			assertThatStateIsLocal(two);
+			two.forEach((instance) -> instance.process().destroy());
+			await().until(() -> two.stream().noneMatch((instance) -> instance.process().isAlive()));
+
+			edit(shop, REPORT);
+			List<Instance> three = start(shop, "Run three instances");
+			this.alice.logIn(three.get(0));
+			for (Instance instance : three) {
+				await().untilAsserted(() -> assertThat(cluster(instance, "/submarine-server/local-state"))
+					.hasToString("{\"checked\":true,\"findings\":[]}"));
+				assertThat(instance.log()).doesNotContain(WARNING);
+				await().untilAsserted(
+						() -> assertThat(cluster(instance, "/submarine-server/servers").findValuesAsString("voter"))
+							.containsExactly("true", "true", "true"));
+			}
+			assertThatAnOrderReachesAll(three, 1);
+
+			Instance runner = awaitJobOnOnlyOne(three, 1);
+			runner.process().destroyForcibly().waitFor();
+			List<Instance> survivors = three.stream().filter((instance) -> !instance.equals(runner)).toList();
+			assertThatAnOrderReachesAll(survivors, 2);
+			awaitJobOnOnlyOne(survivors, 2);
+		}
+		finally {
+			database.stop();
+		}
+	}
+
+	private void assertThatStateIsLocal(List<Instance> instances) throws Exception {
+		List<String> findings = find("\\*\\*`\\[(.+?)]`", section(REPORT));
+		assertThat(findings).hasSize(3);
+		for (Instance instance : instances) {
+			assertThat(this.alice.get(instance, "/index.html").statusCode()).as("redirect to the login").isEqualTo(302);
+			this.alice.logIn(instance);
+			await().untilAsserted(() -> {
+				assertThat(instance.log()).contains(WARNING, JOB).contains(findings);
+				assertThat(cluster(instance, "/submarine-server/local-state").findValuesAsString("id"))
+					.isEqualTo(findings);
+			});
+		}
+	}
+
+	private void assertThatAnOrderReachesAll(List<Instance> instances, int order) throws Exception {
+		// This fills the caches, so the new figure can appear only after an eviction.
+		awaitSales(instances, order - 1);
+		List<Window> windows = instances.stream().map(this.alice::open).toList();
+		for (Window window : windows) {
+			window.send("CONNECT\naccept-version:1.2\n\n");
+			await().until(() -> window.text().contains("CONNECTED"));
+			window.send("SUBSCRIBE\nid:news\ndestination:/topic/news\n\n");
+		}
+		// The simple broker does not confirm subscriptions.
+		await().until(() -> {
+			windows.get(0).send("SEND\ndestination:/topic/news\n\nsubscribed");
+			return windows.stream().allMatch((window) -> window.text().contains("subscribed"));
+		});
+		windows.get(0).order("tea");
+		awaitSales(instances, order);
+		for (Window window : windows) {
+			await().untilAsserted(() -> assertThat(window.text()).containsOnlyOnce("alice has ordered tea."));
+			window.socket().abort();
+		}
+	}
+
+	private void awaitSales(List<Instance> instances, int sales) {
+		for (Instance instance : instances) {
+			await().untilAsserted(
+					() -> assertThat(this.alice.get(instance, "/sales/tea").body()).isEqualTo(String.valueOf(sales)));
+		}
+	}
+
+	/**
+	 * Waits for two runs, which would be on different instances if the job were local.
+	 */
+	private static Instance awaitJobOnOnlyOne(List<Instance> instances, int orders) {
+		List<Instance> runners = await().until(() -> {
+			List<Instance> runs = new ArrayList<>();
+			for (Instance instance : instances) {
+				instance.log()
+					.lines()
+					.filter((line) -> line.endsWith(JOB + orders))
+					.forEach((line) -> runs.add(instance));
+			}
+			return runs;
+		}, (runs) -> runs.size() >= 2);
+		assertThat(runners).containsOnly(runners.get(0));
+		return runners.get(0);
+	}
+
+	private void edit(Shop shop, String heading) throws IOException {
+		String section = section(heading);
+		for (String yaml : find("(?s)```yaml\n(.*?)```", section)) {
+			shop.addProperties(yaml);
+		}
+		for (String method : find("(?s)```java\n(.*?)```", section)) {
+			shop.replaceJob(method);
+		}
+		for (String artifact : find("<artifactId>(.*)</artifactId>", section)) {
+			assertThat(artifact).isEqualTo("spring-boot-session");
+			shop.addSessionDependency();
+		}
+		shop.build();
+	}
+
+	private List<Instance> start(Shop shop, String heading) throws IOException {
+		List<Instance> instances = new ArrayList<>();
+		for (String command : find("java -jar (.*)", section(heading))) {
+			assertThat(command).matches("examples/shop/target/shop.jar --server.port=\\d+");
+			instances.add(shop.start());
+		}
+		assertThat(instances).hasSizeGreaterThan(1);
+		String probe = find("httpGet: \\{path: (.*?),", section("Deploy on Kubernetes")).get(0);
+		Customer kubelet = new Customer();
+		for (Instance instance : instances) {
+			await().atMost(Duration.ofMinutes(4))
+				.failFast("The shop has exited. See " + instance.logFile(), () -> !instance.process().isAlive())
+				.ignoreExceptionsInstanceOf(IOException.class)
+				.until(() -> kubelet.get(instance, probe).statusCode() == 200);
+		}
+		return instances;
+	}
+
+	private JsonNode cluster(Instance instance, String path) throws Exception {
+		return JsonMapper.shared().readTree(this.alice.get(instance, "/actuator/cluster" + path).body());
+	}
+
+	private String section(String heading) throws IOException {
+		String page = Files.readString(ROOT.resolve("docs/getting-started.md")).replace("9092", this.databasePort);
+		return find("(?s)\n## " + heading + "\n(.*?)(?:\n## |$)", page).get(0);
+	}
+
+	private static List<String> find(String pattern, String text) {
+		return Pattern.compile(pattern).matcher(text).results().map((found) -> found.group(1)).toList();
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await()
+			.atMost(Duration.ofMinutes(1))
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(250));
+	}
+
+}
