@@ -24,6 +24,11 @@ updates:
       - dependency-name: org.springframework.cloud:*
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
 
+  - package-ecosystem: npm
+    directory: /src/website
+    schedule:
+      interval: monthly
+
   - package-ecosystem: github-actions
     directory: /
     schedule:
