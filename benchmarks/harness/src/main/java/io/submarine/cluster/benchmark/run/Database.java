@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +24,17 @@ import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PostgresServer;
 
 /**
- * Measures database mode with PostgreSQL: the SQL statements of an idle cluster, the
- * throughput relative to a server list, and the duration of the final backup.
+ * Measures database mode with PostgreSQL: the cost of an idle cluster, the time to join a
+ * cluster, the throughput relative to a server list, and the duration of the final
+ * backup.
  */
 public final class Database implements AutoCloseable {
 
 	private static final int SERVERS = 3;
 
 	private static final Duration LIMIT = Duration.ofMinutes(3);
+
+	private static final List<String> PARTS = List.of("idle", "join", "throughput", "backup");
 
 	private static final List<Cell> LOADS = List.of(new Cell("PUT", 128, 64), new Cell("READ", 128, 64));
 
@@ -49,22 +53,90 @@ public final class Database implements AutoCloseable {
 	}
 
 	public static void main(String[] arguments) throws IOException, SQLException {
-		boolean smokeTest = List.of(arguments).equals(List.of("--smoke-test"));
-		if (arguments.length > 0 && !smokeTest) {
-			throw new IllegalArgumentException(
-					"Unknown options %s. The only option is --smoke-test.".formatted(List.of(arguments)));
+		boolean smokeTest = false;
+		List<String> parts = PARTS;
+		List<String> systems = List.of("product");
+		for (String argument : arguments) {
+			List<String> values = List.of(argument.substring(argument.indexOf('=') + 1).split(","));
+			if (argument.equals("--smoke-test")) {
+				smokeTest = true;
+			}
+			else if (argument.startsWith("--only=") && PARTS.containsAll(values)) {
+				parts = values;
+			}
+			else if (argument.startsWith("--systems=")) {
+				systems = values;
+			}
+			else {
+				throw new IllegalArgumentException(
+						"Unknown option '%s'. See benchmarks/README.md.".formatted(argument));
+			}
 		}
 		try (PostgresServer postgres = PostgresServer.start(); Database benchmark = new Database(postgres, smokeTest)) {
-			benchmark.compareClusters();
-			benchmark.measureFinalBackups();
+			if (parts.contains("idle") || parts.contains("join")) {
+				benchmark.measureIdleClusters(systems, parts);
+			}
+			if (parts.contains("throughput")) {
+				benchmark.compareClusters();
+			}
+			if (parts.contains("backup")) {
+				benchmark.measureFinalBackups();
+			}
 		}
 	}
 
-	private void compareClusters() throws IOException, SQLException {
+	private void measureIdleClusters(List<String> systems, List<String> parts) throws IOException, SQLException {
+		for (String system : systems) {
+			Benchmark.progress("starting three servers of " + system);
+			String url = this.postgres.createDatabase();
+			List<Child> servers = startServers(system, databaseMode(url), addresses());
+			if (parts.contains("idle")) {
+				measureIdleCost(url, servers);
+			}
+			if (parts.contains("join")) {
+				measureJoins(system, url);
+			}
+			this.processes.forEach(Child::close);
+		}
+	}
+
+	/**
+	 * Times the startup of a fourth instance. The time after the instance has registered
+	 * in the database excludes most of the startup of the JVM and Spring.
+	 */
+	private void measureJoins(String system, String url) throws IOException, SQLException {
+		double[] sinceLaunch = new double[this.smokeTest ? 1 : 7];
+		double[] sinceRegistration = new double[sinceLaunch.length];
+		try (Connection connection = DriverManager.getConnection(url);
+				PreparedStatement query = connection
+					.prepareStatement("SELECT COUNT(*) FROM submarine_instance WHERE address = ?")) {
+			for (int round = 0; round < sinceLaunch.length; round++) {
+				// Vary the launch time relative to the servers' polls of the database.
+				TestCluster.sleep(Duration.ofMillis(2_000 + 300L * round));
+				String address = address();
+				query.setString(1, address);
+				long launched = System.nanoTime();
+				Child process = process(system);
+				CompletableFuture<Message> startup = start(process, databaseMode(url), address);
+				while (!startup.isDone() && count(query) == 0) {
+					TestCluster.sleep(Duration.ofMillis(50));
+				}
+				long registered = System.nanoTime();
+				startup.join();
+				sinceLaunch[round] = (System.nanoTime() - launched) / 1e9;
+				sinceRegistration[round] = (System.nanoTime() - registered) / 1e9;
+				process.ask(Message.of("stop"), LIMIT);
+				process.close();
+			}
+		}
+		Liveness.say("joining instance", "ready %.2f s after its launch and %.2f s after its registration",
+				Numbers.median(sinceLaunch), Numbers.median(sinceRegistration));
+	}
+
+	private void compareClusters() throws IOException {
 		Benchmark.progress("starting three servers in database mode");
 		String url = this.postgres.createDatabase();
-		List<Child> servers = startServers(databaseMode(url), addresses());
-		countStatements(url);
+		List<Child> servers = startServers("product", databaseMode(url), addresses());
 		Contestant database = new Contestant(servers, startClient(databaseMode(url)));
 		Benchmark.progress("starting three servers with a server list");
 		// Database mode encrypts its traffic, so the server list must do the same.
@@ -74,7 +146,7 @@ public final class Database implements AutoCloseable {
 		Message serverList = Message.of("start")
 			.with("submarine.server.addr", String.join(",", addresses))
 			.with("submarine.cluster.security.secret", Base64.getEncoder().encodeToString(secret));
-		Contestant list = new Contestant(startServers(serverList, addresses), startClient(serverList));
+		Contestant list = new Contestant(startServers("product", serverList, addresses), startClient(serverList));
 		for (Cell load : LOADS) {
 			compare(load, list, database);
 		}
@@ -85,15 +157,23 @@ public final class Database implements AutoCloseable {
 	 * Every statement is a separate transaction, so PostgreSQL's transaction counters
 	 * count the statements. They are read through another database.
 	 */
-	private void countStatements(String url) throws SQLException {
-		Duration period = Duration.ofSeconds(this.smokeTest ? 4 : 20);
+	private void measureIdleCost(String url, List<Child> servers) throws SQLException {
+		Duration period = Duration.ofSeconds(this.smokeTest ? 4 : 60);
 		try (Connection connection = DriverManager.getConnection(this.postgres.createDatabase());
 				PreparedStatement query = connection
 					.prepareStatement("SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = ?")) {
 			query.setString(1, url.substring(url.lastIndexOf('/') + 1, url.indexOf('?')));
 			TestCluster.sleep(period.dividedBy(2));
 			long before = count(query);
+			List<Duration> used = servers.stream().map(Child::processorTime).toList();
 			TestCluster.sleep(period);
+			double[] percent = IntStream.range(0, SERVERS)
+				.mapToDouble(
+						(i) -> 100.0 * servers.get(i).processorTime().minus(used.get(i)).toNanos() / period.toNanos())
+				.sorted()
+				.toArray();
+			Liveness.say("three idle servers", "%.2f %% of a core in total (%.2f, %.2f and %.2f)",
+					Arrays.stream(percent).sum(), percent[2], percent[1], percent[0]);
 			Liveness.say("three idle servers", "%.1f SQL statements per second",
 					(count(query) - before) / (double) period.toSeconds());
 		}
@@ -149,7 +229,7 @@ public final class Database implements AutoCloseable {
 	 * empty disk. The empty store shows how much of each time is unrelated to the data.
 	 */
 	private void measureFinalBackups() throws IOException {
-		Child process = process();
+		Child process = process("product");
 		for (int megabytes : List.of(0, 1, 100)) {
 			Message start = databaseMode(this.postgres.createDatabase());
 			process.ask(server(start, address()), LIMIT);
@@ -168,14 +248,13 @@ public final class Database implements AutoCloseable {
 		}
 	}
 
-	private List<Child> startServers(Message start, List<String> addresses) throws IOException {
+	private List<Child> startServers(String system, Message start, List<String> addresses) throws IOException {
 		List<Child> servers = new ArrayList<>();
 		List<CompletableFuture<Message>> startups = new ArrayList<>();
 		for (String address : addresses) {
-			Child process = process();
+			Child process = process(system);
 			servers.add(process);
-			startups.add(CompletableFuture.supplyAsync(() -> process.ask(server(start, address), LIMIT),
-					(task) -> new Thread(task).start()));
+			startups.add(start(process, start, address));
 		}
 		startups.forEach(CompletableFuture::join);
 		long deadline = System.nanoTime() + LIMIT.toNanos();
@@ -189,8 +268,13 @@ public final class Database implements AutoCloseable {
 		return servers;
 	}
 
+	private CompletableFuture<Message> start(Child process, Message start, String address) {
+		return CompletableFuture.supplyAsync(() -> process.ask(server(start, address), LIMIT),
+				(task) -> new Thread(task).start());
+	}
+
 	private Child startClient(Message start) throws IOException {
-		Child client = process();
+		Child client = process("product");
 		client.ask(start.with("submarine.cluster.role", "client"), LIMIT);
 		return client;
 	}
@@ -214,10 +298,10 @@ public final class Database implements AutoCloseable {
 		return "127.0.0.1:" + FreePorts.next();
 	}
 
-	private Child process() throws IOException {
+	private Child process(String name) throws IOException {
 		String main = "io.submarine.cluster.benchmark.product.BootInstance";
-		SystemUnderTest system = new SystemUnderTest("product", Path.of("benchmarks/product"), main, main,
-				this.smokeTest ? List.of("-XX:TieredStopAtLevel=1") : List.of());
+		SystemUnderTest system = new SystemUnderTest(name, SystemUnderTest.named(name, Path.of("benchmarks")).module(),
+				main, main, this.smokeTest ? List.of("-XX:TieredStopAtLevel=1") : List.of());
 		Child process = Child.start(system.command(main, List.of()),
 				this.folder.resolve("process-%s.log".formatted(this.processes.size())));
 		this.processes.add(process);
