@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Samples the resource usage of this process once per heartbeat and reports it as JSON.
+ * Samples the resource usage of this process and reports it as JSON with each heartbeat.
  * The report contains averages over a sliding window, and the most recent sample in a
  * nested object named {@code last}. For example:
  * <pre>{"CPU_USED": 0.7, ..., "last": {"CPU_USED": 1.3, ...}}</pre> {@code CPU_CAPACITY}
@@ -48,11 +48,34 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	private static final int MAX_SAMPLES = 10_000;
 
-	private static final Duration IDLE = Duration.ofSeconds(10);
+	/**
+	 * The maximum interval between two samples, unless heartbeats are even less frequent.
+	 * The Raft leader publishes the usage at this interval, so readers would not see more
+	 * frequent samples. Each CPU sample covers the whole time since the previous sample.
+	 */
+	private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
+
+	private static final int MAX_HEARTBEATS_PER_SAMPLE = 3;
+
+	private static final Duration IDLE = SAMPLE_INTERVAL.multipliedBy(2);
 
 	private final List<Source> sources;
 
 	private final ThreadPoolExecutor executor;
+
+	private final long heartbeatsPerSample;
+
+	/**
+	 * The number of heartbeats until the next sample. The first sample covers almost no
+	 * time, so the next one follows early. Guarded by {@code this}.
+	 */
+	private long heartbeatsLeft;
+
+	/**
+	 * The JSON for the current samples, or {@code null} if it must be built again.
+	 * Guarded by {@code this}.
+	 */
+	private byte @Nullable [] json;
 
 	/**
 	 * Creates a sampler and immediately starts taking the first sample.
@@ -67,8 +90,12 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	}
 
 	UsageSampler(Duration interval, Duration window, List<Supplier<Map<String, Double>>> gauges) {
+		this.heartbeatsPerSample = Math.max(1,
+				Math.min(MAX_HEARTBEATS_PER_SAMPLE, SAMPLE_INTERVAL.dividedBy(interval)));
+		this.heartbeatsLeft = Math.min(2, this.heartbeatsPerSample);
 		// The average covers another period if the heartbeat interval is extreme.
-		long samples = Math.max(1, Math.min(MAX_SAMPLES, window.toNanos() / interval.toNanos()));
+		long samples = Math.max(1,
+				Math.min(MAX_SAMPLES, window.toNanos() / interval.toNanos() / this.heartbeatsPerSample));
 		this.sources = gauges.stream().map((source) -> new Source(source, (int) samples)).toList();
 		// Each source can block one thread. The additional thread detects blocked
 		// sources and reads the remaining ones.
@@ -78,14 +105,23 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	/**
 	 * Returns the samples collected so far as JSON, and starts taking the next sample in
-	 * the background.
+	 * the background if one is due. Must be called once per heartbeat.
 	 */
 	@Override
-	public byte[] get() {
+	public synchronized byte[] get() {
+		byte[] current = (this.json != null) ? this.json : toJson();
+		this.json = current;
+		if (--this.heartbeatsLeft == 0) {
+			this.heartbeatsLeft = this.heartbeatsPerSample;
+			sample();
+		}
+		return current.clone();
+	}
+
+	private byte[] toJson() {
 		Map<String, Object> usage = new TreeMap<>();
 		Map<String, Double> last = new TreeMap<>();
 		this.sources.forEach((source) -> source.report(usage, last));
-		sample();
 		usage.put("last", last);
 		return JsonMapper.shared().writeValueAsBytes(usage);
 	}
@@ -95,7 +131,14 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	 * sample skips that source and continues with the remaining sources.
 	 */
 	private void sample() {
-		this.executor.execute(() -> this.sources.forEach(Source::read));
+		this.executor.execute(() -> this.sources.forEach(this::read));
+	}
+
+	private void read(Source source) {
+		source.read();
+		synchronized (this) {
+			this.json = null;
+		}
 	}
 
 	/**
@@ -196,7 +239,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		 */
 		private synchronized boolean begin() {
 			if (this.reading) {
-				failed("has been blocked since the last heartbeat", null);
+				failed("has been blocked since the last sample", null);
 				return false;
 			}
 			this.reading = true;

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class UsageSamplerTests {
 
-	private static final Duration BEAT = Duration.ofSeconds(3);
+	private static final Duration BEAT = Duration.ofSeconds(10);
 
 	private final CountDownLatch release = new CountDownLatch(1);
 
@@ -82,6 +82,20 @@ class UsageSamplerTests {
 	}
 
 	@Test
+	void defaultHeartbeatsShareASampleAndTheAverageStillCoversTheWindow() {
+		AtomicInteger samples = new AtomicInteger();
+		AtomicInteger heartbeats = new AtomicInteger();
+		this.sampler = new UsageSampler(Duration.ofSeconds(3), Duration.ofSeconds(18),
+				List.of(() -> Map.of("COUNT", (double) samples.incrementAndGet())));
+		JsonNode usage = await().pollInterval(Duration.ofMillis(10)).until(() -> {
+			heartbeats.incrementAndGet();
+			return usage();
+		}, (read) -> read.path("last").path("COUNT").asDouble() >= 5);
+		assertThat(heartbeats).hasValueGreaterThan(10);
+		assertThat(usage.get("COUNT").asDouble()).isEqualTo(usage.get("last").get("COUNT").asDouble() - 0.5);
+	}
+
+	@Test
 	void windowThatIsShorterThanTheHeartbeatIntervalHoldsOneSample() {
 		sampleFrom(BEAT.dividedBy(2), () -> Map.of("QUEUE_LENGTH", 7.0));
 		assertThat(awaitUsage("QUEUE_LENGTH").get("QUEUE_LENGTH").asDouble()).isEqualTo(7);
@@ -117,7 +131,7 @@ class UsageSamplerTests {
 			return last.path("OTHER").asDouble() > 10 && !last.has("BLOCKING");
 		});
 		assertThat(asked).hasValue(2);
-		assertThat(output).contains("has been blocked since the last heartbeat");
+		assertThat(output).contains("has been blocked since the last sample");
 		this.release.countDown();
 		awaitUsage("BLOCKING");
 	}
