@@ -194,7 +194,8 @@ final class GrpcRaftServer implements RpcServer {
 		ServerServiceDefinition definition() {
 			ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RaftRequestType.SERVICE)
 				.addMethod(RequestListener.method(RaftFrame.ENTRIES, this::startEntries))
-				.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)));
+				.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)))
+				.addMethod(RequestListener.method(RaftFrame.REPORTS, (call, headers) -> new StreamHandler(call)));
 			for (RaftRequestType type : RaftRequestType.values()) {
 				if (!type.streamed()) {
 					// Register the method as streaming, because a stream may end without

@@ -37,8 +37,10 @@ import org.jspecify.annotations.Nullable;
  * the follower would reject the out-of-order requests.
  * <p>
  * Heartbeats use a dedicated stream so that they are not queued behind log entries,
- * because every linearizable read waits for a round of heartbeats. All other requests are
- * sent as separate calls.
+ * because every linearizable read waits for a round of heartbeats. Reports use a third
+ * stream, because a separate call costs several times as much CPU time as a message on a
+ * stream, and because unanswered reports must not pause the heartbeats. All other
+ * requests are sent as separate calls.
  */
 final class PeerLink {
 
@@ -68,6 +70,8 @@ final class PeerLink {
 	private final RaftStream entries;
 
 	private final RaftStream heartbeats;
+
+	private final RaftStream reports;
 
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
@@ -109,7 +113,8 @@ final class PeerLink {
 				Runtime.getRuntime().maxMemory() / HEAP_PER_LINK);
 		this.entries = new RaftStream(address, this.channel, RaftFrame.ENTRIES, maximumBytes);
 		this.heartbeats = new RaftStream(address, this.channel, RaftFrame.HEARTBEATS, maximumBytes);
-		this.channel.open(this.entries, this.heartbeats);
+		this.reports = new RaftStream(address, this.channel, RaftFrame.REPORTS, maximumBytes);
+		this.channel.open(this.entries, this.heartbeats, this.reports);
 	}
 
 	boolean isDown() {
@@ -203,7 +208,11 @@ final class PeerLink {
 			RaftCallbacks.fail(callback, executor, this.address, this.channel.failure());
 		}
 		else if (type.streamed()) {
-			RaftStream stream = (type == RaftRequestType.HEARTBEAT) ? this.heartbeats : this.entries;
+			RaftStream stream = switch (type) {
+				case HEARTBEAT -> this.heartbeats;
+				case REPORT -> this.reports;
+				default -> this.entries;
+			};
 			stream.invoke(type, request, callback, executor, timeoutMillis);
 		}
 		else {

@@ -12,9 +12,9 @@ import io.grpc.Status;
 import io.submarine.cluster.internal.transport.ProtoMarshaller;
 
 /**
- * A request or response on one of the two streams between Raft nodes. A serialized frame
- * ends with a checksum of the message. If the checksum does not match, the frame is not
- * passed to JRaft, and the stream is reopened.
+ * A request or response on one of the streams between Raft nodes. A serialized frame ends
+ * with a checksum of the message. If the checksum does not match, the frame is not passed
+ * to JRaft, and the stream is reopened.
  *
  * @param number the sequence number of the request, which is repeated in its response
  * @param type the request type
@@ -38,6 +38,8 @@ record RaftFrame(long number, RaftRequestType type, Message message) {
 	static final MethodDescriptor<RaftFrame, RaftFrame> ENTRIES = stream("STREAM");
 
 	static final MethodDescriptor<RaftFrame, RaftFrame> HEARTBEATS = stream("HEARTBEATS");
+
+	static final MethodDescriptor<RaftFrame, RaftFrame> REPORTS = stream("REPORTS");
 
 	private static MethodDescriptor<RaftFrame, RaftFrame> stream(String name) {
 		return MethodDescriptor.<RaftFrame, RaftFrame>newBuilder()

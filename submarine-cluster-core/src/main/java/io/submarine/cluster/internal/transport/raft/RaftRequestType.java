@@ -65,7 +65,7 @@ enum RaftRequestType {
 	 * Requests a server's report about its own state. This request is not part of JRaft
 	 * and also works before the server's Raft node has started.
 	 */
-	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), false),
+	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), true),
 
 	/**
 	 * Announces that the server with the given address is shutting down gracefully. This
