@@ -58,7 +58,6 @@ final class InstanceSample implements ClientMode.AddressSearch {
 		if (this.thread.nanoTime() - this.lookedUpAt < PAUSE) {
 			return List.of();
 		}
-		this.lookedUpAt = this.thread.nanoTime();
 		List<ServerAddress> found = this.running.get();
 		if (found.isEmpty()) {
 			if (this.sample.isEmpty() && !this.absenceLogged && this.routes.local() == null) {
@@ -68,6 +67,7 @@ final class InstanceSample implements ClientMode.AddressSearch {
 			}
 			return List.of();
 		}
+		this.lookedUpAt = this.thread.nanoTime();
 		List<ServerAddress> before = this.sample;
 		List<ServerAddress> next = new ArrayList<>(found);
 		// Keep the instances that respond. If every lookup chose a new sample, the

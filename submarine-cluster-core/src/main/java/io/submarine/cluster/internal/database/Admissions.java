@@ -68,11 +68,22 @@ final class Admissions {
 		return rows(Watched::admitted);
 	}
 
+	/** Returns whether an instance may be running but has not been admitted yet. */
+	boolean hasPending() {
+		return hasPending(STOPPED_NANOS);
+	}
+
 	/**
-	 * Returns the instances that may be running but have not been admitted yet.
+	 * Returns whether an instance that has not been admitted yet has appeared or advanced
+	 * its heartbeat within the given time.
 	 */
-	List<InstanceRow> pending() {
-		return rows((instance) -> !instance.admitted && instance.stillNanos < STOPPED_NANOS);
+	boolean hasPending(long nanos) {
+		for (Watched instance : this.watched.values()) {
+			if (instance.present && !instance.admitted && instance.stillNanos < nanos) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/**

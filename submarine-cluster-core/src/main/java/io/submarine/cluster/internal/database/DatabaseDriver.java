@@ -61,7 +61,7 @@ public final class DatabaseDriver {
 	 * Starts the driver and its poller, unless they are already running.
 	 */
 	public void start() {
-		this.poller.participate(this::participation);
+		this.poller.participate(this::participation, this.host::polled);
 		this.poller.start();
 		synchronized (this) {
 			if (this.loop == null) {
@@ -76,6 +76,7 @@ public final class DatabaseDriver {
 	private void whileStopped(Participation next) {
 		this.whileStoppedNanos = this.poller.scheduler.clock().nanoTime();
 		this.whileStopped = next;
+		this.poller.serverChanged();
 	}
 
 	private Participation participation() {
@@ -115,10 +116,9 @@ public final class DatabaseDriver {
 				whileStopped(Participation.NONE);
 			}
 		}
-		ServerState server = this.host.server();
 		DatabaseHost.Snapshot snapshot = this.host.leaderSnapshot();
 		boolean serves = snapshot != null && this.poller.lease().isHeld(snapshot.position().dataSet());
-		this.backups.storeIfDue(serves ? snapshot : null, server != null && server.leaving(), () -> this.stopping);
+		this.backups.storeIfDue(serves ? snapshot : null, serves && this.host.isLeaving(), () -> this.stopping);
 	}
 
 	/**

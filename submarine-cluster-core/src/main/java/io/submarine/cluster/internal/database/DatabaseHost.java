@@ -18,6 +18,18 @@ public interface DatabaseHost {
 	@Nullable ServerState server();
 
 	/**
+	 * Notifies the server that a poll of the database has succeeded or failed. Must not
+	 * block.
+	 */
+	void polled();
+
+	/**
+	 * Returns whether the server is running and its application has started a graceful
+	 * shutdown.
+	 */
+	boolean isLeaving();
+
+	/**
 	 * Returns the applied state with the current term and the applied index, or
 	 * {@code null} if the server is not the leader.
 	 */

@@ -37,4 +37,12 @@ public record DatabaseSettings(String cluster, String displayName, @Nullable Ser
 		return intervalNanos() / 4;
 	}
 
+	/**
+	 * Returns the interval between two polls while two instances are watching each
+	 * other's heartbeats in order to admit each other.
+	 */
+	long admissionIntervalNanos() {
+		return shortIntervalNanos() / 5;
+	}
+
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -60,6 +61,11 @@ public final class RegistryPoller {
 
 	private volatile Supplier<Participation> participation = () -> Participation.NONE;
 
+	private volatile Runnable afterPoll = () -> {
+	};
+
+	private final AtomicBoolean checkRequested = new AtomicBoolean();
+
 	private volatile @Nullable Loop loop;
 
 	private volatile @Nullable Tables tables;
@@ -77,6 +83,10 @@ public final class RegistryPoller {
 	private long heartbeat;
 
 	private long polledNanos;
+
+	private long pollEndedNanos;
+
+	private Loop.Task nextCheck = Loop.Task.DROPPED;
 
 	private Participation polledFor = Participation.NONE;
 
@@ -100,6 +110,7 @@ public final class RegistryPoller {
 		this.processId = random.nextLong(1, Long.MAX_VALUE);
 		this.lease = new DatabaseLease(settings, registry, scheduler.clock(), random);
 		this.polledNanos = scheduler.clock().nanoTime() - RECENT_NANOS;
+		this.pollEndedNanos = this.polledNanos;
 		this.renewalSeenNanos = this.polledNanos;
 		this.idlingSeenNanos = this.polledNanos;
 	}
@@ -117,7 +128,8 @@ public final class RegistryPoller {
 			if (this.loop == null) {
 				Loop started = this.scheduler.newLoop("database-" + this.settings.cluster());
 				this.loop = started;
-				started.repeat(this::pollIfDue, this.settings.shortIntervalNanos() / 4);
+				this.checkRequested.set(false);
+				started.execute(() -> check(started));
 			}
 		}
 	}
@@ -146,8 +158,19 @@ public final class RegistryPoller {
 		}
 	}
 
-	void participate(Supplier<Participation> server) {
+	void participate(Supplier<Participation> server, Runnable polled) {
 		this.participation = server;
+		this.afterPoll = polled;
+	}
+
+	/**
+	 * Makes the poller check whether the server needs a poll before the next regular one.
+	 */
+	public void serverChanged() {
+		Loop running = this.loop;
+		if (running != null) {
+			running.scheduleOnce(this.checkRequested, () -> check(running), 0);
+		}
 	}
 
 	/**
@@ -163,22 +186,60 @@ public final class RegistryPoller {
 		}
 	}
 
-	private void pollIfDue() {
-		Participation server = this.participation.get();
-		Tables last = this.tables;
-		boolean urgent = last == null || this.readNanos == null || server.waits(last.row())
-				|| !this.admissions.pending().isEmpty() || (server.renews() && !this.lease.isHeld(server.dataSet()))
-				|| (this.settings.self() == null && last.row().idleMillis() > 0);
-		boolean changed = server.duty() != this.polledFor.duty() || server.dataSet() != this.polledFor.dataSet();
-		long now = this.scheduler.clock().nanoTime();
-		if (this.loop == null || (!changed && now
-				- this.polledNanos < (urgent ? this.settings.shortIntervalNanos() : this.settings.intervalNanos()))) {
-			return;
+	/**
+	 * Polls if that is due, and schedules the next check even after an unexpected
+	 * failure.
+	 */
+	private void check(Loop running) {
+		long delay = this.settings.shortIntervalNanos();
+		try {
+			Participation server = this.participation.get();
+			boolean changed = server.duty() != this.polledFor.duty() || server.dataSet() != this.polledFor.dataSet();
+			if (this.loop == null) {
+				return;
+			}
+			if (changed || nanosUntilDue(server) <= 0) {
+				tryPoll(server);
+				this.pollEndedNanos = this.scheduler.clock().nanoTime();
+				this.afterPoll.run();
+			}
+			delay = Math.max(0, nanosUntilDue(server));
 		}
-		this.polledNanos = now;
+		finally {
+			this.nextCheck.cancel();
+			this.nextCheck = running.schedule(() -> check(running), delay);
+		}
+	}
+
+	private long nanosUntilDue(Participation server) {
+		long now = this.scheduler.clock().nanoTime();
+		// Pause even after a slow poll, because a takeover needs the same connection.
+		return Math.max(this.polledNanos + intervalNanos(server) - now,
+				this.pollEndedNanos + this.settings.admissionIntervalNanos() - now);
+	}
+
+	private long intervalNanos(Participation server) {
+		Tables last = this.tables;
+		long shortNanos = this.settings.shortIntervalNanos();
+		if (last == null || this.readNanos == null) {
+			return shortNanos;
+		}
+		boolean isClient = this.settings.self() == null;
+		// A client has no row, so the servers do not speed up their heartbeats for it.
+		if (!isClient && this.admissions.hasPending(shortNanos)) {
+			return this.settings.admissionIntervalNanos();
+		}
+		boolean urgent = server.waits(last.row()) || this.admissions.hasPending()
+				|| (server.renews() && !this.lease.isHeld(server.dataSet()))
+				|| (isClient && last.row().idleMillis() > 0);
+		return urgent ? shortNanos : this.settings.intervalNanos();
+	}
+
+	private void tryPoll(Participation server) {
+		this.polledNanos = this.scheduler.clock().nanoTime();
 		this.polledFor = server;
 		try {
-			poll(server, last);
+			poll(server, this.tables);
 			if (this.problem != null) {
 				this.problem = null;
 				logger.info("Cluster '{}' can use its database again", this.settings.displayName());

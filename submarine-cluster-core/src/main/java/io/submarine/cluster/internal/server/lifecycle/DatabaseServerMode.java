@@ -119,6 +119,20 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	}
 
 	@Override
+	public void polled() {
+		ManagedRuntime runtime = this.lifecycle.healthyRuntime();
+		if (runtime != null) {
+			runtime.voters().decideSoon();
+		}
+	}
+
+	@Override
+	public boolean isLeaving() {
+		ManagedRuntime runtime = this.lifecycle.healthyRuntime();
+		return runtime != null && runtime.voters().isLeaving();
+	}
+
+	@Override
 	public int formatLevel() {
 		return this.settings.formatLevel();
 	}

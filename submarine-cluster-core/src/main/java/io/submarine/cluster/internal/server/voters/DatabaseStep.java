@@ -101,7 +101,6 @@ final class DatabaseStep extends VoterStep {
 	void observe(Observation observation) {
 		if (observation instanceof Observation.Admitted admitted) {
 			this.known = this.known.withAdmitted(admitted.addresses(), admitted.nanos());
-			this.actions.add(Plain.DECIDE_AGAIN);
 		}
 		else if (observation instanceof Observation.RestartBegun) {
 			this.progress = this.progress.restartBegun();

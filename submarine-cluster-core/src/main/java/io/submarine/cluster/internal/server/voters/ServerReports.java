@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -51,8 +52,8 @@ public final class ServerReports {
 	public static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	/**
-	 * The time within which the Raft leader polls every server of its cluster at least
-	 * once.
+	 * The time within which a Raft leader with a server list polls every server of its
+	 * cluster at least once.
 	 */
 	public static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -111,6 +112,15 @@ public final class ServerReports {
 	private final AddressClaims claims = new AddressClaims();
 
 	/**
+	 * This server's report at the last call of {@link #noticeOwnChange}, without its
+	 * counters.
+	 */
+	private volatile ServerReport lastOwn = ServerReport.getDefaultInstance();
+
+	/** When this server's report last changed or another report last showed progress. */
+	private volatile long changedNanos;
+
+	/**
 	 * Creates an object that does not hold any reports of other servers yet.
 	 * @param disk the monitor of this server's disk
 	 * @param storeShare the size in bytes of the largest key-value store that fits into
@@ -121,6 +131,7 @@ public final class ServerReports {
 	public ServerReports(ServerAddress self, DiskMonitor disk, long storeShare, Supplier<ServerReport> identity,
 			Exchange exchange, Clock clock) {
 		this.clock = clock;
+		this.changedNanos = clock.nanoTime();
 		this.self = self;
 		this.disk = disk;
 		this.storeShare = storeShare;
@@ -181,6 +192,9 @@ public final class ServerReports {
 	 * {@link #isNews}
 	 */
 	public void ask(Collection<ServerAddress> servers, Runnable news) {
+		if (servers.isEmpty()) {
+			return;
+		}
 		ServerReport own = own();
 		long now = this.clock.nanoTime();
 		for (ServerAddress server : servers) {
@@ -206,6 +220,9 @@ public final class ServerReports {
 		kind.merge(server, received, Received::newer);
 		notice(report);
 		boolean isNews = isNews(server, report);
+		if (isNews) {
+			this.changedNanos = this.clock.nanoTime();
+		}
 		this.remembered.merge(server, received, ServerReports::noticeOlderCopy);
 		return isNews;
 	}
@@ -311,7 +328,42 @@ public final class ServerReports {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
 				report.getReady(), report.getLeaving(), report.getReleasedList(), report.getReplacesList(),
-				report.getRenewsLease());
+				report.getRenewsLease(), report.getDiskProblem().isEmpty(), report.getDiskStalled(),
+				report.getCopying(), report.getOverview().getServersList().stream().map(ServerSummary::getId).toList());
+	}
+
+	/**
+	 * Returns whether this server's report has changed since the previous call. Counters
+	 * that change with the time or with every write are ignored.
+	 */
+	boolean noticeOwnChange() {
+		ServerReport own = own().toBuilder()
+			.clearUptimeMillis()
+			.clearRevision()
+			.clearDurableIndex()
+			.clearNeededStoreBytes()
+			.build();
+
+		if (own.equals(this.lastOwn)) {
+			return false;
+		}
+		this.lastOwn = own;
+		this.changedNanos = this.clock.nanoTime();
+		return true;
+	}
+
+	/** Returns whether all valid reports were requested after the last known change. */
+	boolean haveSettled() {
+		return this.clock.nanoTime() - this.changedNanos > VALID_NANOS;
+	}
+
+	/**
+	 * Returns whether a server has responded to a request that was sent within the given
+	 * time.
+	 */
+	boolean hasRespondedWithin(ServerAddress server, long nanos) {
+		Received received = this.others.get(server);
+		return received != null && this.clock.nanoTime() - received.askedNanos < nanos;
 	}
 
 	/**
@@ -419,8 +471,12 @@ public final class ServerReports {
 	 * space.
 	 */
 	public boolean allHaveDiskSpace() {
-		return this.disk.problem() == null
-				&& (this.others.isEmpty() || this.others.keySet().stream().allMatch(this::hasDiskSpace));
+		for (Received received : this.others.values()) {
+			if (!received.report.getDiskProblem().isEmpty()) {
+				return false;
+			}
+		}
+		return this.disk.problem() == null;
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,14 @@ public final class VoterDriver {
 	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+	/**
+	 * The age from which the leader of a {@linkplain #isQuiet quiet} cluster requests a
+	 * voter's report again, which happens in every second round. An unchanged report must
+	 * be confirmed before it expires, because the response is the only proof that the
+	 * same process still runs at that address.
+	 */
+	private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
 	/**
@@ -100,8 +109,6 @@ public final class VoterDriver {
 	 */
 	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
 
-	private final AtomicBoolean readingAdmitted = new AtomicBoolean();
-
 	private volatile VoterState state;
 
 	/**
@@ -119,6 +126,8 @@ public final class VoterDriver {
 	 * The end of the Raft log when it could last be read.
 	 */
 	private volatile LogPosition logEnd = LogPosition.NONE;
+
+	private volatile long decidedNanos;
 
 	private long roundNanos;
 
@@ -150,6 +159,7 @@ public final class VoterDriver {
 		this.overviews = new Overviews("The instance of cluster '" + host.displayName() + "' at " + run.address(),
 				host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
+		this.decidedNanos = run.createdNanos();
 		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 		reports.acceptOnly(this::admits);
 	}
@@ -166,7 +176,8 @@ public final class VoterDriver {
 	/**
 	 * Polls the other servers and schedules a decision when a round is due. Must be
 	 * called periodically, always by the same thread. A follower does not poll while it
-	 * knows a leader, because the leader makes the membership decisions.
+	 * knows a leader, because the leader makes the membership decisions. In database
+	 * mode, a follower sends its report to the leader when the report has changed.
 	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
@@ -178,10 +189,19 @@ public final class VoterDriver {
 		boolean stable = rules.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
+		if (this.database != null && this.state.hasVote() && !this.database.poller().lease().isHeld(dataSet())) {
+			// A new voter may renew as soon as it has caught up, which causes no
+			// decision.
+			this.database.poller().serverChanged();
+		}
+		else if (this.database != null && stable && this.state.others().isEmpty() && !needsDecision()) {
+			// Only a poll of the database can reveal another instance, and each poll
+			// triggers a decision.
+			return Long.MAX_VALUE;
+		}
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
-			poll(rules.polling(stable, status.leading()), now);
-			decideSoon();
+			round(rules.polling(stable, status.leading()), stable ? status.leader() : null, now);
 		}
 		else if (needsDecision()) {
 			decideSoon();
@@ -197,21 +217,50 @@ public final class VoterDriver {
 		return present.mode().newStep(present, this.clock.now());
 	}
 
-	private void poll(VoterStep.Polling polling, long now) {
-		if (this.database != null && this.readingAdmitted.compareAndSet(false, true)) {
-			RegistryPoller poller = this.database.poller();
-			this.blocking.execute(() -> {
-				this.readingAdmitted.set(false);
-				step(new Observation.Admitted(poller.addresses(), now));
-			});
-		}
+	/**
+	 * Exchanges the reports that are due, and schedules a decision if one is needed.
+	 * @param leader the Raft leader, or {@code null} if this server is not stable
+	 */
+	private void round(VoterStep.Polling polling, @Nullable ServerAddress leader, long now) {
+		List<ServerAddress> voters = polling.voters() ? this.state.otherVoters() : List.of();
+		List<ServerAddress> due = voters;
 		if (now - this.askedAllNanos >= polling.allNanos()) {
 			this.askedAllNanos = now;
-			askOthers();
+			due = this.state.others();
 		}
-		else if (polling.voters()) {
-			this.reports.ask(this.state.otherVoters(), this::decideSoon);
+		// With a server list, no round is skipped, because a new server bootstraps a
+		// cluster unless a leader calls it in time. A standby needs each decision to
+		// notice the loss of its leader.
+		boolean quiet = false;
+		if (this.database != null && leader != null && this.state.hasVote()) {
+			if (this.reports.noticeOwnChange() && due.isEmpty() && !leader.equals(this.run.address())) {
+				due = List.of(leader);
+			}
+			quiet = isQuiet(voters);
 		}
+		if (quiet) {
+			due = new ArrayList<>(due);
+			due.removeIf((server) -> voters.contains(server) && this.reports.hasRespondedWithin(server, CONFIRM_NANOS));
+		}
+		this.reports.ask(due, this::decideSoon);
+		// Each poll of the database triggers a decision, but a poll can hang.
+		if (!quiet || needsDecision() || now - this.decidedNanos >= ServerReports.VALID_NANOS) {
+			decideSoon();
+		}
+	}
+
+	/**
+	 * Returns whether no report has changed recently, this server is not waiting for
+	 * anything, and the voters that it polls are responding.
+	 */
+	private boolean isQuiet(List<ServerAddress> polled) {
+		for (ServerAddress voter : polled) {
+			if (this.host.isDown(voter) || !this.reports.hasRespondedWithin(voter, 2 * CONFIRM_NANOS)) {
+				return false;
+			}
+		}
+		return this.reports.haveSettled() && this.state.leadership().attempt() == null
+				&& this.overviews.current().getWaitingFor().isEmpty();
 	}
 
 	/**
@@ -262,6 +311,11 @@ public final class VoterDriver {
 		return new ServerState(present.identity().dataSet(), role, instance.lifecycle().application().isLeaving(),
 				this.reports.disk().problem() == null && instance.progress().refusal() == null,
 				this.host.store().revision(), localLog());
+	}
+
+	/** Returns, in database mode, whether a graceful shutdown has started. */
+	public boolean isLeaving() {
+		return ((DatabaseState) this.state.mode()).lifecycle().application().isLeaving();
 	}
 
 	private LocalLog localLog() {
@@ -366,7 +420,11 @@ public final class VoterDriver {
 				show(this.overviews.current(),
 						Reason.STEP_FAILED.with(String.valueOf((ex.getCause() != null) ? ex.getCause() : ex)));
 			}
+			this.decidedNanos = this.clock.nanoTime();
 			this.deciding.set(false);
+			if (this.database != null) {
+				this.database.poller().serverChanged();
+			}
 			if (needsDecision() || !this.state.isStable(this.host.status())) {
 				this.host.tickSoon();
 			}
@@ -378,6 +436,9 @@ public final class VoterDriver {
 		// in the survey is derived from them.
 		step(new Observation.Leadership(this.host.isLeader()));
 		readVoters();
+		if (this.database != null) {
+			step(new Observation.Admitted(this.database.poller().addresses(), this.clock.nanoTime()));
+		}
 		// Read the clock before the reports, so that the survey contains every response
 		// that had arrived by the time of the decision.
 		Moment now = this.clock.now();
@@ -471,6 +532,7 @@ public final class VoterDriver {
 		}
 		else if (action instanceof Action.Connect connect) {
 			this.host.keepConnected(connect.others());
+			this.host.tickSoon();
 		}
 		else if (action instanceof Action.RememberData data) {
 			this.host.rememberData(data.known());

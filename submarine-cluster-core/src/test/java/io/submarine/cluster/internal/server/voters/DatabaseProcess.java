@@ -2,11 +2,11 @@ package io.submarine.cluster.internal.server.voters;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -479,11 +479,12 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 	}
 
 	/**
-	 * Runs its tasks in the next round, which is as long as any delay that the code uses.
+	 * Runs each task in the first round in which it is due, so that a lost wake-up causes
+	 * a delay.
 	 */
 	private final class SimulatedThread implements Loop {
 
-		private final Queue<Runnable> tasks = new ArrayDeque<>();
+		private final Map<Runnable, Long> dueNanos = new LinkedHashMap<>();
 
 		private final String name;
 
@@ -496,13 +497,17 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 
 		void turn() {
-			for (int count = this.tasks.size(); count > 0 && !this.busy && !this.closed && isRunning()
-					&& !isPaused(); count--) {
+			for (Runnable task : List.copyOf(this.dueNanos.keySet())) {
+				Long due = this.dueNanos.get(task);
+				if (this.busy || this.closed || !isRunning() || isPaused() || due == null || due - nanoTime() > 0) {
+					continue;
+				}
+				this.dueNanos.remove(task);
 				this.busy = true;
 				String outer = DatabaseProcess.this.currentThread;
 				DatabaseProcess.this.currentThread = this.name;
 				try {
-					this.tasks.remove().run();
+					task.run();
 					this.busy = false;
 				}
 				catch (Killed ex) {
@@ -519,8 +524,10 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 
 		@Override
 		public Task schedule(Runnable task, long delayNanos) {
-			this.tasks.add(task);
-			return () -> this.tasks.remove(task);
+			// The same task can be scheduled twice, so each entry needs a separate key.
+			Runnable key = () -> task.run();
+			this.dueNanos.put(key, nanoTime() + delayNanos);
+			return () -> this.dueNanos.remove(key);
 		}
 
 		@Override

@@ -33,6 +33,9 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	 */
 	long storeBytes;
 
+	/** The number of report requests that all servers have sent. */
+	int reportRequests;
+
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();
 
@@ -163,6 +166,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	 * lost or delayed.
 	 */
 	void exchange(VoterNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
+		this.reportRequests++;
 		send(() -> {
 			if (reaches(from.address, to) && !from.blocked.contains(to)) {
 				ServerReport report = this.servers.get(to).driver.answer(own);

@@ -59,6 +59,8 @@ abstract class VoterNode implements VoterHost {
 	/** Whether the process is paused. A paused process neither runs nor responds. */
 	boolean paused;
 
+	boolean diskStalled;
+
 	Duration timeoutExtension = Duration.ZERO;
 
 	List<ServerAddress> others = List.of();
@@ -167,7 +169,11 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	private ServerReport report(long startedMillis) {
-		return this.driver.report().setStartedMillis(startedMillis).setFormatLevel(formatLevel()).build();
+		return this.driver.report()
+			.setStartedMillis(startedMillis)
+			.setFormatLevel(formatLevel())
+			.setDiskStalled(this.diskStalled)
+			.build();
 	}
 
 	void note(String event) {
