@@ -347,7 +347,9 @@ final class ServerRuntime implements ManagedRuntime {
 		this.raft.whenConnected(this.voters::connected);
 		this.voters.start();
 
-		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());
+		LeaderProbe probe = new LeaderProbe(this.node, this.status::leader, this.threads.timer, this.threads.raft,
+				this.settings.electionTimeout());
+		this.raft.whenConnectionFails(probe::connectionFailed);
 		PeerMonitor peers = new PeerMonitor(this.address, () -> this.node.addresses(this.node.voters()),
 				this.node::alive, this.raft::isRestarting, this.raft::wasNeverReached, Clock.SYSTEM::nanoTime);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
@@ -371,7 +373,7 @@ final class ServerRuntime implements ManagedRuntime {
 			}
 		});
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, () -> this.rest.tick(mayRest()),
-				this.liveness::tick, () -> checkLeader(probe), housekeeping::tick));
+				this.liveness::tick, housekeeping::tick));
 	}
 
 	/**
@@ -414,13 +416,6 @@ final class ServerRuntime implements ManagedRuntime {
 
 	private long nanoTime() {
 		return this.threads.timer.clock().nanoTime();
-	}
-
-	private long checkLeader(LeaderProbe probe) {
-		ServerStatus now = this.status.now();
-		ServerAddress leader = (now.leading() || now.client()) ? null : now.leader();
-		// Add half a tick so that a slightly late heartbeat does not trigger a probe.
-		return (leader != null) ? probe.check(leader) + Liveness.TICK_NANOS / 2 : Long.MAX_VALUE;
 	}
 
 	/**

@@ -77,6 +77,9 @@ public final class ReconnectingChannel {
 
 	private final Runnable onUp;
 
+	private volatile FailureListener onFailure = (wasUp) -> {
+	};
+
 	private final Status unknownHost;
 
 	private final CountDownLatch firstAttempt = new CountDownLatch(1);
@@ -201,6 +204,14 @@ public final class ReconnectingChannel {
 	}
 
 	/**
+	 * Sets the listener for lost connections and failed connection attempts.
+	 * @param listener the listener, which runs on the event loop and must not block
+	 */
+	public void whenFailed(FailureListener listener) {
+		this.onFailure = listener;
+	}
+
+	/**
 	 * Starts connecting to the server in the background.
 	 * @param opened the streams to open each time a connection is established
 	 */
@@ -319,6 +330,9 @@ public final class ReconnectingChannel {
 						this.server, otherServer);
 			}
 			this.reached = otherServer;
+			if (this.state != State.CLOSED) {
+				this.onFailure.failed(isUp());
+			}
 			down(State.DOWN, reason);
 			// If the peer process is paused, its operating system still accepts TCP
 			// connections, and the handshake then times out. Such a peer is not treated
@@ -499,6 +513,20 @@ public final class ReconnectingChannel {
 	public void close() {
 		down(State.CLOSED, Status.CANCELLED.withDescription("the connection was closed by this instance"));
 		this.channel.shutdownNow();
+	}
+
+	/**
+	 * Receives each loss of the connection and each failed connection attempt.
+	 */
+	@FunctionalInterface
+	public interface FailureListener {
+
+		/**
+		 * Called before the pending requests fail.
+		 * @param wasUp whether an established connection was lost
+		 */
+		void failed(boolean wasUp);
+
 	}
 
 }

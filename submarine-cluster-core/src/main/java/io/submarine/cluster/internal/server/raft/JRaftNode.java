@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,12 @@ final class JRaftNode extends NodeImpl {
 	 * the work to another thread.
 	 */
 	private static final long LOCK_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+	/**
+	 * The election timeout divided by this number is the delay of the first candidate
+	 * after the leader has died. The other voters need that time to detect the failure.
+	 */
+	static final int FIRST_CANDIDATE_DIVISOR = 32;
 
 	private final DiskMonitor disk;
 
@@ -286,15 +293,26 @@ final class JRaftNode extends NodeImpl {
 	 * at about the same time. Each server therefore waits for a different delay, because
 	 * simultaneous candidates would split the vote and waste an election timeout.
 	 * <p>
-	 * A voter that has just resumed from a pause and processed stale messages from the
-	 * old leader rejects vote requests for a while. For that reason, this node tries two
-	 * more times unless it hears from a leader first.
+	 * A voter rejects vote requests until it has detected the failure too, which takes
+	 * longer if the voter is busy or has just resumed from a pause. For that reason, this
+	 * node tries four more times unless it hears from a leader first.
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
-		for (int attempt = 0; attempt < 3; attempt++) {
-			electAfter(ownDelayNanos() + attempt * this.electionTimeoutNanos / 2);
+		long delay = delayAfterFailureNanos(this.voters, getLeaderId(), getServerId(), this.electionTimeoutNanos);
+		for (int attempt = 0; attempt < 5; attempt++) {
+			electAfter(delay + attempt * this.electionTimeoutNanos / 4);
 		}
+	}
+
+	/**
+	 * Returns how long a voter waits before it starts an election. The failed leader is
+	 * not given a turn.
+	 */
+	static long delayAfterFailureNanos(List<PeerId> voters, @Nullable PeerId failed, PeerId self, long timeoutNanos) {
+		List<PeerId> survivors = new ArrayList<>(voters);
+		survivors.remove(failed);
+		return timeoutNanos / FIRST_CANDIDATE_DIVISOR + Math.max(0, survivors.indexOf(self)) * timeoutNanos / 8;
 	}
 
 	/**

@@ -9,26 +9,39 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.transport.MovedServers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects quickly that the leader's process has died, by checking whether the leader's
  * host refuses TCP connections to the leader's port. A leader that is paused, overloaded
  * or partitioned does not refuse connections, so it is only replaced after the regular
  * election timeout.
+ * <p>
+ * The operating system closes the connections of a process that has died, so the probe
+ * does nothing until the connection to the leader fails.
  */
 public final class LeaderProbe {
 
 	/**
-	 * The leader is probed when no message has arrived for the election timeout divided
-	 * by this number. By then, the leader's heartbeat is overdue.
+	 * The leader's heartbeat is overdue when no message has arrived for the election
+	 * timeout divided by this number.
 	 */
-	private static final int PROBES = 4;
+	private static final int SILENCE_DIVISOR = 4;
 
-	private final JRaftNode node;
+	private final RaftNode node;
+
+	/**
+	 * Supplies the leader without blocking. The result can lag behind the Raft node.
+	 */
+	private final Supplier<@Nullable ServerAddress> followed;
+
+	private final Loop timer;
 
 	private final Executor background;
 
@@ -36,31 +49,54 @@ public final class LeaderProbe {
 
 	private final AtomicBoolean probing = new AtomicBoolean();
 
-	public LeaderProbe(RaftNode node, Executor background, Duration electionTimeout) {
-		this.node = node.peer();
+	public LeaderProbe(RaftNode node, Supplier<@Nullable ServerAddress> followed, Loop timer, Executor background,
+			Duration electionTimeout) {
+		this.node = node;
+		this.followed = followed;
+		this.timer = timer;
 		this.background = background;
-		this.silenceNanos = electionTimeout.toNanos() / PROBES;
+		this.silenceNanos = electionTimeout.toNanos() / SILENCE_DIVISOR;
 	}
 
 	/**
-	 * Probes the given leader in the background if no message has arrived from it
-	 * recently. Called periodically while another server is the leader.
-	 * @return the nanoseconds until the leader is considered unresponsive, or a negative
-	 * value if it already is
+	 * Probes the server in the background if it is the leader. The probe is immediate
+	 * only if an established connection was lost. Failed attempts also occur while the
+	 * leader's heartbeats keep arriving, for example because of a stale DNS record, so
+	 * they cause a probe only once a heartbeat is overdue. That later probe also covers a
+	 * process whose port closes after its connections.
 	 */
-	public long check(ServerAddress leader) {
-		long left = this.node.lastContactNanos() + this.silenceNanos - Clock.SYSTEM.nanoTime();
-		if (left < 0 && !this.node.isLeaderDown() && this.probing.compareAndSet(false, true)) {
-			this.background.execute(() -> probe(leader));
+	public void connectionFailed(ServerAddress server, boolean wasUp) {
+		if (!server.equals(this.followed.get())) {
+			return;
 		}
-		return left;
+		if (wasUp) {
+			startProbe(server);
+		}
+		long contact = this.node.lastContactNanos();
+		this.timer.schedule(() -> {
+			if (this.node.lastContactNanos() == contact) {
+				startProbe(server);
+			}
+		}, Math.max(0, contact + this.silenceNanos - this.timer.clock().nanoTime()));
 	}
 
-	private void probe(ServerAddress leader) {
+	private void startProbe(ServerAddress server) {
+		if (!this.node.peer().isLeaderDown() && this.probing.compareAndSet(false, true)) {
+			this.background.execute(() -> probe(server));
+		}
+	}
+
+	private void probe(ServerAddress server) {
 		try {
-			if (refusesConnections(MovedServers.locate(leader),
-					(int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))) {
-				this.node.leaderDown();
+			JRaftNode own = this.node.peer();
+			PeerId leader = own.getLeaderId();
+			// Check the leader again afterward, because a server that shuts down
+			// gracefully closes its port just after its successor has been elected.
+			if (leader != null && this.node.address(leader).equals(server)
+					&& refusesConnections(MovedServers.locate(server),
+							(int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))
+					&& leader.equals(own.getLeaderId())) {
+				own.leaderDown();
 			}
 		}
 		finally {

@@ -5,6 +5,7 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -144,7 +145,11 @@ public final class RaftSettings {
 				if (node.isChangingVoters()) {
 					return timeout + extensionMillis();
 				}
-				return node.peer().isLeaderDown() ? Math.max(1, timeout / 4) : timeout;
+				// Lease-based reads, which a customizer can enable, rely on the full
+				// timeout.
+				boolean shortened = node.peer().isLeaderDown() && node.peer().getNodeState() == State.STATE_FOLLOWER
+						&& getRaftOptions().getReadOnlyOptions() == ReadOnlyOption.ReadOnlySafe;
+				return shortened ? Math.max(1, timeout / JRaftNode.FIRST_CANDIDATE_DIVISOR / 2) : timeout;
 			}
 
 			/**

@@ -101,7 +101,8 @@ final class PeerLink {
 	 */
 	private long lastRequestId;
 
-	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected) {
+	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected,
+			ReconnectingChannel.FailureListener onFailure) {
 		this.address = address;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
 			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
@@ -114,6 +115,7 @@ final class PeerLink {
 		this.entries = new RaftStream(address, this.channel, RaftFrame.ENTRIES, maximumBytes);
 		this.heartbeats = new RaftStream(address, this.channel, RaftFrame.HEARTBEATS, maximumBytes);
 		this.reports = new RaftStream(address, this.channel, RaftFrame.REPORTS, maximumBytes);
+		this.channel.whenFailed(onFailure);
 		this.channel.open(this.entries, this.heartbeats, this.reports);
 	}
 

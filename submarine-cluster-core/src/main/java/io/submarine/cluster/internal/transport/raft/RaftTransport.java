@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,6 +85,9 @@ public final class RaftTransport {
 	private volatile Map<Integer, ServerAddress> instances = Map.of();
 
 	private volatile Consumer<ServerAddress> onConnected = (peer) -> {
+	};
+
+	private volatile BiConsumer<ServerAddress, Boolean> onFailure = (peer, wasUp) -> {
 	};
 
 	private volatile BooleanSupplier leading = () -> false;
@@ -238,6 +242,16 @@ public final class RaftTransport {
 	 */
 	public void whenConnected(Consumer<ServerAddress> task) {
 		this.onConnected = task;
+	}
+
+	/**
+	 * Sets a callback that runs each time a connection to another server is lost or a
+	 * connection attempt fails.
+	 * @param task the callback, which receives the server's address and whether the
+	 * connection was established. It runs on an event loop and must not block
+	 */
+	public void whenConnectionFails(BiConsumer<ServerAddress, Boolean> task) {
+		this.onFailure = task;
 	}
 
 	/**
@@ -495,8 +509,9 @@ public final class RaftTransport {
 	@Nullable PeerLink link(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		if (link == null && !this.closed && PeerIds.isKnown(peer)) {
-			link = this.links.computeIfAbsent(peer, (key) -> new PeerLink(key, this.port.nextLoop(),
-					this.port.settings(), this.self, () -> connected(key)));
+			link = this.links.computeIfAbsent(peer,
+					(key) -> new PeerLink(key, this.port.nextLoop(), this.port.settings(), this.self,
+							() -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
 		}
 		// Check again, because the port may have been closed while the connection was
 		// being opened.

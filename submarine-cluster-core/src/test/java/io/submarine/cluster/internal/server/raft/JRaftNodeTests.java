@@ -6,6 +6,7 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -136,7 +137,25 @@ class JRaftNodeTests {
 		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(60_000);
 		this.node.leaderDown();
 		assertThat(this.node.isLeaderDown()).isTrue();
-		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(15_000);
+		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(937);
+	}
+
+	@Test
+	void electionTimeoutIsNotShortenedIfReadsRelyOnTheLeaderLease() {
+		this.node.getOptions().getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
+		this.node.leaderDown();
+		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(60_000);
+	}
+
+	@Test
+	void survivorsTakeTheSameTurnsWhicheverVoterHasFailed() {
+		List<PeerId> voters = this.node.voters();
+		for (PeerId failed : voters) {
+			assertThat(voters.stream()
+				.filter((voter) -> !voter.equals(failed))
+				.map((voter) -> JRaftNode.delayAfterFailureNanos(voters, failed, voter, 640)))
+				.containsExactly(20L, 100L);
+		}
 	}
 
 	@Test

@@ -142,6 +142,7 @@ class PeerLinkTests {
 				link = new PeerLink(new ServerAddress("127.0.0.1", paused.getLocalPort()), loops.next(),
 						Loopback.settings(new SharedSecret(() -> List.of("any secret"))),
 						new Identity("cluster", "a:1", true), () -> {
+						}, (wasUp) -> {
 						});
 				loopback.atEnd(link::close);
 				try (Socket timedOut = paused.accept(); Socket next = paused.accept()) {
