@@ -1,8 +1,10 @@
 package io.submarine.cluster.simulation;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +82,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	private final GroupCommit commits;
 
 	private final Liveness liveness;
+
+	private final Map<ServerAddress, Connection> peerLinks = new HashMap<>();
 
 	private final Ticker ticker;
 
@@ -445,8 +449,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
-	public Connection connect(ServerAddress other) {
-		return this.server.network.connect(other);
+	public void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver) {
+		this.peerLinks.computeIfAbsent(leader, this.server.network::connect).call(request, receiver);
 	}
 
 	@Override

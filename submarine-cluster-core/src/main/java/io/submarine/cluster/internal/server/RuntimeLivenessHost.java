@@ -1,10 +1,11 @@
 package io.submarine.cluster.internal.server;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -60,8 +61,8 @@ record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 	}
 
 	@Override
-	public Connection connect(ServerAddress other) {
-		return this.server.port.connect(this.server.address, other);
+	public void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver) {
+		this.server.raft.relay(leader, request, receiver);
 	}
 
 	@Override

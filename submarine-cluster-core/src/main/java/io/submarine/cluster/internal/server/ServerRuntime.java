@@ -229,7 +229,9 @@ final class ServerRuntime implements ManagedRuntime {
 		this.raft = new RaftTransport(this.port);
 		this.raft.extendTimeouts(this.ticker.timeoutExtension());
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
-		this.port.serve(new ServerCalls(factory.lifecycle));
+		ServerCalls calls = new ServerCalls(factory.lifecycle);
+		this.port.serve(calls);
+		this.raft.serveKeepAlives(calls);
 		// Lock the directory before opening the port. The address may have been read from
 		// the directory, so a directory that is in use would be reported as a busy port.
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());

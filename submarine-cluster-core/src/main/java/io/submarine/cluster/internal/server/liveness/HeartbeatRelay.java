@@ -1,25 +1,23 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
-import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.KeepAliveBatch;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +30,21 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * While no leader is known, each request is held for up to half of its caller's timeout.
  * If requests were rejected immediately, thousands of clients would retry them and
- * interfere with the election. Requests can arrive on any thread, and a single thread
- * calls {@link #tick}.
+ * interfere with the election. This class is thread-safe.
  */
 final class HeartbeatRelay {
 
-	private static final int TIMEOUT_MILLIS = 1000;
+	/**
+	 * How long a message waits for its response. Clients retry much sooner, but a late
+	 * response can still save a lock.
+	 */
+	private static final int TIMEOUT_MILLIS = 6000;
 
 	/**
-	 * How long to wait for a response before probing the leader over a new connection.
-	 * The server's timeout extension is added to this time.
+	 * How long to wait for a response before probing the leader. The server's timeout
+	 * extension is added to this time.
 	 */
-	private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MILLIS);
+	private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private final ServerAddress self;
 
@@ -51,7 +52,7 @@ final class HeartbeatRelay {
 
 	private final Consumer<PendingKeepAlive> heartbeats;
 
-	private final Function<ServerAddress, Connection> connect;
+	private final Sender sender;
 
 	private final Clock clock;
 
@@ -59,17 +60,9 @@ final class HeartbeatRelay {
 
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
-	/**
-	 * The connection to the leader. The cluster port closes it at shutdown.
-	 */
-	private @Nullable Connection connection;
+	private final Queue<LeaderReply> inFlight = new ConcurrentLinkedQueue<>();
 
-	/**
-	 * The value of {@link #answers} when the connection was opened.
-	 */
-	private long answersAtConnect;
-
-	private long lastId;
+	private final AtomicLong lastId = new AtomicLong();
 
 	/**
 	 * Whether a request has been sent to the current leader and no response has been
@@ -81,7 +74,7 @@ final class HeartbeatRelay {
 	 * The time at which {@link #unanswered} became {@code true} or the last probe was
 	 * sent, whichever is later.
 	 */
-	private long probedNanos;
+	private volatile long probedNanos;
 
 	private final AtomicLong answers = new AtomicLong();
 
@@ -91,11 +84,11 @@ final class HeartbeatRelay {
 	 * becomes the leader itself
 	 */
 	HeartbeatRelay(ServerAddress self, Supplier<@Nullable ServerAddress> leader, Consumer<PendingKeepAlive> heartbeats,
-			Function<ServerAddress, Connection> connect, TimeoutExtension extension, Clock clock) {
+			Sender sender, TimeoutExtension extension, Clock clock) {
 		this.self = self;
 		this.leader = leader;
 		this.heartbeats = heartbeats;
-		this.connect = connect;
+		this.sender = sender;
 		this.clock = clock;
 		this.extension = extension;
 	}
@@ -121,6 +114,12 @@ final class HeartbeatRelay {
 	 */
 	void tick(long nowNanos) {
 		ServerAddress present = this.leader.get();
+		for (LeaderReply awaited : this.inFlight) {
+			// A former leader that is paused or partitioned would not respond in time.
+			if (present != null && !present.equals(awaited.server)) {
+				awaited.onFailure(new LinkException("the leader was replaced before it responded", true, null));
+			}
+		}
 		if (present == null || present.equals(this.self)) {
 			this.unanswered = false;
 		}
@@ -142,42 +141,22 @@ final class HeartbeatRelay {
 				this.probedNanos = nowNanos;
 				this.unanswered = true;
 			}
-			send(connectTo(present));
+			// A request that fails and is queued again is not resent until the next tick.
+			Queue<PendingKeepAlive> requests = new ArrayDeque<>(PendingKeepAlive.takeAll(this.waiting));
+			while (!requests.isEmpty()) {
+				send(present, requests);
+			}
 		}
 	}
 
 	/**
-	 * Sends a status query to an unresponsive leader over a new connection, which
-	 * resolves the leader's host name again. A dedicated probe is needed because all
-	 * clients may have disconnected, in which case no relayed request would reveal that
-	 * the leader is responding again.
-	 * <p>
-	 * A connection that has never delivered a response is kept. The transport is still
-	 * connecting, and a handshake with a busy leader would never finish if each probe
-	 * restarted it.
+	 * Sends an empty message to an unresponsive leader. All clients may have
+	 * disconnected, in which case no relayed request would reveal that the leader is
+	 * responding again.
 	 */
 	private void probe(ServerAddress server, long nowNanos) {
 		this.probedNanos = nowNanos;
-		if (this.answers.get() != this.answersAtConnect) {
-			close();
-		}
-		connectTo(server).call(CallRequest.newBuilder()
-			.setId(++this.lastId)
-			.setTimeoutMillis(TIMEOUT_MILLIS)
-			.setStatus(StatusQuery.getDefaultInstance())
-			.build(), new ReplyReceiver() {
-
-				@Override
-				public void onReply(CallReply reply) {
-					answered();
-				}
-
-				@Override
-				public void onFailure(LinkException failure) {
-					// Ignore the failure, because a later tick sends another probe.
-				}
-
-			});
+		send(server, new ArrayDeque<>());
 	}
 
 	private void answered() {
@@ -199,54 +178,47 @@ final class HeartbeatRelay {
 	}
 
 	/**
-	 * Sends the requests that are currently queued. A request that fails and is queued
-	 * again during this call is not resent until the next tick.
+	 * Removes as many requests from the queue as fit into one message, and sends them.
 	 */
-	private void send(Connection to) {
-		for (int left = this.waiting.size(); left > 0;) {
-			KeepAliveBatch<PendingKeepAlive> packed = KeepAliveBatch.from(this.waiting, PendingKeepAlive::request);
-			left -= Math.max(1, packed.callers().size());
-			to.call(CallRequest.newBuilder()
-				.setId(++this.lastId)
-				.setTimeoutMillis(TIMEOUT_MILLIS)
-				.setKeepAlive(packed.message().setRelayed(true))
-				.build(), new LeaderReply(packed));
-		}
-	}
-
-	private Connection connectTo(ServerAddress server) {
-		Connection present = this.connection;
-		if (present == null || !present.address().equals(server)) {
-			close();
-			this.answersAtConnect = this.answers.get();
-			present = this.connect.apply(server);
-			this.connection = present;
-		}
-		return present;
+	private void send(ServerAddress server, Queue<PendingKeepAlive> requests) {
+		KeepAliveBatch<PendingKeepAlive> packed = KeepAliveBatch.from(requests, PendingKeepAlive::request);
+		LeaderReply reply = new LeaderReply(server, packed);
+		this.inFlight.add(reply);
+		this.sender.send(server,
+				CallRequest.newBuilder()
+					.setId(this.lastId.incrementAndGet())
+					.setTimeoutMillis(TIMEOUT_MILLIS)
+					.setKeepAlive(packed.message().setRelayed(true))
+					.build(),
+				reply);
 	}
 
 	/**
-	 * Closes the connection to the leader. Requests that are in flight are queued again
-	 * for the next tick.
+	 * Sends a message to another server without blocking.
 	 */
-	private void close() {
-		Connection last = this.connection;
-		this.connection = null;
-		if (last != null) {
-			last.close();
-		}
+	@FunctionalInterface
+	interface Sender {
+
+		void send(ServerAddress server, CallRequest request, ReplyReceiver receiver);
+
 	}
 
 	private final class LeaderReply implements ReplyReceiver {
 
 		private final KeepAliveBatch<PendingKeepAlive> packed;
 
-		LeaderReply(KeepAliveBatch<PendingKeepAlive> packed) {
+		private final ServerAddress server;
+
+		LeaderReply(ServerAddress server, KeepAliveBatch<PendingKeepAlive> packed) {
+			this.server = server;
 			this.packed = packed;
 		}
 
 		@Override
 		public void onReply(CallReply reply) {
+			if (!HeartbeatRelay.this.inFlight.remove(this)) {
+				return;
+			}
 			answered();
 			List<KeepAliveReply> replies = reply.hasKeepAlive() ? this.packed.split(reply.getKeepAlive()) : null;
 			if (replies == null) {
@@ -260,6 +232,9 @@ final class HeartbeatRelay {
 
 		@Override
 		public void onFailure(LinkException failure) {
+			if (!HeartbeatRelay.this.inFlight.remove(this)) {
+				return;
+			}
 			failed(RequestRefusals.noQuorum(
 					"this server could not forward the keep-alive request to the leader: " + failure.getMessage()),
 					failure.sent());

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * has confirmed that it was still the leader after the request arrived. The confirmation
  * does not depend on clocks or on the election timeout.
  * <p>
- * One confirmation round covers all requests of a tick. Requests can arrive on any
- * thread, and a single thread calls {@link #tick}.
+ * One confirmation round covers all requests of a tick. This class is thread-safe.
  */
 final class Heartbeats {
 

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
-import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -58,6 +58,11 @@ public final class Liveness {
 
 	private final HeartbeatRelay relay;
 
+	/**
+	 * The time at which queued requests were last relayed or submitted for confirmation.
+	 */
+	private volatile long dispatchedNanos;
+
 	private long expiredNanos;
 
 	/**
@@ -71,6 +76,7 @@ public final class Liveness {
 		this.host = host;
 		this.clock = host.clock();
 		this.expiredNanos = this.clock.nanoTime();
+		this.dispatchedNanos = this.expiredNanos - TICK_NANOS;
 		this.time = new RunningTime(TICK_NANOS, this.expiredNanos);
 		this.leases = new Leases(host::state, this.time, host, host::leasesExpired);
 		this.entries = new EntryExpiry(host::state, host::logMillis, host);
@@ -78,8 +84,8 @@ public final class Liveness {
 				host);
 		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
 				host::heartbeatsReceived);
-		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect,
-				host.timeoutExtension(), this.clock);
+		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::relay, host.timeoutExtension(),
+				this.clock);
 	}
 
 	/**
@@ -107,12 +113,18 @@ public final class Liveness {
 
 	/**
 	 * Accepts a keep-alive request, which is handled locally on the leader and relayed to
-	 * the leader otherwise.
+	 * the leader otherwise. A request waits for the next tick only if it closely follows
+	 * other requests. That batches the requests of many clients, but keeps the timer
+	 * thread out of a lone renewal, because each additional thread delays the renewal
+	 * while the application is busy.
 	 * @param request a request that was sent by a client or relayed by another server
 	 * @param answer receives the leader's response, or a rejection if no leader is
 	 * available in time
 	 */
 	public void take(CallRequest request, Consumer<CallReply> answer) {
+		long now = this.clock.nanoTime();
+		// The renewed lease must not be counted from a tick that preceded the request.
+		this.time.raiseUpperBound(now);
 		PendingKeepAlive pending = PendingKeepAlive.of(request, this.clock, answer);
 		if (request.getKeepAlive().getRelayed() || this.self.equals(this.host.leader())) {
 			this.heartbeats.take(pending);
@@ -120,7 +132,18 @@ public final class Liveness {
 		else {
 			this.relay.take(pending);
 		}
+		if (now - this.dispatchedNanos >= TICK_NANOS) {
+			dispatch(now);
+		}
 		this.host.tickSoon();
+	}
+
+	private void dispatch(long now) {
+		if (!this.relay.isEmpty() || !this.heartbeats.isEmpty()) {
+			this.dispatchedNanos = now;
+		}
+		this.relay.tick(now);
+		this.heartbeats.tick(now);
 	}
 
 	/**
@@ -167,16 +190,15 @@ public final class Liveness {
 		long now = this.clock.nanoTime();
 		// If there are requests, tick again soon, to retry them or to report the members
 		// that sent them.
-		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
+		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty()
+				|| now - this.dispatchedNanos < TICK_NANOS;
 		if (this.host.isPaused()) {
 			this.time.skip(now);
-			this.relay.tick(now);
-			this.heartbeats.tick(now);
+			dispatch(now);
 			return 0;
 		}
 		this.time.tick(now);
-		this.relay.tick(now);
-		this.heartbeats.tick(now);
+		dispatch(now);
 		if (now - this.expiredNanos >= EXPIRE_NANOS) {
 			this.expiredNanos = now;
 			this.leases.expire();
@@ -270,7 +292,10 @@ public final class Liveness {
 		 */
 		void confirmLeadership(PendingRead read);
 
-		Connection connect(ServerAddress other);
+		/**
+		 * Sends a keep-alive request to another server without blocking.
+		 */
+		void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver);
 
 		TimeoutExtension timeoutExtension();
 

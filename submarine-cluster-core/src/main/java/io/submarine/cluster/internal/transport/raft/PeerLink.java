@@ -226,6 +226,25 @@ final class PeerLink {
 	}
 
 	/**
+	 * Sends a keep-alive request and notifies the receiver exactly once.
+	 */
+	void relay(CallRequest request, ReplyReceiver receiver) {
+		if (!isUp()) {
+			receiver.onFailure(
+					new LinkException(StatusTranslator.describe(this.address, this.channel.failure()), false, null));
+			return;
+		}
+		invoke(RaftRequestType.KEEP_ALIVE, request, (response, failure) -> {
+			if (response instanceof CallReply reply) {
+				receiver.onReply(reply);
+			}
+			else {
+				receiver.onFailure(new LinkException(String.valueOf(failure.getMessage()), true, failure));
+			}
+		}, Runnable::run, request.getTimeoutMillis());
+	}
+
+	/**
 	 * Requests the peer's report in the client role if the peer does not accept this
 	 * server's certificate as a server certificate. This allows a server that has not
 	 * been added yet, or that has been removed, to learn its membership status.

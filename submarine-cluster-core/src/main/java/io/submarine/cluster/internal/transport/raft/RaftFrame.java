@@ -33,7 +33,8 @@ record RaftFrame(long number, RaftRequestType type, Message message) {
 	private static final Marshaller<RaftFrame> RESPONSES = new FrameMarshaller(false);
 
 	/**
-	 * The gRPC method of the stream that carries AppendEntries and ReadIndex requests.
+	 * The gRPC method of the stream that carries AppendEntries, ReadIndex and keep-alive
+	 * requests.
 	 */
 	static final MethodDescriptor<RaftFrame, RaftFrame> ENTRIES = stream("STREAM");
 

@@ -18,6 +18,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.ProtoMarshaller;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +73,12 @@ enum RaftRequestType {
 	 * Announces that the server with the given address is shutting down gracefully. This
 	 * request is not part of JRaft.
 	 */
-	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false);
+	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false),
+
+	/**
+	 * The lease renewals and member heartbeats that a follower relays to the leader.
+	 */
+	KEEP_ALIVE(11, CallRequest.getDefaultInstance(), CallReply.getDefaultInstance(), true);
 
 	static final String SERVICE = "submarine.cluster.v1.Raft";
 

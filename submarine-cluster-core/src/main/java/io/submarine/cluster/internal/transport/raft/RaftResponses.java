@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseFactory;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class RaftResponses implements RpcResponseFactory {
 			// A report has no error field. An empty report identifies no server, so the
 			// caller treats it as missing.
 			return ServerReport.getDefaultInstance();
+		}
+		if (parent instanceof CallReply) {
+			return CallReply.newBuilder().setRefusal(RequestRefusals.outcomeUnknown("%s (error code %s)".formatted(error.getErrorMsg(), code))).build();
 		}
 		FieldDescriptor field = parent.getDescriptorForType().findFieldByNumber(ERROR_RESPONSE_NUM);
 		if (field == null) {

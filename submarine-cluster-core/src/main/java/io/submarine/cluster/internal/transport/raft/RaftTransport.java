@@ -31,7 +31,13 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -151,12 +157,56 @@ public final class RaftTransport {
 		serve(ServerReport.class, answer::apply, executor);
 	}
 
+	/**
+	 * Registers the handler for the keep-alive requests that other servers relay.
+	 * @param service the handler, which is called on an event loop
+	 */
+	public void serveKeepAlives(ClusterService service) {
+		serveAsync(CallRequest.class, (request, context) -> service.call(request, new ReplyReceiver() {
+
+			@Override
+			public void onReply(CallReply reply) {
+				context.sendResponse(reply);
+			}
+
+			@Override
+			public void onFailure(LinkException failure) {
+				onReply(CallReply.newBuilder()
+					.setRefusal(RequestRefusals.outcomeUnknown(String.valueOf(failure.getMessage())))
+					.build());
+			}
+
+		}), Runnable::run);
+	}
+
+	/**
+	 * Sends a keep-alive request over the existing connection to another server. A
+	 * separate connection would need a TLS handshake after every election, which can take
+	 * a busy JVM longer than a lock is trusted.
+	 * @param leader the address of the other server
+	 * @param request the request, whose timeout limits the wait for the response
+	 * @param receiver called exactly once, on an event loop or on the calling thread
+	 */
+	public void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver) {
+		PeerLink link = link(leader);
+		if (link == null) {
+			receiver.onFailure(new LinkException("there is no connection to server " + leader, false, null));
+		}
+		else {
+			link.relay(request, receiver);
+		}
+	}
+
 	private <Q> void serve(Class<Q> type, Function<Q, Message> answer, Executor executor) {
+		serveAsync(type, (request, context) -> context.sendResponse(answer.apply(request)), executor);
+	}
+
+	private <Q> void serveAsync(Class<Q> type, BiConsumer<Q, RpcContext> handler, Executor executor) {
 		this.server.registerProcessor(new RpcProcessor<Q>() {
 
 			@Override
 			public void handleRequest(RpcContext context, Q request) {
-				context.sendResponse(answer.apply(request));
+				handler.accept(request, context);
 			}
 
 			@Override

@@ -7,18 +7,11 @@ import java.util.concurrent.TimeUnit;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
-import io.submarine.cluster.internal.protocol.Connection;
-import io.submarine.cluster.internal.protocol.FeedChunk;
-import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
-import io.submarine.cluster.internal.protocol.ScanPage;
-import io.submarine.cluster.internal.protocol.ScanRequest;
-import io.submarine.cluster.internal.protocol.StreamCall;
-import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
@@ -43,11 +36,9 @@ class HeartbeatRelayTests {
 
 	private final TimeoutExtension extension = new TimeoutExtension(new SimulatedScheduler());
 
-	private int closed;
-
 	private final HeartbeatRelay relay = new HeartbeatRelay(SELF, () -> this.leader,
-			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, this.extension,
-			Clock.SYSTEM);
+			(pending) -> pending.complete(renewed(pending.request())),
+			(to, request, receiver) -> this.sent.add(new Sent(to, request, receiver)), this.extension, Clock.SYSTEM);
 
 	private void ask(long id, long... leases) {
 		KeepAlive.Builder asked = KeepAlive.newBuilder();
@@ -125,7 +116,7 @@ class HeartbeatRelayTests {
 	}
 
 	@Test
-	void busyServerWaitsLongerBeforeItReplacesTheConnectionToTheLeader() {
+	void busyServerWaitsLongerBeforeItProbesTheLeader() {
 		ask(1, 5);
 		tick();
 		this.sent.get(0).answer();
@@ -134,19 +125,34 @@ class HeartbeatRelayTests {
 		long start = System.nanoTime();
 		this.relay.tick(start);
 		this.relay.tick(start + TimeUnit.SECONDS.toNanos(5));
-		assertThat(this.closed).isZero();
+		assertThat(this.sent).hasSize(2);
 		this.relay.tick(start + TimeUnit.SECONDS.toNanos(7));
-		assertThat(this.closed).isOne();
+		this.sent.get(2).answer();
+		assertThat(this.relay.isUnanswered()).isFalse();
 	}
 
 	@Test
-	void probeDoesNotRestartAConnectionThatIsStillBeingEstablished() {
+	void responseThatArrivesAfterAProbeIsStillDelivered() {
 		ask(1, 5);
-		long start = System.nanoTime();
-		this.relay.tick(start);
-		this.relay.tick(start + TimeUnit.SECONDS.toNanos(3));
-		assertThat(this.sent.get(1).request.hasStatus()).isTrue();
-		assertThat(this.closed).isZero();
+		tick();
+		this.sent.get(0).answer();
+		ask(2, 5);
+		tick();
+		this.relay.tick(System.nanoTime() + TimeUnit.SECONDS.toNanos(3));
+		this.sent.get(1).answer();
+		assertThat(this.answers).hasSize(2).allMatch(CallReply::hasKeepAlive);
+	}
+
+	@Test
+	void unansweredRequestIsSentToTheNextLeaderAndAnsweredOnce() {
+		ask(1, 5);
+		long now = System.nanoTime();
+		this.relay.tick(now);
+		this.leader = NEXT;
+		this.relay.tick(now);
+		assertThat(this.sent).extracting(Sent::to).containsExactly(LEADER, NEXT);
+		this.sent.forEach(Sent::answer);
+		assertThat(this.answers).hasSize(1);
 	}
 
 	/** A message to a server. */
@@ -157,42 +163,6 @@ class HeartbeatRelayTests {
 				.setId(this.request.getId())
 				.setKeepAlive(renewed(this.request.getKeepAlive()))
 				.build());
-		}
-
-	}
-
-	/** Records the messages without responding to them. */
-	private final class RecordingConnection implements Connection {
-
-		private final ServerAddress address;
-
-		RecordingConnection(ServerAddress address) {
-			this.address = address;
-		}
-
-		@Override
-		public ServerAddress address() {
-			return this.address;
-		}
-
-		@Override
-		public void call(CallRequest request, ReplyReceiver receiver) {
-			HeartbeatRelayTests.this.sent.add(new Sent(this.address, request, receiver));
-		}
-
-		@Override
-		public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void close() {
-			HeartbeatRelayTests.this.closed++;
 		}
 
 	}
