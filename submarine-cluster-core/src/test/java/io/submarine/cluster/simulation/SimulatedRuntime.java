@@ -454,6 +454,11 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
+	public long extensionNanos() {
+		return timeoutExtension().nanos();
+	}
+
+	@Override
 	public void tickSoon() {
 		this.ticker.tickSoon();
 	}

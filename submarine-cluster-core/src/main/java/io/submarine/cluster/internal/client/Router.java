@@ -257,7 +257,7 @@ final class Router implements StatusRequests.Listener {
 	void verify() {
 		if (this.thread.nanoTime() - this.verifiedAt >= VERIFY_PAUSE) {
 			this.verifiedAt = this.thread.nanoTime();
-			this.thread.execute(this::askUsedAndNext);
+			this.thread.execute(() -> askServers(!readServerTracksLeader()));
 		}
 	}
 
@@ -322,13 +322,28 @@ final class Router implements StatusRequests.Listener {
 		}
 		this.rounds.planNext(isSearchNeeded());
 		this.addresses.findNew().forEach((address) -> this.statusRequests.ask(this.routes.to(address)));
-		askUsedAndNext();
+		askServers(true);
 	}
 
-	private void askUsedAndNext() {
+	private void askServers(boolean includeNext) {
 		this.statusRequests.ask(readServer());
 		this.statusRequests.ask(leader());
-		this.statusRequests.ask(this.routes.next());
+		if (includeNext) {
+			this.statusRequests.ask(this.routes.next());
+		}
+	}
+
+	/**
+	 * Returns whether the read server can be expected to report a change of the leader. A
+	 * slow response is then no reason to connect to further servers, whose handshakes
+	 * would slow down a busy cluster even more. A remote leader may be paused, and would
+	 * report nothing.
+	 */
+	private boolean readServerTracksLeader() {
+		ServerRoute server = readServer();
+		ReportedStatus status = lastStatus();
+		return server != null && (server.isLocal() || server != leader()) && isComplete() && status != null
+				&& status.knowsLeader() && !status.isDegraded();
 	}
 
 	/**

@@ -27,7 +27,8 @@ final class EventLoops implements AutoCloseable {
 
 	private static final long CLOSE_SECONDS = 5;
 
-	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	private static final int THREADS = Math.max(1,
+			Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
 	private final int threads;
 

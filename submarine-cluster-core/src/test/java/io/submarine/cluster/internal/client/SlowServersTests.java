@@ -81,6 +81,22 @@ class SlowServersTests {
 	}
 
 	@Test
+	void slowRenewalOpensNoConnectionsWhileTheLocalServerKnowsTheLeader() {
+		try (ScriptedServers five = new ScriptedServers(5)) {
+			five.inline = true;
+			RoutedClusterClient embedded = new RoutedClusterClient(ClientSettings.of("flock", "n", five.addresses()), five, five.local(0), this.process);
+			embedded.start();
+			this.time.advance(Duration.ofMillis(100));
+			int connections = five.connections().size();
+			five.script((server, request) -> request.hasKeepAlive() ? Fault.ANSWER_HELD : Fault.NONE);
+			var unused = embedded.keepAlive(this.lease, LIMIT);
+			this.time.advance(Duration.ofSeconds(8));
+			assertThat(five.held).hasSizeGreaterThan(2);
+			assertThat(five.connections()).hasSize(connections);
+		}
+	}
+
+	@Test
 	void clientDoesNotMistakeItsOwnProcessPauseForAServerTimeout() {
 		hold(CallRequest::hasStatus);
 		this.time.advance(LIMIT, () -> !this.servers.held.isEmpty());

@@ -17,7 +17,6 @@ import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -38,17 +37,10 @@ class CpuStarvationTests {
 
 	/**
 	 * The busy threads of each server. All three servers share the machine, so each
-	 * thread gets 1/24 of a core. That is comparable to a pod with 16 busy threads and a
+	 * thread gets 1/48 of a core. That is comparable to a pod with 32 busy threads and a
 	 * CPU limit of 600m.
 	 */
-	private static final int BUSY_THREADS = 8 * Runtime.getRuntime().availableProcessors();
-
-	/**
-	 * The calls that precede the busy threads. These threads also starve the JIT
-	 * compiler, so the result would otherwise depend on how much earlier tests have used
-	 * the shared servers.
-	 */
-	private static final int WARM_UP_CALLS = 3_000;
+	private static final int BUSY_THREADS = 16 * Runtime.getRuntime().availableProcessors();
 
 	private final ClusterProcesses cluster;
 
@@ -66,8 +58,7 @@ class CpuStarvationTests {
 		this.cluster = cluster;
 	}
 
-	@BeforeEach
-	void startLoad() {
+	private void startLoad() {
 		this.client = this.cluster.client("client");
 		this.lock = LockingProcess
 			.locksHere(this.cluster, FaultForm.choose(ClusterProcesses.LIMIT, LockingProcess.LEASE))
@@ -92,6 +83,7 @@ class CpuStarvationTests {
 
 	@Test
 	void clusterKeepsWorkingWhileAllServersAreThrottled() {
+		startLoad();
 		for (int server = 0; server < 3; server++) {
 			throttle(server);
 		}
@@ -102,6 +94,7 @@ class CpuStarvationTests {
 	@Test
 	@LongFormOnly
 	void clusterKeepsWorkingWhileOnlyTheFollowersAreThrottled() {
+		startLoad();
 		int leader = this.cluster.leader();
 		throttle((leader + 1) % 3);
 		throttle((leader + 2) % 3);
@@ -112,7 +105,10 @@ class CpuStarvationTests {
 	@Test
 	@LongFormOnly
 	void clusterKeepsWorkingWhileApplicationThreadsAreBusy() throws IOException {
-		this.load.awaitProgress(WARM_UP_CALLS);
+		// Start new JVMs, because earlier tests have warmed up the shared servers.
+		this.cluster.launch(0, 1, 2);
+		this.cluster.awaitVoters(0, 1, 2);
+		startLoad();
 		try {
 			spin(BUSY_THREADS);
 			assertKeepsWorking();

@@ -373,6 +373,11 @@ public final class RaftNode implements ReadIndexSource {
 		return Duration.ofNanos(this.node.extension().nanos());
 	}
 
+	@Override
+	public long extensionNanos() {
+		return this.node.extension().nanos();
+	}
+
 	/**
 	 * Returns the underlying JRaft node.
 	 */

@@ -25,4 +25,9 @@ public interface ReadIndexSource {
 	 */
 	long lastApplied();
 
+	/**
+	 * Returns the current extension of the timeouts for responses from other servers.
+	 */
+	long extensionNanos();
+
 }

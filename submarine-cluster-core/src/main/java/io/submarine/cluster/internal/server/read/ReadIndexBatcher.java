@@ -212,12 +212,14 @@ final class ReadIndexBatcher {
 	/**
 	 * Rejects the reads whose deadline has passed, and retries the current round if its
 	 * response is overdue.
+	 * @param extensionNanos the additional time that busy servers get to respond, because
+	 * retries would add to their load
 	 */
-	void expire(long nowNanos) {
+	void expire(long nowNanos, long extensionNanos) {
 		List<PendingRead> late;
 		synchronized (this.waiting) {
 			List<PendingRead> lost = this.round;
-			if (lost != null && nowNanos - this.roundStart > this.timeoutNanos) {
+			if (lost != null && nowNanos - this.roundStart > this.timeoutNanos + extensionNanos) {
 				this.round = null;
 				repeat(lost);
 			}

@@ -269,8 +269,9 @@ public final class StateReader {
 		advanced();
 		this.indexes.expire(now);
 		this.revisions.expire(now);
-		this.reads.expire(now);
-		this.confirmations.expire(now);
+		long extension = this.node.extensionNanos();
+		this.reads.expire(now, extension);
+		this.confirmations.expire(now, extension);
 		return 0;
 	}
 

@@ -7,6 +7,9 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread pool with a limited number of threads, which are started on demand and exit
@@ -34,16 +37,16 @@ public class BoundedPool extends ThreadPoolExecutor {
 	@SuppressWarnings("this-escape") // No subclass method is called during construction.
 	public BoundedPool(ThreadFactory factory, int threads, Duration idle, int queue,
 			RejectedExecutionHandler onRejected) {
-		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(queue), factory,
-				onRejected);
+		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new TaskQueue(queue), factory, onRejected);
 		allowCoreThreadTimeOut(true);
 		this.starter = new ThreadStarter((factory instanceof DaemonThreads named) ? named.name() : "the cluster server",
 				ThreadLoop.TIMER, this::startThreads);
 	}
 
 	/**
-	 * Queues the task first and then starts a thread. The inherited method hands the task
-	 * directly to a new thread, and loses the task if that thread fails to start.
+	 * Queues the task first and then starts a thread, unless one is idle. The inherited
+	 * method hands the task directly to a new thread, and loses the task if that thread
+	 * fails to start.
 	 */
 	@Override
 	public void execute(Runnable task) {
@@ -55,10 +58,19 @@ public class BoundedPool extends ThreadPoolExecutor {
 		}
 	}
 
+	/**
+	 * Starts a thread for any task that was queued while this thread still counted as
+	 * idle.
+	 */
+	@Override
+	protected void beforeExecute(Thread thread, Runnable task) {
+		this.starter.start();
+	}
+
 	private void startThreads() {
 		// A retry stands in for all starts that were skipped while it was pending, so
 		// one thread may not be enough.
-		int wanted = getQueue().size();
+		int wanted = getQueue().size() - ((TaskQueue) getQueue()).idleThreads.get();
 		while (wanted > 0 && prestartCoreThread()) {
 			wanted--;
 		}
@@ -72,6 +84,36 @@ public class BoundedPool extends ThreadPoolExecutor {
 	public static ThreadPoolExecutor withoutQueue(String name, int threads, Duration idle) {
 		return new ThreadPoolExecutor(0, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(),
 				new DaemonThreads(name), new DiscardPolicy());
+	}
+
+	/**
+	 * Counts the threads that are waiting for a task, so that no thread is started
+	 * needlessly. Starting a thread blocks the caller, which is often an event loop,
+	 * until the operating system has scheduled the new thread.
+	 */
+	@SuppressWarnings("serial")
+	private static final class TaskQueue extends LinkedBlockingQueue<Runnable> {
+
+		private final AtomicInteger idleThreads = new AtomicInteger();
+
+		TaskQueue(int capacity) {
+			super(capacity);
+		}
+
+		@Override
+		public @Nullable Runnable poll(long timeout, TimeUnit unit) throws InterruptedException {
+			Runnable task;
+			this.idleThreads.incrementAndGet();
+			try {
+				task = super.poll(timeout, unit);
+			}
+			finally {
+				this.idleThreads.decrementAndGet();
+			}
+			// A task that was queued just after the timeout may rely on this thread.
+			return (task != null) ? task : poll();
+		}
+
 	}
 
 }

@@ -33,7 +33,9 @@ final class RaftResponses implements RpcResponseFactory {
 			return ServerReport.getDefaultInstance();
 		}
 		if (parent instanceof CallReply) {
-			return CallReply.newBuilder().setRefusal(RequestRefusals.outcomeUnknown("%s (error code %s)".formatted(error.getErrorMsg(), code))).build();
+			return CallReply.newBuilder()
+				.setRefusal(RequestRefusals.outcomeUnknown("%s (error code %s)".formatted(error.getErrorMsg(), code)))
+				.build();
 		}
 		FieldDescriptor field = parent.getDescriptorForType().findFieldByNumber(ERROR_RESPONSE_NUM);
 		if (field == null) {

@@ -87,6 +87,16 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
+	void busyServerWaitsLongerBeforeItRepeatsAReadIndexRequest() {
+		long before = System.nanoTime();
+		read("a");
+		this.reads.expire(before + 3 * TIMEOUT, 2 * TIMEOUT);
+		assertThat(this.retries).isEmpty();
+		this.reads.expire(System.nanoTime() + 4 * TIMEOUT, 2 * TIMEOUT);
+		assertThat(this.retries).hasSize(1);
+	}
+
+	@Test
 	void readWaitsUntilTheIndexIsApplied() {
 		read("a");
 		answer(0, 101);
@@ -109,14 +119,14 @@ class ReadIndexBatcherTests {
 	void readPastItsDeadlineIsRejectedAsTimedOut() {
 		read("a", System.nanoTime() - 1);
 		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
-		this.reads.expire(System.nanoTime());
+		this.reads.expire(System.nanoTime(), 0);
 		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
 	}
 
 	@Test
 	void readTimesOutWhileItsReadIndexRequestIsInFlightAndIsNotRetried() {
 		read("a", System.nanoTime() - 1);
-		this.reads.expire(System.nanoTime());
+		this.reads.expire(System.nanoTime(), 0);
 		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
 		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
 		assertThat(this.reads.isEmpty()).isTrue();
@@ -126,7 +136,7 @@ class ReadIndexBatcherTests {
 	void timedOutReadIndexRequestIsRetriedAndItsLateResponseCompletesOnlyItsOwnReads() {
 		read("a");
 		read("b");
-		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
+		this.reads.expire(System.nanoTime() + 2 * TIMEOUT, 0);
 		this.retries.remove().run();
 		answer(0, 1);
 		assertThat(this.outcomes).containsExactly("a");
@@ -137,7 +147,7 @@ class ReadIndexBatcherTests {
 	@Test
 	void lateFailureOfATimedOutReadIndexRequestDoesNotAffectTheRetry() {
 		read("a");
-		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
+		this.reads.expire(System.nanoTime() + 2 * TIMEOUT, 0);
 		this.retries.remove().run();
 		this.rounds.get(0).run(new Status(RaftError.ETIMEDOUT, "no response"));
 		assertThat(this.retries).isEmpty();

@@ -81,6 +81,11 @@ class StateReaderTests {
 	private static final class UnresponsiveNode implements ReadIndexSource {
 
 		@Override
+		public long extensionNanos() {
+			return 0;
+		}
+
+		@Override
 		public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
 		}
 
