@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.lifecycle.Supervisor;
@@ -97,7 +98,7 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 		long term = DataDirectory.term(this.settings.dataDirectory());
 		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STARTING, term);
 		try {
-			return start(viewWithoutRuntime(ClusterStatus.STOPPED, term), null);
+			return start(this.settings.bind(), viewWithoutRuntime(ClusterStatus.STOPPED, term), null);
 		}
 		catch (RuntimeException | Error ex) {
 			stoppedIn(term);
@@ -105,8 +106,8 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 		}
 	}
 
-	private ServerRuntime start(ClusterView before, @Nullable String recovering) {
-		ServerRuntime runtime = ServerRuntime.start(this, before, recovering);
+	private ServerRuntime start(ServerAddress bind, ClusterView before, @Nullable String recovering) {
+		ServerRuntime runtime = ServerRuntime.start(this, bind, before, recovering);
 		runtime.transfer.avoidLeadership(this.avoidsLeadership);
 		return runtime;
 	}
@@ -116,11 +117,21 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 		// Fail if the identity file is missing. Otherwise a volume that has
 		// disappeared would make the server restart as a new server without data.
 		IdentityFile.read(this.settings.dataDirectory());
-		ServerRuntime next = start(failed.status.view(),
+		ServerRuntime next = start(bindAfter(failed), failed.status.view(),
 				"this server has restarted and has not caught up yet. It had failed because "
 						+ failed.failure.reason());
 		this.restarts.incrementAndGet();
 		return next;
+	}
+
+	/**
+	 * Returns the address to bind after a failure. A server that was assigned a free port
+	 * keeps that port, because other processes may have been given its address. If the
+	 * port is in use, the restart fails and is retried, as with a configured port.
+	 */
+	private ServerAddress bindAfter(ServerRuntime failed) {
+		ServerAddress configured = this.settings.bind();
+		return (configured.port() == 0) ? new ServerAddress(configured.host(), failed.address.port()) : configured;
 	}
 
 	@Override

@@ -211,7 +211,7 @@ final class ServerRuntime implements ManagedRuntime {
 
 	private final RaftStateMachine stateMachine;
 
-	private ServerRuntime(RuntimeFactory factory, ClusterView before, @Nullable String recovering,
+	private ServerRuntime(RuntimeFactory factory, ServerAddress bind, ClusterView before, @Nullable String recovering,
 			Deque<Runnable> open) {
 		ServerSettings settings = factory.settings;
 		TransportSettings transport = factory.transport;
@@ -224,7 +224,7 @@ final class ServerRuntime implements ManagedRuntime {
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
 		this.ticker = new Ticker(this.threads.timer, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
-		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
+		this.port = new ClusterPort(settings.cluster(), bind, transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
 		this.raft.extendTimeouts(this.ticker.timeoutExtension());
@@ -324,11 +324,12 @@ final class ServerRuntime implements ManagedRuntime {
 	 * @param recovering the reason why the instance acts as a client until this server
 	 * has caught up, or {@code null} if this is not a restart after a failure
 	 */
-	static ServerRuntime start(RuntimeFactory factory, ClusterView before, @Nullable String recovering) {
+	static ServerRuntime start(RuntimeFactory factory, ServerAddress bind, ClusterView before,
+			@Nullable String recovering) {
 		RaftEnvironment.prepare();
 		Deque<Runnable> open = new ArrayDeque<>();
 		try {
-			ServerRuntime server = new ServerRuntime(factory, before, recovering, open);
+			ServerRuntime server = new ServerRuntime(factory, bind, before, recovering, open);
 			server.start();
 			return server;
 		}

@@ -84,7 +84,8 @@ class SlowServersTests {
 	void slowRenewalOpensNoConnectionsWhileTheLocalServerKnowsTheLeader() {
 		try (ScriptedServers five = new ScriptedServers(5)) {
 			five.inline = true;
-			RoutedClusterClient embedded = new RoutedClusterClient(ClientSettings.of("flock", "n", five.addresses()), five, five.local(0), this.process);
+			RoutedClusterClient embedded = new RoutedClusterClient(ClientSettings.of("flock", "n", five.addresses()),
+					five, five.local(0), this.process);
 			embedded.start();
 			this.time.advance(Duration.ofMillis(100));
 			int connections = five.connections().size();

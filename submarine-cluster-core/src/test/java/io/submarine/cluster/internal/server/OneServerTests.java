@@ -99,6 +99,15 @@ class OneServerTests {
 	}
 
 	@Test
+	void serverOnARandomPortKeepsThatPortWhenItRestartsAfterAFailure() {
+		JRaftClusterServer server = started(server("one"));
+		ServerAddress before = server.address();
+		((ServerCalls) server.local()).lifecycle.runtime().fail("of the test");
+		TestCluster.eventually().until(() -> server.restarts() == 1 && server.failure() == null);
+		assertThat(server.address()).isEqualTo(before);
+	}
+
+	@Test
 	void serverReportsItsLastTermDuringStartupAndAfterShutdown() {
 		JRaftClusterServer server = started(server("one"));
 		long term = server.view().term();
