@@ -27,8 +27,13 @@ final class EventLoops implements AutoCloseable {
 
 	private static final long CLOSE_SECONDS = 5;
 
-	private static final int THREADS = Math.max(1,
-			Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	/**
+	 * The number of event loops of a port, even on a machine with fewer cores. The
+	 * operating system divides the CPU time among threads. While the application is busy,
+	 * the share of a single thread is too small for all connections of a Raft leader, and
+	 * one TLS handshake on that thread would delay every lease renewal.
+	 */
+	private static final int THREADS = 4;
 
 	private final int threads;
 
