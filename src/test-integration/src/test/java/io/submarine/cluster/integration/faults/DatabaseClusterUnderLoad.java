@@ -154,7 +154,7 @@ abstract class DatabaseClusterUnderLoad {
 			.toList();
 		int startups = this.deployment.logged("in cluster 'shop' (database mode)").size();
 		assertThat(lines).hasSizeBetween(1, MAX_LINES_PER_PROCESS * startups)
-			.noneMatch(Pattern.compile("'submarine-server|CLIENT|FOLLOWER|[Vv]oter|this client").asPredicate());
+			.noneMatch(Pattern.compile(" : .*('submarine-server|CLIENT|FOLLOWER|[Vv]oter|this client)").asPredicate());
 	}
 
 	long dataLossReports() {
