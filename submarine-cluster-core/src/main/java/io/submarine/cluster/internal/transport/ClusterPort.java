@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -84,6 +85,9 @@ public final class ClusterPort implements AutoCloseable {
 
 	/** Reports the first connection to a port that is started on demand. */
 	private @Nullable Selector firstConnection;
+
+	/** Is incomplete while a thread uses {@link #firstConnection}. */
+	private CompletableFuture<Boolean> waitEnded = CompletableFuture.completedFuture(true);
 
 	private volatile @Nullable GrpcServer server;
 
@@ -207,7 +211,10 @@ public final class ClusterPort implements AutoCloseable {
 			Selector selector = Selector.open();
 			this.firstConnection = selector;
 			bound.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-			new DaemonThreads("submarine-cluster-port").newThread(() -> awaitConnection(selector, onFailure)).start();
+			CompletableFuture<Boolean> ended = new CompletableFuture<>();
+			new DaemonThreads("submarine-cluster-port").newThread(() -> awaitConnection(selector, ended, onFailure))
+				.start();
+			this.waitEnded = ended;
 			return new ServerAddress(this.bind.host(), this.number);
 		}
 		catch (IOException ex) {
@@ -215,17 +222,21 @@ public final class ClusterPort implements AutoCloseable {
 		}
 	}
 
-	private void awaitConnection(Selector selector, Consumer<Throwable> onFailure) {
+	private void awaitConnection(Selector selector, CompletableFuture<Boolean> ended, Consumer<Throwable> onFailure) {
 		try {
 			// After a spurious wake-up, gRPC merely starts earlier than necessary.
-			selector.select();
+			try (selector) {
+				selector.select();
+			}
+			finally {
+				ended.complete(true);
+			}
 			synchronized (this) {
-				selector.close();
 				startServer();
 			}
 		}
 		catch (IOException | RuntimeException | Error ex) {
-			// Closing the port ends the wait with an exception.
+			// Closing the port also ends the wait, and gRPC then fails to start.
 			if (!this.closed) {
 				onFailure.accept(ex);
 			}
@@ -340,6 +351,10 @@ public final class ClusterPort implements AutoCloseable {
 		try {
 			// A socket is not released while it is registered with an open selector.
 			if (this.firstConnection != null) {
+				// Let the waiting thread close the selector. Under Wine, closing it from
+				// another thread corrupts the native heap and crashes the JVM.
+				this.firstConnection.wakeup();
+				this.waitEnded.join();
 				this.firstConnection.close();
 			}
 			if (this.socket != null) {
