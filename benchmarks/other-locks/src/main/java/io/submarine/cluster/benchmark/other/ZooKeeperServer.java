@@ -15,7 +15,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
  * A server of ZooKeeper with the times of its sample configuration. Arguments: own
  * address, all addresses, data folder. It also uses the two ports after its own.
  */
-public final class ZooKeeperServer extends QuorumPeerMain {
+public final class ZooKeeperServer {
 
 	private ZooKeeperServer() {
 	}
@@ -32,25 +32,29 @@ public final class ZooKeeperServer extends QuorumPeerMain {
 				.add("server.%s=127.0.0.1:%s:%s;%s".formatted(all.indexOf(address) + 1, port + 1, port + 2, address));
 		}
 		Path file = Files.write(folder.resolve("zoo.cfg"), settings);
-		ZooKeeperServer server = new ZooKeeperServer();
+		Peer server = new Peer();
 		new Thread(() -> server.run(file)).start();
 		ServerProgram.run(server::status, Map.of());
 	}
 
-	private void run(Path settings) {
-		try {
-			initializeAndRun(new String[] { settings.toString() });
-		}
-		catch (Exception ex) {
-			throw new IllegalStateException("The ZooKeeper server failed", ex);
-		}
-	}
+	private static final class Peer extends QuorumPeerMain {
 
-	private ServerProgram.Status status() {
-		var active = (this.quorumPeer != null) ? this.quorumPeer.getActiveServer() : null;
-		return (active != null && active.isRunning())
-				? new ServerProgram.Status(active.getState().equals("leader"), active.getLastProcessedZxid())
-				: new ServerProgram.Status(false, -1);
+		private void run(Path settings) {
+			try {
+				initializeAndRun(new String[] { settings.toString() });
+			}
+			catch (Exception ex) {
+				throw new IllegalStateException("The ZooKeeper server failed", ex);
+			}
+		}
+
+		private ServerProgram.Status status() {
+			var active = (this.quorumPeer != null) ? this.quorumPeer.getActiveServer() : null;
+			return (active != null && active.isRunning())
+					? new ServerProgram.Status(active.getState().equals("leader"), active.getLastProcessedZxid())
+					: new ServerProgram.Status(false, -1);
+		}
+
 	}
 
 }
