@@ -151,6 +151,11 @@ class SnapshotTests {
 		assertThat(TestClient.of(away).read("after")).isEqualTo("snapshot");
 		assertThat(TestClient.of(away).read("fill/7")).hasSize(100);
 		Awaitility.await().until(() -> snapshots(data(away)) == 1);
+
+		this.cluster.put("after", "download");
+		assertThat(TestClient.of(away).read("after")).isEqualTo("download");
+		TestClient.await(away.takeSnapshot());
+		assertThat(snapshots(data(away))).as("snapshots after the downloaded one was replaced").isOne();
 	}
 
 	@Test

@@ -90,6 +90,7 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	@Override
 	public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copyOptions) {
+		releaseLastDownload();
 		CompletableFuture<@Nullable SnapshotCopier> next = new CompletableFuture<>();
 		this.copier = next;
 		SnapshotCopier started = null;
@@ -108,6 +109,7 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	 */
 	@Override
 	public @Nullable SnapshotWriter create() {
+		releaseLastDownload();
 		return inEmptyDirectory(new Writer());
 	}
 
@@ -118,6 +120,24 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	@Override
 	public @Nullable SnapshotWriter create(boolean fromEmpty) {
 		return inEmptyDirectory(new Copy());
+	}
+
+	/**
+	 * Closes the reader of the last download. JRaft leaves it open after loading the
+	 * snapshot, which would prevent the deletion of that snapshot until a restart. JRaft
+	 * starts another snapshot or download only after the loading has finished.
+	 */
+	private void releaseLastDownload() {
+		SnapshotCopier last = this.copier.getNow(null);
+		this.copier = new CompletableFuture<>();
+		try {
+			if (last != null && last.getReader() != null) {
+				last.getReader().shutdown();
+			}
+		}
+		catch (IllegalStateException ex) {
+			// JRaft has already closed the reader, because the download was canceled.
+		}
 	}
 
 	private @Nullable SnapshotWriter inEmptyDirectory(Writer writer) {
