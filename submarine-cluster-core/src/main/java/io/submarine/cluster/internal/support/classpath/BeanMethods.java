@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.support.classpath;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.security.CodeSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -25,9 +26,12 @@ public final class BeanMethods {
 	 * packages below {@code org.springframework}.
 	 */
 	private static final Pattern FRAMEWORK = Pattern
-		.compile("(java|tools\\.jackson|io\\.micrometer|org\\.springframework"
+		.compile("(tools\\.jackson|io\\.micrometer|org\\.springframework"
 				+ "\\.(aop|beans|boot|cache|context|core|format|http|jdbc|messaging|orm|scheduling|security|session"
 				+ "|transaction|util|validation|web))\\.");
+
+	/** Matches the location of a framework's jar, which can be nested in another jar. */
+	private static final Pattern FRAMEWORK_JAR = Pattern.compile("/(spring|jackson|micrometer)-[^/]+\\.jar(!/)?$");
 
 	private static final ClassValue<Set<Method>> ANNOTATED = new ClassValue<>() {
 
@@ -60,11 +64,19 @@ public final class BeanMethods {
 
 	/**
 	 * Returns whether a class belongs to a framework. Generated classes do not, because
-	 * they can implement the application's interfaces.
+	 * they can implement the application's interfaces. The package alone is not sufficient, because an application can add classes to a framework's package.
 	 */
 	public static boolean isFrameworkClass(Class<?> type) {
+		if (type.getName().startsWith("java.")) {
+			return true;
+		}
 		return FRAMEWORK.matcher(type.getName()).lookingAt() && !Proxy.isProxyClass(type)
-				&& !type.getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR);
+				&& !type.getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR) && isInFrameworkJar(type);
+	}
+
+	private static boolean isInFrameworkJar(Class<?> type) {
+		CodeSource source = type.getProtectionDomain().getCodeSource();
+		return source != null && FRAMEWORK_JAR.matcher(String.valueOf(source.getLocation())).find();
 	}
 
 }
