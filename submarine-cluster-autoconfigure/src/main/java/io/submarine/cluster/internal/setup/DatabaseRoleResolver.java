@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.setup;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,7 +107,11 @@ final class DatabaseRoleResolver {
 
 	private Optional<String> routeTo(List<String> database) {
 		return Optional.of(this.local.sourceAddress(database, ServerAddress.DEFAULT_PORT))
-			.filter((source) -> isReachable(source) && !this.local.interfaceName(source).matches(HOST_ONLY_BRIDGES));
+			.filter((source) -> isReachable(source) && !isHostOnlyBridge(source));
+	}
+
+	private boolean isHostOnlyBridge(String address) {
+		return this.local.interfaceName(address).matches(HOST_ONLY_BRIDGES);
 	}
 
 	/**
@@ -118,6 +123,8 @@ final class DatabaseRoleResolver {
 		return Stream.of(List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
 			.flatMap(List::stream)
 			.filter(this::isReachable)
+			// The JDK often lists a bridge before the physical interfaces.
+			.sorted(Comparator.comparing(this::isHostOnlyBridge))
 			.findFirst()
 			.orElse("127.0.0.1");
 	}

@@ -54,6 +54,14 @@ class DatabaseRoleResolverTests {
 		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).detectHost("shop")).isEqualTo("10.0.0.2");
 	}
 
+	@Test
+	void machineWithoutADefaultRouteUsesTheDockerBridgeOnlyAsALastResort() {
+		assertThat(resolve(null, List.of("127.0.0.1"), "172.17.0.1", "10.0.0.2").self())
+			.isEqualTo(ServerAddress.parse("10.0.0.2:6060"));
+		assertThat(resolve(null, List.of("127.0.0.1"), "172.17.0.1", "127.0.0.1").self())
+			.isEqualTo(ServerAddress.parse("172.17.0.1:6060"));
+	}
+
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			value = { "jdbc:postgresql://db_1:5432,db_2:5432/shop?user=a@b | db_1",

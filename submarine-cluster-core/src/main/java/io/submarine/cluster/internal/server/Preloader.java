@@ -52,9 +52,7 @@ public final class Preloader {
 			MethodHandles.publicLookup().ensureInitialized(BigDecimal.class);
 			if (network) {
 				// This class resolves the machine's own name, which can take seconds.
-				// That
-				// would otherwise delay the first server that needs a snapshot from this
-				// one.
+				// That would otherwise delay the first snapshot transfer.
 				MethodHandles.publicLookup().ensureInitialized(FileService.class);
 			}
 		}

@@ -25,10 +25,9 @@ public final class BeanMethods {
 	 * are listed individually, because applications such as Spring's samples also use
 	 * packages below {@code org.springframework}.
 	 */
-	private static final Pattern FRAMEWORK = Pattern
-		.compile("(tools\\.jackson|io\\.micrometer|org\\.springframework"
-				+ "\\.(aop|beans|boot|cache|context|core|format|http|jdbc|messaging|orm|scheduling|security|session"
-				+ "|transaction|util|validation|web))\\.");
+	private static final Pattern FRAMEWORK = Pattern.compile("(tools\\.jackson|io\\.micrometer|org\\.springframework"
+			+ "\\.(aop|beans|boot|cache|context|core|format|http|jdbc|messaging|orm|scheduling|security|session"
+			+ "|transaction|util|validation|web))\\.");
 
 	/** Matches the location of a framework's jar, which can be nested in another jar. */
 	private static final Pattern FRAMEWORK_JAR = Pattern.compile("/(spring|jackson|micrometer)-[^/]+\\.jar(!/)?$");
@@ -64,7 +63,8 @@ public final class BeanMethods {
 
 	/**
 	 * Returns whether a class belongs to a framework. Generated classes do not, because
-	 * they can implement the application's interfaces. The package alone is not sufficient, because an application can add classes to a framework's package.
+	 * they can implement the application's interfaces. The package alone is not
+	 * sufficient, because an application can add classes to a framework's package.
 	 */
 	public static boolean isFrameworkClass(Class<?> type) {
 		if (type.getName().startsWith("java.")) {
