@@ -106,9 +106,6 @@ final class Heartbeats {
 			pending.refuse((refusal != null) ? refusal : RequestRefusals.notLeader(null));
 			return;
 		}
-		if (pending.request().getHeartbeatsCount() > 0) {
-			this.received.accept(pending.request().getHeartbeatsCount());
-		}
 		pending.complete(reply);
 	}
 
@@ -123,6 +120,9 @@ final class Heartbeats {
 		}
 		KeepAliveReply.Builder reply = KeepAliveReply.newBuilder().addAllTtlMillis(ttls);
 		request.getHeartbeatsList().forEach((heartbeat) -> reply.addMemberLeaseIds(this.members.heartbeat(heartbeat)));
+		if (request.getHeartbeatsCount() > 0) {
+			this.received.accept(request.getHeartbeatsCount());
+		}
 		return reply.build();
 	}
 

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -57,11 +58,12 @@ class HeartbeatsTests {
 
 	private final List<CallReply> answers = new ArrayList<>();
 
+	private final List<Integer> counted = new ArrayList<>();
+
 	private final Heartbeats heartbeats = new Heartbeats(
 			() -> this.leader.equals(SELF) ? null : RequestRefusals.notLeader(this.leader), this.rounds::add,
 			this.leases, new MemberTracker(() -> this.state, this.time, 1, () -> 0, (report, applied, failed) -> {
-			}), (count) -> {
-			});
+			}), this.counted::add);
 
 	private long lease;
 
@@ -96,6 +98,12 @@ class HeartbeatsTests {
 		this.rounds.get(0).proceed();
 		assertThat(this.answers.get(0).getId()).isEqualTo(5);
 		assertThat(this.answers.get(0).getKeepAlive().getTtlMillisList()).containsExactly(TTL_MILLIS);
+	}
+
+	@Test
+	void heartbeatThatBypassesTheQueueIsCounted() {
+		this.heartbeats.renew(KeepAlive.newBuilder().addHeartbeats(Heartbeat.getDefaultInstance()).build());
+		assertThat(this.counted).containsExactly(1);
 	}
 
 	@Test
