@@ -418,9 +418,8 @@ class ServerCalls implements ClusterService {
 		@Override
 		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
 			ServerRuntime present = resting();
-			if (present != null && present.node.timeoutExtension().toSeconds() > 0) {
-				// A tick is overdue or was late, so let the watchdog examine the timer
-				// thread.
+			if (present != null && present.ticker.overdueNanos() > Watchdog.PERIOD_NANOS) {
+				// Nothing expires while the timer thread hangs, so wake the watchdog.
 				present.rest.wake();
 			}
 			return (present != null && present.node.leadsAlone()) ? present.liveness.renewAlone(request) : null;

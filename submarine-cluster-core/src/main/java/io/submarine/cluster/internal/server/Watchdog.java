@@ -37,8 +37,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * thread.
  * <p>
  * While the server is resting, the watchdog sleeps after each sample that shows no
- * problem. New work wakes the watchdog, so a stall that delays work is detected just as
- * quickly.
+ * problem. New work wakes the watchdog, and so does a lease renewal that finds a tick
+ * overdue. A call that is stuck behind a hanging network thread cannot wake it.
  */
 final class Watchdog {
 

@@ -38,6 +38,8 @@ public final class Ticker {
 
 	private long endedNanos;
 
+	private long dueNanos;
+
 	/**
 	 * The sequence number of the next tick. A scheduled tick with a different number has
 	 * been superseded and does nothing.
@@ -92,7 +94,16 @@ public final class Ticker {
 		}
 	}
 
+	/**
+	 * Returns for how long a tick has been due without finishing, or 0 if no tick is due.
+	 * The ticker must have been started.
+	 */
+	public synchronized long overdueNanos() {
+		return Math.max(0, this.loop.clock().nanoTime() - this.dueNanos);
+	}
+
 	private void schedule(long nanos) {
+		this.dueNanos = this.loop.clock().nanoTime() + nanos;
 		long number = ++this.next;
 		this.extension.timerScheduled(nanos);
 		this.scheduled.cancel();
