@@ -46,12 +46,19 @@ final class SharedFeeds {
 
 	private static final int MAX_BACKLOG_BYTES = 512 * 1024;
 
+	/**
+	 * The number of chunks for which the new stream of a slow reader stays separate. Each
+	 * merge cancels a stream, and a server closes a connection that cancels too many
+	 * streams, so a reader must not leave and rejoin in quick succession.
+	 */
+	static final int SEPARATE_CHUNKS = 4096;
+
 	private final Object lock = new Object();
 
 	private final BiFunction<FeedRequest, StreamReceiver<FeedChunk>, StreamCall> streams;
 
 	/**
-	 * The streams that have received a chunk, by the serialized request that would resume
+	 * The streams that can be merged, by the serialized request that would resume
 	 * them. Protobuf messages are not used as keys because they compute their hash code
 	 * by reflection.
 	 */
@@ -81,6 +88,8 @@ final class SharedFeeds {
 		private @Nullable StreamCall call;
 
 		private boolean requested;
+
+		private int chunksUntilMerge;
 
 		Source(FeedRequest position) {
 			this.position = position;
@@ -173,11 +182,16 @@ final class SharedFeeds {
 				return null;
 			}
 			Source separated = new Source(this.position);
+			separated.chunksUntilMerge = SEPARATE_CHUNKS;
 			move(slow, separated);
 			return separated;
 		}
 
 		private void merge() {
+			if (this.chunksUntilMerge > 0) {
+				this.chunksUntilMerge--;
+				return;
+			}
 			SharedFeeds.this.byPosition.remove(this.key, this);
 			this.key = this.position.toByteString();
 			Source same = SharedFeeds.this.byPosition.putIfAbsent(this.key, this);

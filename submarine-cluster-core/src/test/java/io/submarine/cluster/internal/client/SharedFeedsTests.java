@@ -46,7 +46,7 @@ class SharedFeedsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 17", "300000, 3" })
-	void slowReaderHasABoundedBacklogAndRejoinsAfterCatchingUp(int bytes, int backlog) {
+	void slowReaderHasABoundedBacklogAndRejoinsOnlyAfterADelay(int bytes, int backlog) {
 		this.value = ByteString.copyFrom(new byte[bytes]);
 		Reader slow = new Reader("a", 1);
 		Reader fast = new Reader("a", 1);
@@ -57,6 +57,11 @@ class SharedFeedsTests {
 		slow.call.request(100);
 		assertThat(slow.revisions).hasSize(backlog);
 		write(50);
+		slow.assertComplete();
+		assertThat(this.open).as("streams shortly after the slow reader has caught up").hasSize(2);
+		fast.call.request(SharedFeeds.SEPARATE_CHUNKS);
+		slow.call.request(SharedFeeds.SEPARATE_CHUNKS);
+		write(SharedFeeds.SEPARATE_CHUNKS);
 		slow.assertComplete();
 		assertThat(this.open).hasSize(1);
 	}
@@ -87,7 +92,7 @@ class SharedFeedsTests {
 			this.open.get(random.nextInt(this.open.size())).send();
 		}
 		readers.forEach((reader) -> reader.call.request(10_000));
-		write(2);
+		write(SharedFeeds.SEPARATE_CHUNKS + 2);
 		readers.forEach(Reader::assertComplete);
 		assertThat(this.open).hasSize(1);
 	}
