@@ -58,9 +58,9 @@ final class SharedFeeds {
 	private final BiFunction<FeedRequest, StreamReceiver<FeedChunk>, StreamCall> streams;
 
 	/**
-	 * The streams that can be merged, by the serialized request that would resume
-	 * them. Protobuf messages are not used as keys because they compute their hash code
-	 * by reflection.
+	 * The streams that can be merged, by the serialized request that would resume them.
+	 * Protobuf messages are not used as keys because they compute their hash code by
+	 * reflection.
 	 */
 	private final Map<ByteString, Source> byPosition = new HashMap<>();
 

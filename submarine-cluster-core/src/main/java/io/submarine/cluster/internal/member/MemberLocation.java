@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.member;
 
 import java.net.URI;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.ClusterMember;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,20 @@ public record MemberLocation(@Nullable String httpAddress, @Nullable String host
 	 */
 	public static final MemberLocation UNKNOWN = new MemberLocation(null, null);
 
+	private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[?[0:]+:1]?");
+
+	/**
+	 * Returns the host and port of the member's web server, or {@code null} if they do
+	 * not identify the member. Behind a sidecar proxy, for example, the instances on all
+	 * machines listen on the same loopback address.
+	 */
 	public static @Nullable String httpAddressOf(ClusterMember member) {
 		URI uri = member.uri();
-		return (uri != null) ? uri.getAuthority() : null;
+		return (uri == null || (isLoopback(uri.getHost()) && !isLoopback(member.host()))) ? null : uri.getAuthority();
+	}
+
+	private static boolean isLoopback(@Nullable String host) {
+		return host != null && LOOPBACK.matcher(host).matches();
 	}
 
 }
