@@ -1,41 +1,62 @@
 package io.submarine.cluster.integration.faults;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
-import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.LongFormOnly;
+import io.submarine.cluster.integration.processes.ReleasedJar;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-import org.springframework.util.StringUtils;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
- * Upgrades a cluster that was bootstrapped by the last release, and rolls one server back
- * along the way. The {@code upgrade.from} property specifies the sample application's jar
- * from that release.
+ * Upgrades a cluster with a server list from an earlier release to this build, and rolls
+ * it back. A complete rollback requires that both have the same format level.
+ *
+ * @see DatabaseUpgradeTests
  */
 @LongFormOnly
-@EnabledIfSystemProperty(named = UpgradeTests.RELEASED_JAR, matches = ".+",
-		disabledReason = "needs -Dupgrade.from=<the sample's jar of a release>")
+@EnabledIfSystemProperty(named = ReleasedJar.PROPERTY, matches = ".+", disabledReason = ReleasedJar.MISSING)
 class UpgradeTests extends ClusterUnderLoad {
 
-	static final String RELEASED_JAR = "upgrade.from";
+	@Test
+	void noCallFailsDuringARollingUpgradeAndACompleteRollback() throws Exception {
+		bootstrapWithRelease();
+		List<Integer> ids = serverIds();
+		this.client.put("before-upgrade", "old");
+		for (int server = 0; server < 3; server++) {
+			stop(server);
+			this.cluster.restart(server);
+			awaitRejoined(server);
+		}
+		assertThat(this.client.get("before-upgrade", String.class)).hasValue("old");
+		assertThat(this.load.failed()).as("calls that failed during the upgrade").isEmpty();
+
+		// Every server applies this write before its snapshot, so the release can find
+		// the entry only by reading a snapshot of this build.
+		this.client.put("after-upgrade", "new");
+		for (int server = 0; server < 3; server++) {
+			awaitProgress();
+			this.cluster.awaitCaughtUp(server);
+			this.cluster.takeSnapshot(server);
+			awaitProgress();
+			stop(server);
+			this.cluster.launch(server, ReleasedJar.sample());
+			awaitRejoined(server);
+		}
+		assertThat(this.client.get("before-upgrade", String.class)).hasValue("old");
+		assertThat(this.client.get("after-upgrade", String.class)).hasValue("new");
+		assertThat(this.load.failed()).as("calls that failed during the rollback").isEmpty();
+		assertThat(serverIds()).isEqualTo(ids);
+	}
 
 	@Test
-	void serversKeepTheirDataDuringARollingUpgradeAndARollback() throws Exception {
-		Path jar = Path.of(System.getProperty(RELEASED_JAR)).toAbsolutePath();
-		assertThat(jar).as(RELEASED_JAR).isRegularFile();
-		List<String> older = Stream.concat(Jvm.java().stream(), Stream.of("-jar", jar.toString(), "--server.port=0"))
-			.toList();
-		bootstrapWith(older);
-		int changes = changesOfVoters();
+	void serversKeepTheirDataWhenTheyCrashDuringAnUpgradeAndARollback() throws Exception {
+		bootstrapWithRelease();
+		List<Integer> ids = serverIds();
 		for (int server = 0; server < 2; server++) {
 			this.cluster.launch(server);
 			finishChange(0, 1, 2);
@@ -45,29 +66,45 @@ class UpgradeTests extends ClusterUnderLoad {
 		// Killing a server makes the downgraded server necessary for a quorum.
 		this.cluster.kill(2);
 		this.cluster.takeSnapshot(1);
-		this.cluster.launch(1, older);
+		this.cluster.launch(1, ReleasedJar.sample());
 		this.cluster.awaitStatus(1, "AVAILABLE");
 		awaitProgress();
 
 		this.cluster.launch(2);
 		finishChange(0, 1, 2);
-		assertThat(changesOfVoters()).as("each server has kept its files").isEqualTo(changes);
+		assertThat(serverIds()).isEqualTo(ids);
 	}
 
-	private void bootstrapWith(List<String> build) throws Exception {
+	private void bootstrapWithRelease() throws Exception {
 		discardCluster();
 		for (int server = 0; server < 3; server++) {
-			this.cluster.launch(server, build);
+			this.cluster.launch(server, ReleasedJar.sample());
 			// Start the servers one at a time, because the released jar has no class data
 			// sharing archive and starts slowly.
-			await().atMost(ClusterProcesses.LIMIT).until(this.cluster.dataDirectory(server).toFile()::exists);
+			this.cluster.awaitStarted(server);
 		}
+		this.cluster.awaitVoters(0, 1, 2);
 		startLoad();
-		finishChange(0, 1, 2);
+		awaitProgress();
 	}
 
-	private int changesOfVoters() throws IOException {
-		return StringUtils.countOccurrencesOf(logs(), "The voters of");
+	private void stop(int server) {
+		assertThat(this.cluster.process(server).terminate(ClusterProcesses.LIMIT)).as("server %s stopped", server)
+			.isTrue();
+		awaitProgress();
+	}
+
+	private void awaitRejoined(int server) {
+		finishChange(0, 1, 2);
+		this.cluster.awaitCaughtUp(server);
+	}
+
+	/** A server would have a new ID if it had discarded its files. */
+	private List<Integer> serverIds() {
+		return IntStream.range(0, 3)
+			.mapToObj((server) -> this.cluster.dataDirectory(server).resolve(ClusterProcesses.CLUSTER))
+			.map((directory) -> IdentityFile.read(directory).id())
+			.toList();
 	}
 
 }

@@ -46,6 +46,8 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 	private boolean proxied;
 
+	private Supplier<List<String>> build = DatabaseDeployment::currentBuild;
+
 	/** The zones of a partition. Instances that are not listed are in zone 0. */
 	private volatile Map<Instance, Integer> zones = Map.of();
 
@@ -79,6 +81,16 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	public void partition(Map<Instance, Integer> zones) {
 		this.zones = Map.copyOf(zones);
 		this.instances.forEach((instance) -> instance.clusterPort.partitionChanged());
+	}
+
+	/** Returns the command that runs {@link DatabaseInstanceMain} with this build. */
+	public static List<String> currentBuild() {
+		return Jvm.withDatabase(Jvm.quickCommand(DatabaseInstanceMain.class));
+	}
+
+	/** Makes new instances use this command, which runs {@link DatabaseInstanceMain}. */
+	public void useBuild(List<String> command) {
+		this.build = () -> command;
 	}
 
 	/** Starts an instance with a new address and an empty disk, and does not wait. */
@@ -227,10 +239,10 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 			this.database = new TcpProxy(uri(url).getPort());
 			this.clusterPort = new TcpProxy(port, this::isPartitionedFrom);
 			this.address = "127.0.0.1:" + (DatabaseDeployment.this.proxied ? this.clusterPort.port() : port);
-			this.command = Jvm.withDatabase(
-					Jvm.quickCommand(DatabaseInstanceMain.class, "--logging.pattern.console=%d %p [%t] %logger : %m%n",
-							"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
-							"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
+			this.command = new ArrayList<>(DatabaseDeployment.this.build.get());
+			this.command.addAll(List.of("--logging.pattern.console=%d %p [%t] %logger : %m%n",
+					"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
+					"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
 			if (!properties.contains("submarine.cluster.role=client")) {
 				this.command.addAll(List.of("--submarine.cluster.self=" + this.address,
 						"--submarine.cluster.bind-address=127.0.0.1:" + port,

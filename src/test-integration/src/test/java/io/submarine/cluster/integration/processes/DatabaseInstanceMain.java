@@ -59,6 +59,9 @@ public class DatabaseInstanceMain {
 	/** The response to a failed read, or to a write whose outcome is unknown. */
 	public static final String FAILED = "failed";
 
+	/** The response after the server has written a snapshot. */
+	public static final String SNAPSHOT_TAKEN = "snapshot taken";
+
 	/** Printed when the instance loses a lock, followed by the name of the lock. */
 	public static final String LOST = "instance lost the lock ";
 
@@ -189,6 +192,10 @@ public class DatabaseInstanceMain {
 					case "locks" -> heldLocks(words.subList(1, words.size()));
 					case "status" -> status(this.cluster.view());
 					case "waiting" -> String.valueOf(this.server.getObject().voters().waitingFor());
+					case "snapshot" -> this.server.getObject()
+						.takeSnapshot()
+						.handle((done, failure) -> (failure != null) ? failure.toString() : SNAPSHOT_TAKEN)
+						.join();
 					case "losses" -> Long.toString(this.server.getObject().dataLossReports());
 					default -> throw new IllegalArgumentException("Unknown command " + words);
 				};
