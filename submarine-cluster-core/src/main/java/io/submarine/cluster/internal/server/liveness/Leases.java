@@ -157,8 +157,11 @@ final class Leases {
 		return (!isEnding(end) && this.state.get().leaseTtlMillis(id) > 0) ? ttlMillis : 0;
 	}
 
+	/**
+	 * Never shortens a lease, because concurrent renewals can finish in any order.
+	 */
 	private static Long renewed(Long before, Long end) {
-		return isEnding(before) ? before : end;
+		return (isEnding(before) || before > end) ? before : end;
 	}
 
 	private static boolean isEnding(Long end) {

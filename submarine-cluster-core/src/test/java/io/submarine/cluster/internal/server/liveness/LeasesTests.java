@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.Mockito.spy;
 
 class LeasesTests {
 
@@ -27,7 +29,7 @@ class LeasesTests {
 
 	private final List<Long> expired = new ArrayList<>();
 
-	private final RunningTime time = new RunningTime(TICK, 0);
+	private final RunningTime time = spy(new RunningTime(TICK, 0));
 
 	private Consumer<List<Long>> expire = this.expired::addAll;
 
@@ -87,6 +89,20 @@ class LeasesTests {
 			pass(TTL_MILLIS - 200);
 			assertThat(this.leases.renew(List.of(id))).containsExactly(TTL_MILLIS);
 		}
+		assertThat(this.expired).isEmpty();
+	}
+
+	@Test
+	void renewalOnASlowThreadDoesNotUndoALaterRenewal() {
+		long id = grant();
+		willAnswer((call) -> {
+			Object stale = call.callRealMethod();
+			pass(TTL_MILLIS - 200);
+			assertThat(this.leases.renew(List.of(id))).containsExactly(TTL_MILLIS);
+			return stale;
+		}).willCallRealMethod().given(this.time).upperBound();
+		this.leases.renew(List.of(id));
+		pass(TTL_MILLIS - 100);
 		assertThat(this.expired).isEmpty();
 	}
 
