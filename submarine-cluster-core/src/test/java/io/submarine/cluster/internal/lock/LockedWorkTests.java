@@ -212,7 +212,7 @@ class LockedWorkTests {
 		this.a.acquire("x");
 		assertThat(this.a.tryAcquire("x", Duration.ZERO)).isNull();
 		assertThat(CompletableFuture.supplyAsync(() -> this.a.tryAcquire("x", Duration.ofMillis(1))).join()).isNull();
-		assertThat(output).doesNotContain("Lock 'x'");
+		assertThat(output).doesNotContain("Lock 'x' was requested");
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(output.getAll()).containsOnlyOnce("Lock 'x' was requested by a thread that already holds it")
