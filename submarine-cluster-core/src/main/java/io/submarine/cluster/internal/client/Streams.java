@@ -44,8 +44,6 @@ final class Streams {
 
 	private final Set<ResumedStream<?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
-	private final SharedFeeds feeds = new SharedFeeds((request, receiver) -> begin(new Feed(this, request, receiver)));
-
 	private volatile boolean stopped;
 
 	Streams(ClientThread thread, Router router, Duration scanLimit) {
@@ -55,17 +53,7 @@ final class Streams {
 	}
 
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return this.feeds.open(request, receiver);
-	}
-
-	/**
-	 * Returns the request that continues a change feed after the given chunk. A lagging
-	 * server does not move the position back, unless the data has been replaced.
-	 */
-	static FeedRequest after(FeedRequest request, FeedChunk chunk) {
-		long next = chunk.getGap().getReplaced() ? 1 : request.getFromRevision();
-		FeedRequest.Builder position = request.toBuilder().setFromRevision(Math.max(next, chunk.getReadTo() + 1));
-		return ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
+		return begin(new Feed(this, request, receiver));
 	}
 
 	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
@@ -181,7 +169,9 @@ final class Streams {
 		@Override
 		FeedChunk advance(FeedChunk chunk) {
 			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
-			this.request = after(this.request, chunk);
+			FeedRequest.Builder position = this.request.toBuilder()
+				.setFromRevision(Math.max(next, chunk.getReadTo() + 1));
+			this.request = ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
 			if (chunk.getItemsCount() == 0 || chunk.getItems(0).getRevision() >= next) {
 				return chunk;
 			}

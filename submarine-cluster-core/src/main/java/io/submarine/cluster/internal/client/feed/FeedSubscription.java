@@ -25,8 +25,7 @@ import org.slf4j.Logger;
  * skipping or duplicating changes. This class is thread-safe.
  * <p>
  * The next chunk of changes is requested only after the listener has handled the previous
- * chunk, and the client reads only a limited amount ahead, so the memory for a slow
- * listener is bounded.
+ * chunk, so even a slow listener keeps at most one chunk in memory.
  */
 public final class FeedSubscription implements AutoCloseable {
 
