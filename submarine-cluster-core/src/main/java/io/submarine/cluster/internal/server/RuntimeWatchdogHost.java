@@ -90,7 +90,8 @@ record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) 
 
 	@Override
 	public boolean isResting() {
-		return this.server.rest.isResting();
+		// A call that is stuck behind a hanging network thread could not end the rest.
+		return this.server.rest.isResting() && !this.server.port.hasNetworkThreads();
 	}
 
 }

@@ -38,7 +38,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * <p>
  * While the server is resting, the watchdog sleeps after each sample that shows no
  * problem. New work wakes the watchdog, and so does a lease renewal that finds a tick
- * overdue. A call that is stuck behind a hanging network thread cannot wake it.
+ * overdue. The watchdog does not sleep while the cluster port has network threads.
  */
 final class Watchdog {
 
@@ -417,7 +417,10 @@ final class Watchdog {
 		 */
 		Progress progress();
 
-		/** Returns whether the server is resting. Must not block. */
+		/**
+		 * Returns whether the server is resting and has no network threads. Must not
+		 * block.
+		 */
 		boolean isResting();
 
 		/**

@@ -26,6 +26,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RestingServerTests {
 
 	@Test
+	void watchdogOfARestingServerKeepsMonitoringTheNetworkThreads(@TempDir Path root) {
+		try (TestCluster cluster = new TestCluster(root, 1)) {
+			cluster.start().leader();
+			ServerRuntime server = cluster.runtime('a');
+			TestCluster.eventually().until(server.rest::isResting);
+			TestCluster.eventually()
+				.during(Duration.ofNanos(4 * Watchdog.PERIOD_NANOS))
+				.untilAsserted(() -> assertThat(server.nanosUntilStallCheck()).isEqualTo(Watchdog.PERIOD_NANOS));
+		}
+	}
+
+	@Test
 	void readersSeeCurrentHeartbeatsAndUsageThatAreNotWrittenToTheLog(@TempDir Path root) {
 		try (TestCluster cluster = new TestCluster(root, 1,
 				(settings) -> settings.reportInterval(Duration.ofMillis(100)))) {
