@@ -240,9 +240,10 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 			this.clusterPort = new TcpProxy(port, this::isPartitionedFrom);
 			this.address = "127.0.0.1:" + (DatabaseDeployment.this.proxied ? this.clusterPort.port() : port);
 			this.command = new ArrayList<>(DatabaseDeployment.this.build.get());
-			this.command.addAll(List.of("--logging.pattern.console=%d %p [%t] %logger : %m%n",
-					"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
-					"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
+			this.command
+				.addAll(List.of("--logging.pattern.console=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %p [%t] %logger : %m%n",
+						"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
+						"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
 			if (!properties.contains("submarine.cluster.role=client")) {
 				this.command.addAll(List.of("--submarine.cluster.self=" + this.address,
 						"--submarine.cluster.bind-address=127.0.0.1:" + port,
