@@ -79,17 +79,6 @@ class DegradedServerTests {
 		this.cluster.close();
 	}
 
-	@Test
-	void writeWakesTheWatchdogOfARestingServer() {
-		JRaftClusterServer server = leaderOf(1, MIN_STALL_TIMEOUT);
-		ServerRuntime runtime = this.cluster.runtime('a');
-		TestCluster.eventually().until(() -> runtime.nanosUntilStallCheck() == Watchdog.REST_NANOS);
-		this.faults.hang(server, "onApply");
-		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
-		assertThat(runtime.nanosUntilStallCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
-		awaitFailure(server, "has not applied");
-	}
-
 	@ParameterizedTest
 	@CsvSource({ "appendEntries, not completed a write", "onApply, has not applied" })
 	void leaderWhoseDiskOrStateMachineHangsIsReplacedAndRejoinsLater(String method, String reason) {

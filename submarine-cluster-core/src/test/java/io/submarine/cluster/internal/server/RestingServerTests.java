@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.MemberRecord;
@@ -24,6 +26,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests a real single server while it rests. */
 @Tag("server")
 class RestingServerTests {
+
+	@Test
+	void writeWakesTheWatchdogOfARestingServer(@TempDir Path root) {
+		// Only a server on a free port starts without network threads.
+		ServerAddress anyPort = new ServerAddress("127.0.0.1", 0);
+		InjectedFaults faults = new InjectedFaults();
+		JRaftClusterServer server = TestCluster
+			.newServer(ServerSettings.builder("resting", anyPort, List.of(anyPort), root)
+				.minFreeDisk(0)
+				.stallTimeout(Duration.ofSeconds(2))
+				.customizeNodeOptions(faults::install)
+				.build());
+		try {
+			server.start();
+			ServerRuntime runtime = ((ServerCalls) server.local()).lifecycle.runtime();
+			TestCluster.eventually().until(() -> runtime.nanosUntilStallCheck() == Watchdog.REST_NANOS);
+			faults.hang(server, "onApply");
+			var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
+			assertThat(runtime.nanosUntilStallCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
+			TestCluster.eventually().untilAsserted(() -> assertThat(server.failure()).contains("has not applied"));
+		}
+		finally {
+			faults.heal();
+			server.stop();
+		}
+	}
 
 	@Test
 	void watchdogOfARestingServerKeepsMonitoringTheNetworkThreads(@TempDir Path root) {
