@@ -136,11 +136,11 @@ final class MemberTracker {
 		long lease = heartbeat.getLeaseId();
 		long present = leaseOf(heartbeat.getKey());
 		if (this.leading && present != 0 && present == lease) {
-			long now = this.time.latest();
-			long wall = this.wallClock.getAsLong();
 			this.members.compute(heartbeat.getKey(), (key, last) -> {
 				Tracked before = (last != null && last.lease() == lease) ? last : null;
-				Tracked after = Tracked.from(heartbeat, before, now, wall);
+				// Read the clocks while the entry is locked, so that a slow thread cannot
+				// replace a later heartbeat with an earlier time.
+				Tracked after = Tracked.from(heartbeat, before, this.time.latest(), this.wallClock.getAsLong());
 				if (before == null || before.timeout > after.timeout
 						|| before.state == MemberState.MEMBER_STATE_SUSPECT) {
 					this.changed = true;
