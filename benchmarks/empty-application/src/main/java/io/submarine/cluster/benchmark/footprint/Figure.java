@@ -15,6 +15,8 @@ enum Figure {
 
 	WAKE_UPS("Idle wake-ups per second", 1),
 
+	JVM_WAKE_UPS("  of which JIT, GC and VM", 1),
+
 	THREADS("Threads", 0),
 
 	HEAP("Live heap, MB", 1),

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 final class Launch implements AutoCloseable {
 
 	private static final int TIMEOUT_MILLIS = 180_000;
+
+	private static final Pattern JVM_THREAD = Pattern.compile("VM |C[12] Compiler|Monitor Defl|Service Thread|Sweeper");
 
 	private final long launchedNanos = System.nanoTime();
 
@@ -82,23 +85,27 @@ final class Launch implements AutoCloseable {
 	}
 
 	private void measureIdle(Duration window) throws IOException, InterruptedException {
-		Map<Path, Long> before = wakeUps();
+		Map<String, Long> before = wakeUps();
 		double cpuBefore = cpuMillis();
 		Thread.sleep(window.toMillis());
 		this.figures.put(Figure.IDLE_CPU, 100 * (cpuMillis() - cpuBefore) / window.toMillis());
-		long added = wakeUps().entrySet()
-			.stream()
-			.mapToLong((thread) -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
-			.sum();
-		this.figures.put(Figure.WAKE_UPS, 1000.0 * added / window.toMillis());
+		wakeUps().forEach((thread, count) -> {
+			double rate = 1000.0 * (count - before.getOrDefault(thread, 0L)) / window.toMillis();
+			this.figures.merge(Figure.WAKE_UPS, rate, Double::sum);
+			if (JVM_THREAD.matcher(thread).lookingAt()) {
+				this.figures.merge(Figure.JVM_WAKE_UPS, rate, Double::sum);
+			}
+		});
 	}
 
-	private Map<Path, Long> wakeUps() throws IOException {
-		Map<Path, Long> counts = new HashMap<>();
+	/** Returns the wake-ups of each thread by the thread's name and ID. */
+	private Map<String, Long> wakeUps() throws IOException {
+		Map<String, Long> counts = new HashMap<>();
 		try (Stream<Path> threads = Files.list(this.directory.resolve("task"))) {
 			for (Path thread : threads.toList()) {
 				try {
-					counts.put(thread, status(thread, "voluntary_ctxt_switches:"));
+					counts.put(Files.readString(thread.resolve("comm")).strip() + "#" + thread.getFileName(),
+							status(thread, "voluntary_ctxt_switches:"));
 				}
 				catch (IOException ex) {
 					// A thread can exit after it has been listed.
