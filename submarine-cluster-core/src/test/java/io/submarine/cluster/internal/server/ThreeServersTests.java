@@ -132,7 +132,7 @@ class ThreeServersTests {
 			awaitApplied(follower, revision);
 			micros.add((System.nanoTime() - acknowledged) / 1000);
 		}
-		// Heartbeats are 800 ms apart.
+		// Heartbeats are 1,333 ms apart.
 		assertThat(micros.stream().sorted().toList().get(10)).isLessThan(50_000L);
 	}
 
@@ -173,7 +173,7 @@ class ThreeServersTests {
 		long start = System.nanoTime();
 		int before = cluster.links().heartbeats();
 		return () -> cluster.links().heartbeats() - before
-				- 2 * (1 + (int) (Duration.ofNanos(System.nanoTime() - start).toMillis() / 800));
+				- 2 * (1 + (int) (Duration.ofNanos(System.nanoTime() - start).toMillis() / 1_333));
 	}
 
 	private static void awaitApplied(JRaftClusterServer server, long revision) {

@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 /**
  * Notifies followers promptly that a log entry is committed, so that watches and reads on
  * the followers see the change. JRaft only sends the commit index with the next log entry
- * or regular heartbeat, which on an idle cluster can take up to a fifth of the election
+ * or regular heartbeat, which on an idle cluster can take up to a third of the election
  * timeout.
  * <p>
  * After an isolated log entry is committed, the leader sends extra heartbeats

@@ -28,12 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderProbe {
 
-	/**
-	 * The leader's heartbeat is overdue when no message has arrived for the election
-	 * timeout divided by this number.
-	 */
-	private static final int SILENCE_DIVISOR = 4;
-
 	private final RaftNode node;
 
 	/**
@@ -55,7 +49,8 @@ public final class LeaderProbe {
 		this.followed = followed;
 		this.timer = timer;
 		this.background = background;
-		this.silenceNanos = electionTimeout.toNanos() / SILENCE_DIVISOR;
+		// A heartbeat is overdue when it is late by a quarter of its interval.
+		this.silenceNanos = electionTimeout.toNanos() / RaftSettings.HEARTBEATS * 5 / 4;
 	}
 
 	/**

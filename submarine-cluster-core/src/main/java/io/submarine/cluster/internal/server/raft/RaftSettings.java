@@ -34,11 +34,14 @@ public final class RaftSettings {
 	private static final int RING_SIZE = 1024;
 
 	/**
-	 * The number of heartbeats per election timeout. JRaft's default of ten causes
-	 * needless load on an idle leader. Fewer heartbeats do not delay commit
-	 * notifications, because {@link CommitNotifier} sends those separately.
+	 * The number of heartbeats per election timeout. Heartbeats account for about half of
+	 * the CPU time of idle servers, so JRaft's default of ten is too expensive. TCP does
+	 * not lose heartbeats, and each one may still be late by two thirds of the timeout. A
+	 * failover takes no longer, because the timeout starts at the last heartbeat. Fewer
+	 * heartbeats do not delay commit notifications, because {@link CommitNotifier} sends
+	 * those separately.
 	 */
-	private static final int HEARTBEATS = 5;
+	static final int HEARTBEATS = 3;
 
 	private static final long MAX_LOG_CACHE_BYTES = 64L << 20;
 

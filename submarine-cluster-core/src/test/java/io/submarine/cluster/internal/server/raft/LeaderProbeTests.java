@@ -38,7 +38,7 @@ class LeaderProbeTests {
 	private final JRaftNode own = mock(JRaftNode.class);
 
 	private final LeaderProbe probe = new LeaderProbe(this.node, () -> this.leader, this.time.newLoop("timer"),
-			Runnable::run, SILENCE.multipliedBy(4));
+			Runnable::run, Duration.ofSeconds(8).multipliedBy(RaftSettings.HEARTBEATS));
 
 	@BeforeEach
 	void followLeaderWhosePortIsClosed() {
