@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -115,6 +116,14 @@ public final class ReconnectingChannel {
 	 * requests.
 	 */
 	private final AtomicBoolean ticking = new AtomicBoolean();
+
+	private volatile Future<?> nextTick = CompletableFuture.completedFuture(null);
+
+	/**
+	 * The monotonic time at which a tick was last postponed. Accessed only on the event
+	 * loop.
+	 */
+	private long postponedNanos = Clock.SYSTEM.nanoTime();
 
 	private volatile long openedNanos;
 
@@ -233,9 +242,35 @@ public final class ReconnectingChannel {
 		// Align ticks to multiples of the interval, so that all connections on an event
 		// loop share a single wake-up.
 		long interval = this.settings.links().reconnectInterval().toNanos();
+		tickAfter(interval - Math.floorMod(Clock.SYSTEM.nanoTime(), interval));
+	}
+
+	/**
+	 * Postpones the tick if no request is left that could time out. The tick then does
+	 * not wake the event loop between two Raft heartbeats. Called on the event loop after
+	 * a response.
+	 */
+	void postponeTick() {
+		long now = Clock.SYSTEM.nanoTime();
+		long interval = this.settings.links().reconnectInterval().toNanos();
+		if (now - this.postponedNanos >= interval / 2 && isUp() && !hasPending() && this.nextTick.cancel(false)) {
+			this.postponedNanos = now;
+			tickAfter(2 * interval);
+		}
+	}
+
+	private boolean hasPending() {
+		for (ReconnectingStream<?, ?, ?> stream : this.streams) {
+			if (stream.hasPending()) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private void tickAfter(long nanos) {
 		try {
-			var unused = this.loop.schedule(this::tick, interval - Math.floorMod(Clock.SYSTEM.nanoTime(), interval),
-					TimeUnit.NANOSECONDS);
+			this.nextTick = this.loop.schedule(this::tick, nanos, TimeUnit.NANOSECONDS);
 		}
 		catch (RejectedExecutionException ex) {
 			log.trace("Stopped reconnecting to {} and checking its request timeouts because the event loop has "
@@ -250,7 +285,7 @@ public final class ReconnectingChannel {
 		}
 		// The flag has been cleared, so a request that is added after this check
 		// schedules its own tick.
-		if (this.state != State.UP || this.streams.stream().anyMatch(ReconnectingStream::hasPending)) {
+		if (this.state != State.UP || hasPending()) {
 			scheduleTick();
 		}
 		Duration timeout = this.settings.links().connectTimeout();
@@ -340,6 +375,10 @@ public final class ReconnectingChannel {
 			this.failed = reason.getCause() instanceof SocketException || reason.equals(this.unknownHost)
 					|| Clock.SYSTEM.nanoTime() - this.attemptNanos < ConnectionSecurity.HANDSHAKE_TIMEOUT.toNanos();
 			this.ticksLeft = (isRejectedAsServer() || otherServer != null) ? TICKS_AFTER_REJECTION : 1;
+			// A postponed tick must not delay the next connection attempt.
+			if (this.nextTick.cancel(false)) {
+				this.ticking.set(false);
+			}
 			scheduleTick();
 			from.shutdownNow();
 		}

@@ -221,6 +221,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 		@Override
 		public void onMessage(R message) {
 			ReconnectingStream.this.onMessage(message);
+			ReconnectingStream.this.channel.postponeTick();
 			this.mine.request(1);
 		}
 

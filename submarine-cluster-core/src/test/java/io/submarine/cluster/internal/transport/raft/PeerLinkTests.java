@@ -116,6 +116,21 @@ class PeerLinkTests {
 	}
 
 	@Test
+	void requestTimesOutAfterAResponseHasPostponedTheTimer() {
+		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
+			if (request.getPrevLogIndex() == 1) {
+				context.sendResponse(TwoPorts.appended(request));
+			}
+		});
+		RpcClient client = this.ports.connected();
+		for (int i = 0; i < 3; i++) {
+			assertThat(this.ports.invoke(client, TwoPorts.entries(1, 10), 60_000).join())
+				.isEqualTo(TwoPorts.appended(TwoPorts.entries(1, 10)));
+			TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(2, 10), 100), InvokeTimeoutException.class);
+		}
+	}
+
+	@Test
 	void lostConnectionFailsPendingRequests() {
 		RecordingProcessor<AppendEntriesRequest> silent = this.ports.process(AppendEntriesRequest.class,
 				(context, request) -> {
