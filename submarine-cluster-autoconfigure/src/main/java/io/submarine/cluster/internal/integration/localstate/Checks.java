@@ -64,6 +64,9 @@ final class Checks {
 				"Replace SockJS with a plain WebSocket endpoint. Alternatively, enable sticky routing on the load balancer and ignore this finding."));
 		checks.add(new Check("scheduled", Checks::scheduledMethods, "This @Scheduled method runs on every instance.",
 				"To run it on only one instance, add scheduler = \"clusterScheduler\" to the annotation."));
+		checks.add(new Check("task-scheduler", Checks::schedulerUsers,
+				"This bean uses a TaskScheduler directly. A task that it schedules at startup runs on every instance, and a task cannot be canceled from another instance.",
+				"Store the tasks in a database table, and process the due rows in a @Scheduled method on the cluster scheduler. If the tasks are meant to be local, ignore this finding."));
 		checks.add(new Check("cache",
 				(components) -> localCaches(components).filter((name) -> !sharedCaches.contains(name))
 					.filter(isRegion(components).negate()),
@@ -186,6 +189,19 @@ final class Checks {
 	private static Stream<String> userRegistryUsers(Components components) {
 		return components.dependents("org.springframework.web.socket.messaging.DefaultSimpUserRegistry")
 			.filter((bean) -> !isIn(bean.getValue(), "org.springframework."))
+			.map(Map.Entry::getKey);
+	}
+
+	/** Omits the beans that only configure Spring with a scheduler. */
+	private static Stream<String> schedulerUsers(Components components) {
+		String scheduler = "org.springframework.scheduling.TaskScheduler";
+		List<String> infrastructure = List.of(scheduler,
+				"org.springframework.scheduling.annotation.SchedulingConfigurer",
+				"org.springframework.web.socket.config.annotation.WebSocketConfigurer",
+				"org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer");
+		return components.dependents(scheduler)
+			.filter((bean) -> !isIn(bean.getValue(), "org.springframework."))
+			.filter((bean) -> infrastructure.stream().noneMatch((type) -> components.is(bean.getValue(), type)))
 			.map(Map.Entry::getKey);
 	}
 

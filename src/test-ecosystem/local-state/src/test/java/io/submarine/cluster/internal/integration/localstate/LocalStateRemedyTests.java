@@ -93,6 +93,7 @@ class LocalStateRemedyTests {
 							(instance, text) -> bean(instance, RemedyApplication.Notifier.class).send("reader", text))),
 			entry("sockjs", this::fallbackFails),
 			entry("scheduled:shop.report", () -> runsTwice(this.shared.scheduledRuns)),
+			entry("task-scheduler:reminders", () -> runsTwice(this.shared.reminderRuns)),
 			entry("quartz", () -> runsTwice(this.shared.quartzRuns)), entry("cache:prices", this::cacheIsStale),
 			entry("cache-region:" + Product.class.getName(), () -> entityIsStale(1)),
 			entry("second-level-cache", () -> entityIsStale(2)), entry("rate-limiter:limit", this::limitIsExceeded),

@@ -40,6 +40,7 @@ import org.quartz.Trigger;
 import org.quartz.TriggerBuilder;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.DefaultCookieSerializerCustomizer;
 import org.springframework.cache.jcache.JCacheCacheManager;
@@ -54,6 +55,7 @@ import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.authentication.ott.JdbcOneTimeTokenService;
@@ -165,6 +167,21 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 	@Scheduled(fixedRateString = "1h", scheduler = "${scheduler:}")
 	void report() {
 		this.shared.scheduledRuns.incrementAndGet();
+	}
+
+	@Bean
+	@Profile("!remedied")
+	ApplicationRunner reminders(TaskScheduler scheduler) {
+		return (arguments) -> {
+			var unused = scheduler.scheduleAtFixedRate(this.shared.reminderRuns::incrementAndGet, Duration.ofHours(1));
+		};
+	}
+
+	@Scheduled(fixedRateString = "1h", scheduler = "clusterScheduler")
+	void sendDueReminders() {
+		if (this.remedied) {
+			this.shared.reminderRuns.incrementAndGet();
+		}
 	}
 
 	@Bean
@@ -426,6 +443,8 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 		final RSAKey key;
 
 		final AtomicInteger scheduledRuns = new AtomicInteger();
+
+		final AtomicInteger reminderRuns = new AtomicInteger();
 
 		final AtomicInteger quartzRuns = new AtomicInteger();
 
