@@ -70,7 +70,7 @@ final class AttributeSerializer {
 			throw new IllegalArgumentException(
 					("Cannot serialize the session attribute '%s' of type %s in a form that can be read again (%s). The session is not saved. "
 							+ "The attribute and all objects that it refers to must implement java.io.Serializable and pass the "
-							+ "deserialization limits and filters, or be supported by your own session serializer.")
+							+ "deserialization limits and filters, or be supported by your own session serializer. This also applies to flash attributes.")
 						.formatted(name, value.getClass().getName(), describe(ex)));
 		}
 	}

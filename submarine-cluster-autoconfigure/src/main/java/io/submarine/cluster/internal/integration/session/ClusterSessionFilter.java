@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.session.web.http.SessionRepositoryFilter;
 
 /**
  * Runs before Spring Session's filter, provides the {@link SessionRequest}, and responds
@@ -18,6 +21,9 @@ import jakarta.servlet.http.HttpServletResponse;
  */
 final class ClusterSessionFilter implements Filter {
 
+	/** The request attribute in which Spring Session keeps the request's session. */
+	private static final String CURRENT_SESSION = SessionRepositoryFilter.SESSION_REPOSITORY_ATTR + ".CURRENT_SESSION";
+
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
@@ -25,6 +31,11 @@ final class ClusterSessionFilter implements Filter {
 		SessionRequest state = (request.getAttribute(SessionRequest.ATTRIBUTE) instanceof SessionRequest existing)
 				? existing : new SessionRequest();
 		request.setAttribute(SessionRequest.ATTRIBUTE, state);
+		if (state.saveFailed && request.getDispatcherType() == DispatcherType.ERROR) {
+			// Give the error page the stored session. Saving the rejected changes again
+			// would also break that page.
+			request.removeAttribute(CURRENT_SESSION);
+		}
 		SessionRequest outer = SessionRequest.CURRENT.get();
 		SessionRequest.CURRENT.set(state);
 		try {

@@ -32,7 +32,16 @@ class ServletSessionRepository implements ClusterSessionRepository {
 
 	@Override
 	public void save(Session session) {
-		await(() -> this.store.save(session));
+		try {
+			await(() -> this.store.save(session));
+		}
+		catch (RuntimeException ex) {
+			SessionRequest request = SessionRequest.CURRENT.get();
+			if (request != null) {
+				request.saveFailed = true;
+			}
+			throw ex;
+		}
 	}
 
 	@Override

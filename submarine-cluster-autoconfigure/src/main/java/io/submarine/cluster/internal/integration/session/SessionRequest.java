@@ -28,6 +28,12 @@ final class SessionRequest {
 	 */
 	@Nullable SessionUnavailableException failure;
 
+	/**
+	 * Whether a servlet request has failed to save a session, for example because an
+	 * attribute is too large or cannot be serialized.
+	 */
+	boolean saveFailed;
+
 	/** Remembers a loaded session, unless the request already has its own session. */
 	synchronized void remember(@Nullable ClusterSession loaded) {
 		if (this.session == null || !this.session.isAccessed()) {

@@ -23,6 +23,10 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
 import io.submarine.cluster.testing.Instances;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,8 @@ import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.session.web.http.HeaderHttpSessionIdResolver;
+import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.session.web.server.session.SpringSessionWebSessionStore;
 import org.springframework.web.server.session.DefaultWebSessionManager;
 
@@ -494,6 +500,30 @@ class ClusterSessionRepositoryTests {
 					assertThat(this.first.findById(id)).isNull();
 				});
 		assertThat(SessionRequest.CURRENT.get()).isNull();
+	}
+
+	@Test
+	void errorPageGetsTheStoredSessionAfterAChangeWasRejected() throws Exception {
+		SessionRepositoryFilter<Session> sessions = new SessionRepositoryFilter<>(this.first);
+		sessions.setHttpSessionIdResolver(new HeaderHttpSessionIdResolver("Session"));
+		MockHttpServletRequest original = new MockHttpServletRequest();
+		original.addHeader("Session", save("cart", "tea").getId());
+		FilterChain application = (request, response) -> {
+			HttpSession session = ((HttpServletRequest) request).getSession();
+			if (request.getDispatcherType() == DispatcherType.ERROR) {
+				response.getWriter().print(session.getAttribute("cart"));
+			}
+			else {
+				session.setAttribute("cart", List.of(new Object()));
+			}
+		};
+		FilterChain chain = (request, response) -> sessions.doFilter(request, response, application);
+		MockHttpServletResponse page = new MockHttpServletResponse();
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> new ClusterSessionFilter().doFilter(original, page, chain));
+		original.setDispatcherType(DispatcherType.ERROR);
+		new ClusterSessionFilter().doFilter(original, page, chain);
+		assertThat(page.getContentAsString()).isEqualTo("tea");
 	}
 
 	/** Stores the largest attribute that the cluster accepts for the session. */
