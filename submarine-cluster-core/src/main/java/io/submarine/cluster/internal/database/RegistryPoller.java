@@ -247,7 +247,8 @@ public final class RegistryPoller {
 		}
 		catch (RegistryException ex) {
 			this.readNanos = null;
-			if (this.problem == null) {
+			// Stopping the poller interrupts a poll that is in progress.
+			if (this.problem == null && this.loop != null) {
 				logger.warn("Cluster '{}' cannot use its database and will keep trying. If no server can use the "
 						+ "database for {} s (submarine.cluster.database.lease), the cluster pauses until the database "
 						+ "is available again. Cause: {}", this.settings.displayName(),
