@@ -255,6 +255,11 @@ public final class ClusterInstance implements EventSource {
 		return this.application.name();
 	}
 
+	/** Returns the name by which log messages refer to the cluster. */
+	String displayName() {
+		return this.client.displayName();
+	}
+
 	@Override
 	public ClusterEventTemplate events() {
 		return this.events;

@@ -33,9 +33,9 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 		for (ClusterInstance instance : instances) {
 			if (instance.name().equals(cluster.name())) {
 				return new ClusterParts(cluster, instance.raftServer(), instance.databaseView(), instance::retryQueue,
-						new Services(instance.name(), instance.applicationName(), instance.members(), instance.locks(),
-								instance.localJobs(), instance.events(), instance.topics(),
-								instance.transientEntries()));
+						new Services(instance.name(), instance.displayName(), instance.applicationName(),
+								instance.members(), instance.locks(), instance.localJobs(), instance.events(),
+								instance.topics(), instance.transientEntries()));
 			}
 		}
 		return new ClusterParts(cluster, null, null, () -> RetryQueueView.EMPTY, null);
@@ -52,8 +52,9 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	/**
 	 * The components that every instance has, regardless of its role and mode.
 	 */
-	public record Services(String clusterName, String applicationName, FeedClusterMembers members, TicketLocks locks,
-			Jobs jobs, ClusterEventPublisher events, Topics topics, TransientEntries transientEntries) {
+	public record Services(String clusterName, String displayName, String applicationName, FeedClusterMembers members,
+			TicketLocks locks, Jobs jobs, ClusterEventPublisher events, Topics topics,
+			TransientEntries transientEntries) {
 	}
 
 }

@@ -52,8 +52,8 @@ final class ClusterDescriptors {
 
 	}
 
-	record Status(String cluster, @Nullable String application, String self, String role, String status,
-			@Nullable String reason, @Nullable String waitingFor, @Nullable String serverFailure,
+	record Status(String cluster, String displayName, @Nullable String application, String self, String role,
+			String status, @Nullable String reason, @Nullable String waitingFor, @Nullable String serverFailure,
 			@Nullable String leader, @Nullable Quorum quorum, long term, long revision, Duration staleness,
 			boolean drained, @Nullable Server server) implements OperationResponseBody {
 
@@ -63,10 +63,12 @@ final class ClusterDescriptors {
 			VotersView voters = voters(server);
 			Services services = parts.services();
 			String application = (services != null) ? services.applicationName() : null;
-			return new Status(view.cluster(), application, view.self(), view.role().name(), view.status().name(),
-					view.detail(), voters.waitingFor(), (server != null) ? server.failure() : null, text(view.leader()),
-					Quorum.of(view, voters), view.term(), view.revision(), view.staleness(),
-					parts.cluster().isDrained(), (server != null) ? Server.of(server.stats()) : null);
+			String displayName = (services != null) ? services.displayName() : view.cluster();
+			return new Status(view.cluster(), displayName, application, view.self(), view.role().name(),
+					view.status().name(), view.detail(), voters.waitingFor(),
+					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
+					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
+					(server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}

@@ -139,7 +139,8 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		Services services = new Services("submarine-server", "shop", null, locks, jobs, null, mock(Topics.class), null);
+		Services services = new Services("submarine-server", "shop", "shop", null, locks, jobs, null,
+				mock(Topics.class), null);
 		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), this.database,
 				() -> RetryQueueView.EMPTY, services)), null)
 			.bindTo(this.registry);
