@@ -34,8 +34,10 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The gRPC endpoint on which a server accepts connections from clients and from the other
@@ -47,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  * the port have been closed.
  */
 public final class ClusterPort implements AutoCloseable {
+
+	private static final Logger logger = Loggers.get(ClusterPort.class);
+
+	private static final long RETRY_MILLIS = 500;
 
 	/** The operating system reduces this value to its own limit. */
 	private static final int BACKLOG = Integer.MAX_VALUE;
@@ -231,14 +237,43 @@ public final class ClusterPort implements AutoCloseable {
 			finally {
 				ended.complete(true);
 			}
-			synchronized (this) {
-				startServer();
-			}
+			startServerWithRetries();
 		}
-		catch (IOException | RuntimeException | Error ex) {
-			// Closing the port also ends the wait, and gRPC then fails to start.
+		catch (IOException | InterruptedException | RuntimeException | Error ex) {
+			// A failure no longer matters once the port has been closed.
 			if (!this.closed) {
 				onFailure.accept(ex);
+			}
+		}
+	}
+
+	/**
+	 * Starts gRPC, and retries after I/O errors. The event loops need file descriptors,
+	 * and a temporary shortage must not stop a server that serves its own instance.
+	 */
+	private synchronized void startServerWithRetries() throws IOException, InterruptedException {
+		boolean warned = false;
+		while (!this.closed) {
+			try {
+				startServer();
+				return;
+			}
+			catch (IOException | RuntimeException ex) {
+				Throwable cause = ex;
+				while (cause.getCause() != null) {
+					cause = cause.getCause();
+				}
+				if (!(cause instanceof IOException) || !boundSocket().isOpen()) {
+					throw ex;
+				}
+				if (!warned) {
+					logger.warn("Cluster port {} cannot accept connections yet and will keep trying. Cause: {}",
+							this.number, cause.getMessage());
+					warned = true;
+				}
+				closeServer();
+				this.server = null;
+				wait(RETRY_MILLIS);
 			}
 		}
 	}
@@ -349,14 +384,32 @@ public final class ClusterPort implements AutoCloseable {
 		synchronized (this.outgoing) {
 			this.closed = true;
 		}
-		this.closing.forEach(Runnable::run);
-		// gRPC logs an error if a channel outlives its event loop.
-		this.outgoing.forEach(Connection::close);
+		notifyAll();
+		try {
+			this.closing.forEach(Runnable::run);
+			// gRPC logs an error if a channel outlives its event loop.
+			this.outgoing.forEach(Connection::close);
+		}
+		finally {
+			// The server could never restart if the port remained bound.
+			try {
+				closeServer();
+				this.loops.close();
+			}
+			finally {
+				closeSocket();
+			}
+		}
+	}
+
+	private void closeServer() {
 		GrpcServer started = this.server;
 		if (started != null) {
 			started.close();
 		}
-		this.loops.close();
+	}
+
+	private void closeSocket() {
 		try {
 			// A socket is not released while it is registered with an open selector.
 			if (this.firstConnection != null) {

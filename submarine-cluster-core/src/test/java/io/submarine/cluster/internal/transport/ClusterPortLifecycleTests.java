@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.grpc.ServerServiceDefinition;
@@ -176,6 +177,38 @@ class ClusterPortLifecycleTests {
 		ServerAddress address = port.startOnDemand(failure::complete);
 		new Socket(address.host(), address.port()).close();
 		assertThat(failure).succeedsWithin(Duration.ofSeconds(60)).isSameAs(cause);
+	}
+
+	@Test
+	void portThatStartsOnDemandOutlastsAShortageOfFileDescriptors() throws IOException {
+		ClusterPort port = unstartedPort();
+		AtomicBoolean shortage = new AtomicBoolean(true);
+		port.servePeers((registry) -> {
+			if (shortage.getAndSet(false)) {
+				throw new IllegalStateException(new IOException("Too many open files"));
+			}
+		}, () -> {
+		});
+		ServerAddress address = port.startOnDemand((failure) -> port.close());
+		try (Socket first = new Socket(address.host(), address.port())) {
+			first.setSoTimeout(60_000);
+			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+		}
+	}
+
+	@Test
+	void portIsReleasedEvenIfAServiceFailsToClose() throws IOException {
+		ClusterPort port = unstartedPort();
+		AtomicBoolean fails = new AtomicBoolean(true);
+		port.servePeers((registry) -> {
+		}, () -> {
+			if (fails.getAndSet(false)) {
+				throw new IllegalStateException("The service failed to close");
+			}
+		});
+		int number = port.start().port();
+		assertThatIllegalStateException().isThrownBy(port::close);
+		new ServerSocket(number, 1, InetAddress.getLoopbackAddress()).close();
 	}
 
 	private ClusterPort unstartedPort() {
