@@ -25,6 +25,7 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
@@ -108,6 +109,7 @@ class RestSimulationTests {
 		assertThat(this.cluster.log.size()).as("log entries").isEqualTo(logEntries);
 		assertThat(this.time.wallMillis() - member().getHeartbeatMillis()).as("age of the reported heartbeat")
 			.isEqualTo(3_000);
+		stepSystemClock(lease);
 		// Shift the heartbeats against the ticks.
 		heartbeat(lease);
 		pass(this.random.nextInt(3_000));
@@ -124,6 +126,20 @@ class RestSimulationTests {
 		expectAfter(0, "the member recovers", () -> !isSuspect());
 		heartbeat(lease);
 		expectAfter(20_000, "the member is removed", () -> this.server.state().get(MEMBER) == null);
+	}
+
+	private void stepSystemClock(long lease) {
+		Duration step = Duration.ofHours(this.random.nextBoolean() ? 1 : -1);
+		for (Duration change : List.of(step, step.negated())) {
+			this.cluster.leader.scheduler.stepWallClock(change);
+			int logEntries = this.cluster.log.size();
+			sendHeartbeats(lease, 10);
+			LogClock restarted = new LogClock(this.server.clock()::wallMillis, () -> 0);
+			restarted.loaded(this.server.state().timeMillis(), this.server.state().wallOffsetMillis());
+			assertThat(restarted.getAsLong() - this.server.logMillis()).as("error of the log time after a crash")
+				.isBetween(-10L, 10L);
+			assertThat(this.cluster.log.size()).as("log entries").isEqualTo(logEntries + 1);
+		}
 	}
 
 	private void sendHeartbeats(long lease, int count) {

@@ -40,6 +40,8 @@ public final class Liveness {
 
 	private static final long EXPIRE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+	private static final long CLOCK_TOLERANCE_MILLIS = 1000;
+
 	private final ServerAddress self;
 
 	private final Host host;
@@ -210,11 +212,22 @@ public final class Liveness {
 			delay = Math.min(this.host.isResting() ? Math.max(untilExpiry, restNanos()) : untilExpiry,
 					this.entries.nanosUntilDue());
 		}
-		this.members.setResting(this.host.isResting());
+		this.members.setResting(this.host.isResting() && !hasSystemClockMoved());
 		this.members.tick();
 		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
 		this.time.expectTickAfter(delay);
 		return delay;
+	}
+
+	/**
+	 * Returns whether the system clock has been adjusted since the last log entry. A
+	 * member report must then record the new offset. Otherwise, {@link LogClock} would
+	 * mistake the adjustment for downtime after a crash or a restore, and entries would
+	 * expire early or late.
+	 */
+	private boolean hasSystemClockMoved() {
+		long offset = this.clock.wallMillis() - this.host.logMillis();
+		return Math.abs(offset - this.host.state().wallOffsetMillis()) > CLOCK_TOLERANCE_MILLIS;
 	}
 
 	/**
