@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
+import io.submarine.cluster.internal.properties.WebPaths;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.setup.ClusterCloser;
 import io.submarine.cluster.internal.setup.DataDirectoryChoice;
@@ -340,6 +341,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		public LocalMember member(@Nullable ClusterServer server) {
 			return new LocalMember(this.name, this.setup, this.properties.member(), server,
 					ClusterFactory.this.application, this.clientName, ClusterFactory.this.environment,
+					new WebPaths(ClusterFactory.this.context),
 					ClusterFactory.this.context.getBeanProvider(ClusterMemberCustomizer.class));
 		}
 

@@ -99,7 +99,7 @@ class MemberAutoConfigurationTests {
 			http://127.0.0.1:8081       | spring.application.name=notes
 			http://[::1]:8081           | server.address=::1
 			https://127.0.0.1:8081/note | server.ssl.bundle=web, server.servlet.context-path=/note
-			http://127.0.0.1:8081/note  | server.ssl.enabled=false, spring.webflux.base-path=/note/
+			http://127.0.0.1:8081/a%20b | server.ssl.enabled=false, server.servlet.context-path=/a b/
 			""")
 	void memberUriIsDerivedFromTheWebServerProperties(URI uri, String properties) {
 		int port = FreePorts.next();

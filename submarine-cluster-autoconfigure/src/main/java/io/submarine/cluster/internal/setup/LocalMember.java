@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.Member;
 import io.submarine.cluster.internal.properties.InterpreterProperties;
+import io.submarine.cluster.internal.properties.WebPaths;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
@@ -40,6 +41,8 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 
 	private final Environment environment;
 
+	private final WebPaths paths;
+
 	private final String application;
 
 	private final String clientName;
@@ -53,7 +56,7 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 	private final @Nullable ClusterServer server;
 
 	public LocalMember(ClusterName name, ModeSetup setup, Member member, @Nullable ClusterServer server,
-			String application, String clientName, Environment environment,
+			String application, String clientName, Environment environment, WebPaths paths,
 			ObjectProvider<ClusterMemberCustomizer> customizers) {
 		this.name = name;
 		this.setup = setup;
@@ -61,6 +64,7 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 		this.clientName = clientName;
 		this.server = server;
 		this.environment = environment;
+		this.paths = paths;
 		this.member = InterpreterProperties.of(environment).addTo(member);
 		this.start = InterpreterProperties.Start.of(environment);
 		this.customizers = customizers;
@@ -176,10 +180,8 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 		boolean secure = Binder.get(this.environment)
 			.bind("server.ssl", Bindable.mapOf(String.class, String.class))
 			.isBound() && this.environment.getProperty("server.ssl.enabled", Boolean.class, true);
-		String path = this.environment.getProperty("server.servlet.context-path",
-				this.environment.getProperty("spring.webflux.base-path", ""));
-		return URI.create((secure ? "https" : "http") + "://" + new ServerAddress(host, port)
-				+ StringUtils.trimTrailingCharacter(path, '/'));
+		return URI
+			.create((secure ? "https" : "http") + "://" + new ServerAddress(host, port) + this.paths.encodedRoot());
 	}
 
 	private int webPort() {

@@ -46,6 +46,9 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	private static final Logger logger = Loggers.get(UsageSampler.class);
 
+	/** A runtime that is built with jlink may lack the module {@code jdk.management}. */
+	private static final boolean EXTENDED_BEAN_PRESENT = isPresent("com.sun.management.OperatingSystemMXBean");
+
 	private static final int MAX_SAMPLES = 10_000;
 
 	/**
@@ -159,7 +162,8 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		Map<String, Double> gauges = new HashMap<>();
 		double cores = Runtime.getRuntime().availableProcessors();
 		gauges.put("CPU_CAPACITY", cores);
-		if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+		if (EXTENDED_BEAN_PRESENT
+				&& ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
 			gauges.put("CPU_USED", system.getCpuLoad() * cores);
 			gauges.put("PROCESS_CPU_USED", system.getProcessCpuLoad() * cores);
 			gauges.put("LOAD_AVERAGE", system.getSystemLoadAverage());
@@ -175,6 +179,16 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		gauges.put("HEAP_MAX_BYTES", (double) heap.getMax());
 		gauges.values().removeIf((value) -> !(value >= 0));
 		return gauges;
+	}
+
+	private static boolean isPresent(String className) {
+		try {
+			Class.forName(className);
+			return true;
+		}
+		catch (ClassNotFoundException ex) {
+			return false;
+		}
 	}
 
 	/**

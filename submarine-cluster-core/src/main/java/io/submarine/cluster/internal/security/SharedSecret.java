@@ -100,7 +100,8 @@ public final class SharedSecret implements ConnectionSecurity {
 		catch (GeneralSecurityException | SSLException ex) {
 			throw new IllegalStateException(
 					"Cannot initialize shared secret authentication. It requires a JVM that supports TLS "
-							+ "1.3, ECDSA and X25519.",
+							+ "1.3, ECDSA and X25519. Before Java 22, a runtime that is built with jlink "
+							+ "needs the module jdk.crypto.ec.",
 					ex);
 		}
 	}

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.member;
 
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.OverridingClassLoader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -36,7 +38,9 @@ class UsageSamplerTests {
 	@AfterEach
 	void close() {
 		this.release.countDown();
-		this.sampler.close();
+		if (this.sampler != null) {
+			this.sampler.close();
+		}
 	}
 
 	private void sample(Duration window, Path directory) {
@@ -70,6 +74,27 @@ class UsageSamplerTests {
 		assertThat(last.get("HEAP_USED_BYTES").asDouble()).isBetween(1e6, last.get("HEAP_MAX_BYTES").asDouble());
 		assertThat(last.get("DISK_FREE_BYTES").asDouble()).isBetween(0.0, last.get("DISK_TOTAL_BYTES").asDouble());
 		assertThat(usage().propertyNames()).containsAll(last.propertyNames());
+	}
+
+	@Test
+	void heapIsReportedOnARuntimeWithoutTheExtendedManagementModule() throws Exception {
+		ClassLoader runtime = new OverridingClassLoader(getClass().getClassLoader()) {
+			@Override
+			protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+				if (name.startsWith("com.sun.management.")) {
+					throw new ClassNotFoundException(name);
+				}
+				return super.loadClass(name, resolve);
+			}
+
+			@Override
+			protected boolean isEligibleForOverriding(String name) {
+				return name.startsWith(UsageSampler.class.getName());
+			}
+		};
+		Method process = runtime.loadClass(UsageSampler.class.getName()).getDeclaredMethod("process");
+		process.setAccessible(true);
+		assertThat(process.invoke(null)).asString().contains("HEAP_USED_BYTES").doesNotContain("CPU_USED");
 	}
 
 	@Test

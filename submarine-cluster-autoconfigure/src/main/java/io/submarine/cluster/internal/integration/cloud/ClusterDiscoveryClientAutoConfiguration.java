@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.cloud;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.properties.SpringCloudProperties;
+import io.submarine.cluster.internal.properties.WebPaths;
 import reactor.core.publisher.Flux;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,11 +14,11 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
 /** Auto-configuration for {@link ClusterDiscoveryClient}. */
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
@@ -39,9 +40,10 @@ final class ClusterDiscoveryClientAutoConfiguration {
 	static final class RegistrationConfiguration {
 
 		@Bean("submarine.serviceRegistration")
-		ServiceRegistration serviceRegistration(Cluster cluster, Environment environment,
+		ServiceRegistration serviceRegistration(Cluster cluster, ApplicationContext context,
 				SpringCloudProperties properties) {
-			return new ServiceRegistration(cluster, environment, properties.shutdownDelay());
+			return new ServiceRegistration(cluster, context.getEnvironment(), new WebPaths(context),
+					properties.shutdownDelay());
 		}
 
 		@Bean("submarine.serviceReadiness")

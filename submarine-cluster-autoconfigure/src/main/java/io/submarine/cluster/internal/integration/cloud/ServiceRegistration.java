@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.properties.WebPaths;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
 import io.submarine.cluster.member.MemberEvent;
@@ -13,7 +14,6 @@ import io.submarine.cluster.member.MemberEvent;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * Advertises this instance for service discovery under its application name while it
@@ -31,6 +31,8 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 
 	private final Environment environment;
 
+	private final WebPaths paths;
+
 	private final Duration shutdownDelay;
 
 	/**
@@ -45,9 +47,10 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 
 	private volatile boolean running;
 
-	ServiceRegistration(Cluster cluster, Environment environment, Duration shutdownDelay) {
+	ServiceRegistration(Cluster cluster, Environment environment, WebPaths paths, Duration shutdownDelay) {
 		this.cluster = cluster;
 		this.environment = environment;
+		this.paths = paths;
 		this.shutdownDelay = shutdownDelay;
 	}
 
@@ -87,21 +90,11 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 	 */
 	private void addManagement(Map<String, String> attributes) {
 		int port = this.environment.getProperty("local.management.port", Integer.class, webPort());
-		String root;
-		if (port != webPort()) {
+		boolean separatePort = port != webPort();
+		if (separatePort) {
 			attributes.putIfAbsent("management.port", String.valueOf(port));
-			root = path("management.server.base-path", "");
 		}
-		else {
-			root = path("server.servlet.context-path", "") + path("spring.mvc.servlet.path", "")
-					+ path("spring.webflux.base-path", "");
-		}
-		attributes.putIfAbsent("management.context-path",
-				root + path("management.endpoints.web.base-path", "/actuator"));
-	}
-
-	private String path(String property, String otherwise) {
-		return StringUtils.trimTrailingCharacter(this.environment.getProperty(property, otherwise), '/');
+		attributes.putIfAbsent("management.context-path", this.paths.actuator(separatePort));
 	}
 
 	@Override

@@ -54,7 +54,7 @@ final class GrpcRaftServer implements RpcServer {
 	 * For each peer, the JRaft reader ID of the snapshot that was most recently offered
 	 * to that peer.
 	 */
-	private final Map<Endpoint, String> offered = new ConcurrentHashMap<>();
+	private final Map<Endpoint, Long> offered = new ConcurrentHashMap<>();
 
 	GrpcRaftServer(ClusterPort port) {
 		this.port = port;
@@ -103,10 +103,10 @@ final class GrpcRaftServer implements RpcServer {
 	/**
 	 * Records that a snapshot has been offered to a peer, which allows the servers of
 	 * this cluster to download its files. The last segment of the snapshot URI is JRaft's
-	 * reader ID.
+	 * reader ID, which JRaft formats with the digits of the default locale.
 	 */
 	void offer(Endpoint peer, String uri) {
-		this.offered.put(peer, uri.substring(uri.lastIndexOf('/') + 1));
+		this.offered.put(peer, Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1)));
 	}
 
 	/**
@@ -117,7 +117,7 @@ final class GrpcRaftServer implements RpcServer {
 	 */
 	private boolean isForThisCluster(Message request) {
 		if (request instanceof GetFileRequest file) {
-			return this.offered.containsValue(Long.toString(file.getReaderId()));
+			return this.offered.containsValue(file.getReaderId());
 		}
 		String group = group(request);
 		return group == null || group.equals(this.port.cluster());

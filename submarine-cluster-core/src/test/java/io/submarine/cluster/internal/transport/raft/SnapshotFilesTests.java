@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.transport.raft;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
@@ -58,6 +59,13 @@ class SnapshotFilesTests {
 
 	@Test
 	void fileOfTheSnapshotIsServed() throws Exception {
+		assertThat(ask(this.reader, "data").getData().toStringUtf8()).isEqualTo("data");
+	}
+
+	@Test
+	void fileIsServedIfJRaftFormatsTheReaderIdWithArabicDigits() throws Exception {
+		String uri = String.format(Locale.forLanguageTag("ar-EG-u-nu-arab"), "remote://leader:1/%d", this.reader);
+		((GrpcRaftServer) this.ports.server).offer(new Endpoint("peer", 1), uri);
 		assertThat(ask(this.reader, "data").getData().toStringUtf8()).isEqualTo("data");
 	}
 
