@@ -78,6 +78,8 @@ public final class MemberRegistration {
 
 	private final AtomicBoolean closed = new AtomicBoolean();
 
+	private final AtomicBoolean recordFailed = new AtomicBoolean();
+
 	private final CompletableFuture<Void> first = new CompletableFuture<>();
 
 	private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -279,7 +281,7 @@ public final class MemberRegistration {
 		}
 		else if (this.unwritten) {
 			this.unwritten = false;
-			call(() -> CompletableFuture.supplyAsync(this.record, this.client.callbacks(CallbackPool.SERVICE)),
+			call(() -> CompletableFuture.supplyAsync(this::createRecord, this.client.callbacks(CallbackPool.SERVICE)),
 					this::write);
 		}
 	}
@@ -425,6 +427,24 @@ public final class MemberRegistration {
 		}, this.backOff.pause(this.loop.clock().nanoTime()));
 		if (failure instanceof NotAppliedException ex && ex.reason() == Reason.LEASE_NOT_FOUND) {
 			removed(this.lease);
+		}
+	}
+
+	/**
+	 * Warns about a failure, because no other message would report a record that can
+	 * never be created.
+	 */
+	private MemberRecord createRecord() {
+		try {
+			return this.record.get();
+		}
+		catch (RuntimeException | Error ex) {
+			if (!this.closed.get() && !this.recordFailed.getAndSet(true)) {
+				logger.warn(
+						"Cannot create the member record of this instance for cluster '{}'. The other instances do not see the record until a retry succeeds. This warning is logged only once.",
+						this.client.displayName(), ex);
+			}
+			throw ex;
 		}
 	}
 

@@ -192,7 +192,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void registrationIsRetriedWhenTheRecordSupplierThrows() {
+	void registrationWarnsOnceAndIsRetriedWhenTheRecordSupplierThrows(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		started(registration(() -> {
 			if (asked.incrementAndGet() < 3) {
@@ -201,6 +201,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 			return fields();
 		}, NO_USAGE));
 		assertThat(stored()).isEqualTo(this.fields);
+		assertThat(output).containsOnlyOnce("Cannot create the member record");
 	}
 
 	@Test
