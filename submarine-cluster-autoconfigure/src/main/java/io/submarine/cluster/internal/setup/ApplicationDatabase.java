@@ -171,7 +171,7 @@ public final class ApplicationDatabase {
 							("Database mode cannot use the routing DataSource '%s', because instances that are routed to "
 									+ "different databases would form separate clusters.")
 								.formatted(bean),
-							"Define a DataSource bean for one writable database, and annotate it with @ClusterDataSource.");
+							"Define a HikariDataSource bean for one writable database, and annotate it with @ClusterDataSource from the package io.submarine.cluster.autoconfigure.");
 				}
 				if (dataSource.isWrapperFor(TransactionAwareDataSourceProxy.class)) {
 					return Objects

@@ -123,9 +123,11 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	@Override
 	public void afterSingletonsInstantiated() {
 		if (this.managers.isEmpty()) {
-			logger.warn("submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
-					+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
-					+ "a CacheManager bean.", this.names);
+			logger.warn(
+					"submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
+							+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
+							+ "a bean of Spring's type CacheManager. For other caches, publish a cluster event.",
+					this.names);
 		}
 		this.events.get().ifPresent(this::connect);
 	}

@@ -51,7 +51,7 @@ final class Checks {
 				"HTTP sessions are stored in the memory of one instance. If the application uses sessions, "
 						+ "users lose them when a request reaches another instance.",
 				"Add the dependency org.springframework.boot:spring-boot-session, do not define an in-memory "
-						+ "session repository, and leave submarine.cluster.sessions.enabled set to true."));
+						+ "session repository, and leave submarine.cluster.sessions.enabled set to true. With Apache Shiro, also use its ServletContainerSessionManager."));
 		checks.add(new Check("stomp-broker", when(Checks::hasUnbridgedBroker),
 				"The simple STOMP broker delivers messages only to the browsers that are connected to the "
 						+ "same instance.",
@@ -79,7 +79,7 @@ final class Checks {
 		checks.add(new Check("quartz", when(Checks::hasUnclusteredQuartz),
 				"Quartz uses a job store that is in memory or not clustered, so every instance fires the "
 						+ "triggers.",
-				"Set spring.quartz.job-store-type to jdbc. In spring.quartz.properties, set org.quartz.jobStore.isClustered to true "
+				"Create Quartz's tables, and set spring.quartz.job-store-type to jdbc. In spring.quartz.properties, set org.quartz.jobStore.isClustered to true "
 						+ "and org.quartz.scheduler.instanceId to AUTO. Alternatively, replace Quartz with @Scheduled methods on the cluster scheduler."));
 		checks.add(new Check("second-level-cache", when(Checks::hasLocalSecondLevelCache),
 				"Hibernate's second-level cache does not see the changes that other instances make, so it "
@@ -159,6 +159,11 @@ final class Checks {
 	private static boolean hasLocalSessions(Components components) {
 		if (components.has("org.springframework.session.MapSessionRepository",
 				"org.springframework.session.ReactiveMapSessionRepository")) {
+			return true;
+		}
+		// Shiro's own session manager bypasses Spring Session.
+		if (components.values("org.apache.shiro.mgt.SessionsSecurityManager", "getSessionManager")
+			.anyMatch((manager) -> components.is(manager, "org.apache.shiro.session.mgt.NativeSessionManager"))) {
 			return true;
 		}
 		if (components.has("jakarta.servlet.ServletContext")) {

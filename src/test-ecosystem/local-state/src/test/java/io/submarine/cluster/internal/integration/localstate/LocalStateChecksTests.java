@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import org.apache.shiro.mgt.DefaultSecurityManager;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -93,6 +94,13 @@ class LocalStateChecksTests {
 		Object filter = new SessionRepositoryFilter<>(repository);
 		assertThat(inspect(new MockServletContext(), filter)).isEmpty();
 		assertThat(inspect(new MockServletContext(), filter, repository)).containsExactly("http-sessions");
+	}
+
+	@Test
+	void shiroSessionManagerIsReportedBecauseItBypassesSpringSession() {
+		Object filter = new SessionRepositoryFilter<>(new MapSessionRepository(new HashMap<>()));
+		assertThat(inspect(new MockServletContext(), filter, new DefaultSecurityManager()))
+			.containsExactly("http-sessions");
 	}
 
 	@Test
