@@ -113,7 +113,8 @@ class ClusterEndpointTests {
 	@Test
 	void statusOfEachClusterIsShown() {
 		String status = """
-				{"cluster":"submarine-server","self":"a:1","role":"LEADER","status":"AVAILABLE","leader":"a:1","term":3,\
+				{"cluster":"submarine-server","displayName":"submarine-server",\
+				"self":"a:1","role":"LEADER","status":"AVAILABLE","leader":"a:1","term":3,\
 				"revision":42,"staleness":"PT1.5S","drained":false,"server":{"lastIndex":12,"committedIndex":10,\
 				"appliedIndex":7,"waitingChanges":4,"feedReaders":6,"entries":20,"storeBytes":2000,"maxStoreBytes":9000,\
 				"logBytes":41,"diskFreeBytes":40000,"lastSnapshot":"2026-01-02T03:04:05Z","connections":50}}""";
@@ -128,7 +129,8 @@ class ClusterEndpointTests {
 		createEndpoint(null);
 		given(this.cluster.view()).willReturn(view(RaftRole.CLIENT, null));
 		assertShown("status", """
-				{"cluster":"submarine-server","self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
+				{"cluster":"submarine-server","displayName":"submarine-server",\
+				"self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
 				"staleness":"PT1.5S","drained":false}""");
 		assertShown("servers",
 				"""
