@@ -34,7 +34,7 @@ class DocumentedCommandsTests {
 
 	/**
 	 * Runs the curl commands against a sample server, and also runs the portable shell
-	 * commands. All other commands must invoke an executable script, Maven or Java.
+	 * commands. All other commands must invoke an executable script, Maven, Java or Git.
 	 */
 	@Test
 	void shellCommandsInTheGuidesSucceedAgainstTheSampleApplication(@TempDir Path folder) throws Exception {
@@ -56,7 +56,7 @@ class DocumentedCommandsTests {
 						assertThat(ROOT.resolve(program)).isExecutable();
 					}
 					else {
-						assertThat(program).as("%s: %s", page, command).isIn("mvn", "java");
+						assertThat(program).as("%s: %s", page, command).isIn("mvn", "java", "git");
 					}
 				}
 			}
