@@ -177,10 +177,12 @@ public final class Supervisor<S extends Supervisor.Server> {
 		server.takeOutOfService(detail);
 		if (this.clock.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;
-			this.logged = "";
 		}
 		this.failed = server;
 		lengthenPause();
+		// Log every failure, because the server may have recovered since the last one.
+		// The backoff limits the rate.
+		this.logged = "";
 		logOnce("%s has failed: %s".formatted(server.description(), detail), server.failure().cause());
 	}
 

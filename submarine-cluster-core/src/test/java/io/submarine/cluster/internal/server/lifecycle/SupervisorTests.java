@@ -78,6 +78,15 @@ class SupervisorTests {
 	}
 
 	@Test
+	void failureIsLoggedAgainWhenItRecursSoonAfterARestart(CapturedOutput output) {
+		for (int i = 0; i < 2; i++) {
+			this.running.get().stall = "the same thread hangs";
+			run(Duration.ofSeconds(10));
+		}
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("the same thread hangs")).hasSize(2);
+	}
+
+	@Test
 	void serverIsNotRestartedAfterAPermanentFailure() {
 		this.first.failure.report("a log entry could not be applied", null, true);
 		run(Duration.ofHours(1));
