@@ -62,7 +62,12 @@ public final class DroppableLinks {
 		this.mute.add(server);
 	}
 
-	/** Drops calls while a condition holds for the address of their receiver. */
+	/**
+	 * Drops calls while a condition holds for the address of their receiver. The
+	 * condition must not lock a Raft node. JRaft sends messages while it holds the lock
+	 * of a replicator, and stops a replicator while it holds the lock of the node, so
+	 * such a condition can cause a deadlock.
+	 */
 	void cutWhile(Predicate<String> condition) {
 		this.unreachable = condition;
 	}

@@ -8,7 +8,7 @@ import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.server.voters.Voters;
+import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +44,7 @@ class TwoVoterPartitionTests {
 		ServerRuntime second = this.cluster.runtime(followers.charAt(0));
 		CompletableFuture<Void> partitioned = new CompletableFuture<>();
 		// The condition is evaluated before each message, so the log entry that starts
-		// the
-		// stage never reaches the second voter.
+		// the stage never reaches the second voter.
 		this.cluster.links().cutWhile((receiver) -> {
 			if (!partitioned.isDone() && stage.isReached(leader, after)) {
 				this.cluster.links().isolate(second.address);
@@ -96,9 +95,7 @@ class TwoVoterPartitionTests {
 			if (this == COPYING) {
 				return !leader.voters.newcomers().isEmpty();
 			}
-			Voters logged = leader.node.loggedVoters();
-			return logged != null && logged.current().size() == voters
-					&& logged.previous().isEmpty() == (this == FINAL);
+			return JRaftNodes.hasConfiguration(leader.node.node(), voters, this == JOINT);
 		}
 
 	}
