@@ -161,8 +161,7 @@ public final class JdbcRegistry implements Registry {
 			return schema;
 		}
 		// Flyway rejects a schema that already contains other tables. A migration can
-		// also
-		// drop our tables or grant the privileges for them.
+		// also drop our tables or grant the privileges for them.
 		this.migrations.run();
 		// This also opens the second connection while the password is known to be valid.
 		if (this.access == Access.CREATE && !schema.exists(opened.backups)) {

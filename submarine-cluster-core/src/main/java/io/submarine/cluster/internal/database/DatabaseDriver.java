@@ -88,8 +88,7 @@ public final class DatabaseDriver {
 					: Participation.NONE;
 		}
 		// A voter whose state is behind the row has not caught up yet, or was started
-		// with
-		// an old copy of its data directory. It would issue the same fencing tokens
+		// with an old copy of its data directory. It would issue the same fencing tokens
 		// again.
 		boolean behind = !this.poller.lease().wasHeld(server.dataSet())
 				&& (tables == null || server.revision() < tables.row().revision());

@@ -243,10 +243,8 @@ final class Takeover {
 				Tables tables = this.poller.readNow();
 				if (tables == null || tables.row().dataSet() != replaced) {
 					// An update whose response was lost may have succeeded. However, a
-					// read
-					// also shows commits that a failover would lose, so only a further
-					// write
-					// proves the success.
+					// read also shows commits that a failover would lose, so only a
+					// further write proves the success.
 					return (tables != null && tables.row().dataSet() == dataSet
 							&& this.poller.registry.renew(dataSet, this.poller.random.nextLong(), 0, 0, 0))
 									? sent.get(tables.row().revision()) : null;

@@ -235,8 +235,7 @@ final class ClusterDescriptors {
 	record Locks(int total, int hidden, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
 		static Locks of(TicketLocks locks, Selection selection, NameFilter names) {
 			// Filter and sort by the displayed names. Otherwise, a caller could find out
-			// a
-			// hidden name one character at a time by varying the selection.
+			// a hidden name one character at a time by varying the selection.
 			Collection<List<Ticket>> queues = locks.tickets(names.hiding() ? "" : selection.prefix(), true).values();
 			int hidden = (int) queues.stream().filter((queue) -> names.hides(queue.get(0))).count();
 			List<Lock> all = queues.stream()

@@ -114,8 +114,7 @@ public final class VoterRules {
 		}
 		else if (before.size() == 1) {
 			// A single voter adds several servers in one change, because with two voters
-			// the
-			// loss of one disk would make the cluster permanently unavailable. A new
+			// the loss of one disk would make the cluster permanently unavailable. A new
 			// cluster waits for all listed servers. A recovered cluster urgently needs
 			// copies of its data, so it proceeds as soon as two servers can be added.
 			boolean enough = added.size() == this.missing.size() || (added.size() > 1 && !replaced().isEmpty());

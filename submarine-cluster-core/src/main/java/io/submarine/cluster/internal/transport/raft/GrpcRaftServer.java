@@ -199,9 +199,8 @@ final class GrpcRaftServer implements RpcServer {
 			for (RaftRequestType type : RaftRequestType.values()) {
 				if (!type.streamed()) {
 					// Register the method as streaming, because a stream may end without
-					// a
-					// message. If a unary call ended that way, gRPC would log an internal
-					// error.
+					// a message. If a unary call ended that way, gRPC would log an
+					// internal error.
 					MethodDescriptor<Message, Message> method = type.method()
 						.toBuilder()
 						.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
