@@ -436,13 +436,14 @@ public final class MemberRegistration {
 	 */
 	private MemberRecord createRecord() {
 		try {
-			return this.record.get();
+			MemberRecord created = this.record.get();
+			this.recordFailed.set(false);
+			return created;
 		}
 		catch (RuntimeException | Error ex) {
 			if (!this.closed.get() && !this.recordFailed.getAndSet(true)) {
-				logger.warn(
-						"Cannot create the member record of this instance for cluster '{}'. The other instances do not see the record until a retry succeeds. This warning is logged only once.",
-						this.client.displayName(), ex);
+				logger.warn("Cannot create the member record of this instance for cluster '{}'. The other instances "
+						+ "do not see the record until a retry succeeds.", this.client.displayName(), ex);
 			}
 			throw ex;
 		}

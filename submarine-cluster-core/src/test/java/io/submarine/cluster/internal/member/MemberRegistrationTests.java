@@ -205,6 +205,22 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
+	void recordSupplierThatFailsAgainAfterARecoveryCausesAnotherWarning(CapturedOutput output) {
+		AtomicInteger asked = new AtomicInteger();
+		MemberRegistration registration = started(registration(() -> {
+			int call = asked.incrementAndGet();
+			if (call == 1 || call == 3) {
+				throw new IllegalStateException("failure of call " + call);
+			}
+			return fields();
+		}, NO_USAGE));
+		registration.refresh();
+		await().until(() -> asked.get() > 3);
+		assertThat(output.getAll().lines().filter((line) -> line.contains("Cannot create the member record")))
+			.hasSize(2);
+	}
+
+	@Test
 	void recordSupplierRunsOnTheCallbackPoolRatherThanTheWatchPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		started(registration(() -> {

@@ -62,6 +62,7 @@ public final class LockTrustFile {
 				CheckedProperties.write(this.file, Map.of(MILLIS, Long.toString(millis)));
 			}
 			this.storedMillis = millis;
+			this.warned = false;
 		}
 		catch (IOException ex) {
 			if (!this.warned) {
