@@ -77,8 +77,8 @@ final class DeadLetters {
 					message = null;
 				}
 				else if (ex instanceof OutcomeUnknownException || (reason != null && TEMPORARY.contains(reason))) {
-					logger.warn("Failed to publish a dead letter for {}. Retrying in {} ms. Cause: {}", event,
-							PAUSE_MILLIS, ex.getMessage());
+					logger.warn("Listener '{}' failed to publish a dead letter for {}. Retrying in {} ms. Cause: {}",
+							this.listener, event, PAUSE_MILLIS, ex.getMessage());
 					stop.pause(PAUSE_MILLIS);
 				}
 				else {
