@@ -135,8 +135,8 @@ class BlockedApplicationTests {
 	void thirdPartyLoggingDoesNotBlockInternalThreadsAfterLogbackIsReconfigured() {
 		// Imitate a reconfiguration, but keep the appenders.
 		LoggerContext logback = this.root.getLoggerContext();
-		logback.getCopyOfListenerList().forEach((listener) -> listener.onReset(logback));
 		logback.resetTurboFilterList();
+		logback.getCopyOfListenerList().forEach((listener) -> listener.onReset(logback));
 		await().until(() -> !this.root.getLoggerContext().getTurboFilterList().isEmpty());
 		this.root.addAppender(this.appender);
 		Loop engine = Scheduler.SYSTEM.newLoop("engine");

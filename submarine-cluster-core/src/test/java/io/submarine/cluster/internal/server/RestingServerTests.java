@@ -35,7 +35,6 @@ class RestingServerTests {
 		JRaftClusterServer server = TestCluster
 			.newServer(ServerSettings.builder("resting", anyPort, List.of(anyPort), root)
 				.minFreeDisk(0)
-				.stallTimeout(Duration.ofSeconds(2))
 				.customizeNodeOptions(faults::install)
 				.build());
 		try {
@@ -81,6 +80,8 @@ class RestingServerTests {
 					});
 			try {
 				assertThat(registration.start()).succeedsWithin(limit);
+				// A read that waits for a member report would postpone the rest.
+				TestCluster.eventually().until(server.rest::isResting);
 				Query query = Query.newBuilder().setMembers(MembersQuery.getDefaultInstance()).build();
 				TestCluster.eventually().untilAsserted(() -> {
 					MemberStatus read = client.query("read the members", query, limit)
