@@ -51,7 +51,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Only benchmarks/locks downloads ZooKeeper, Curator and jetcd. -->
+			<!-- A separate profile, so that the other benchmarks do not download ZooKeeper, Curator and jetcd. -->
 			<id>other-locks</id>
 			<modules>
 				<module>other-locks</module>

@@ -50,6 +50,7 @@
 		<dependency>
 			<groupId>io.dropwizard.metrics</groupId>
 			<artifactId>metrics-core</artifactId>
+			<version>4.2.39</version>
 		</dependency>
 		<dependency>
 			<groupId>org.xerial.snappy</groupId>
