@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -162,27 +163,34 @@ public final class Footprint {
 		System.out.printf(Locale.ROOT, "%n%-30s", "Medians");
 		this.variants.forEach((variant) -> System.out.printf(Locale.ROOT, "%13s", variant.title()));
 		for (Figure figure : Figure.values()) {
-			double baseline = this.variants.get(0).median(figure);
-			if (!Double.isNaN(baseline)) {
-				System.out.printf(Locale.ROOT, "%n%-30s%13." + figure.decimals + "f", figure.title, baseline);
+			double[] baseline = this.variants.get(0).values(figure);
+			if (baseline.length > 0) {
+				System.out.printf(Locale.ROOT, "%n%-30s%13." + figure.decimals + "f", figure.title, median(baseline));
 				for (Variant variant : this.variants.subList(1, this.variants.size())) {
-					System.out.printf(Locale.ROOT, "%+13." + figure.decimals + "f", variant.median(figure) - baseline);
+					// Subtract within each round, because the speed of a virtual machine
+					// can drift by more than a library adds.
+					double[] added = variant.values(figure);
+					Arrays.setAll(added, (round) -> added[round] - baseline[round]);
+					System.out.printf(Locale.ROOT, "%+13." + figure.decimals + "f", median(added));
 				}
 			}
 		}
 		System.out.println();
 	}
 
+	private static double median(double[] values) {
+		double[] sorted = Arrays.stream(values).sorted().toArray();
+		return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+	}
+
 	private record Variant(String title, String profile, List<Path> jars, List<Map<Figure, Double>> runs) {
 
-		/** Returns NaN if the figure has not been measured. */
-		double median(Figure figure) {
-			List<Double> values = this.runs.stream()
+		/** Returns one value for each round in which the figure was measured. */
+		double[] values(Figure figure) {
+			return this.runs.stream()
 				.flatMap((run) -> Stream.ofNullable(run.get(figure)))
-				.sorted()
-				.toList();
-			return values.isEmpty() ? Double.NaN
-					: (values.get((values.size() - 1) / 2) + values.get(values.size() / 2)) / 2;
+				.mapToDouble(Double::doubleValue)
+				.toArray();
 		}
 
 	}
