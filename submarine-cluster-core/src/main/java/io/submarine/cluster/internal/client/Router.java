@@ -99,7 +99,7 @@ final class Router implements StatusRequests.Listener {
 			searchRound();
 		});
 		this.statusAt = this.thread.nanoTime() - this.statusInterval;
-		this.thread.schedule(this::poll, this.statusInterval);
+		schedulePoll();
 	}
 
 	/**
@@ -276,12 +276,18 @@ final class Router implements StatusRequests.Listener {
 		this.thread.execute(this.rounds::hurry);
 	}
 
-	private void poll() {
+	private void schedulePoll() {
 		this.thread.schedule(this::poll, this.statusInterval);
-		this.routes.closeIdle(readServer(), leader(), this.thread.nanoTime());
-		if (restingServer() != null) {
+	}
+
+	private void poll() {
+		LocalServer resting = restingServer();
+		if (resting != null) {
+			var unused = resting.endOfRest().thenRun(this::schedulePoll);
 			return;
 		}
+		schedulePoll();
+		this.routes.closeIdle(readServer(), leader(), this.thread.nanoTime());
 		this.statusRequests.ask(this.routes.local());
 		if (this.thread.nanoTime() - this.statusAt >= this.statusInterval) {
 			this.statusRequests.ask(readServer());

@@ -58,8 +58,13 @@ final class JobWatchdog {
 	}
 
 	private void ping(LeadershipEvent event) {
-		CompletableFuture<Void> response = CompletableFuture.runAsync(() -> {
-		}, this.jobs.loop);
+		CompletableFuture<Void> response = new CompletableFuture<>();
+		if (this.jobs.loop.isIdle()) {
+			response.complete(null);
+		}
+		else {
+			this.jobs.loop.execute(() -> response.complete(null));
+		}
 		this.loop.schedule(() -> check(event, response, 1), PERIOD);
 	}
 

@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.protocol;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ClusterView;
@@ -66,6 +69,16 @@ public interface LocalServer extends ClusterService {
 	 */
 	default boolean isResting() {
 		return false;
+	}
+
+	/**
+	 * Returns a stage that completes when the server stops {@linkplain #isResting
+	 * resting}, which includes a failure and a shutdown. Dependent actions must not
+	 * block.
+	 * @return the stage, which is already complete if the server is not resting
+	 */
+	default CompletionStage<Void> endOfRest() {
+		return CompletableFuture.completedStage(null);
 	}
 
 	/**

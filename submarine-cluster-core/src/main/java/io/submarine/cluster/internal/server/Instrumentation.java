@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
@@ -24,6 +25,12 @@ final class Instrumentation {
 	private static final Logger logger = Loggers.get(Instrumentation.class);
 
 	private final AtomicBoolean failureLogged = new AtomicBoolean();
+
+	/**
+	 * Counted here instead of being reported, because heartbeats also arrive at an idle
+	 * server, where each report would wake up the threads that update the meters.
+	 */
+	private final LongAdder heartbeats = new LongAdder();
 
 	private volatile ServerObserver observer = ServerObserver.NONE;
 
@@ -78,7 +85,11 @@ final class Instrumentation {
 	}
 
 	void heartbeatsReceived(int count) {
-		report((to) -> to.receivedHeartbeats(count));
+		this.heartbeats.add(count);
+	}
+
+	long heartbeats() {
+		return this.heartbeats.sum();
 	}
 
 	void stateCompared(boolean equal) {

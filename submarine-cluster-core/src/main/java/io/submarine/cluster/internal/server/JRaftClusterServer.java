@@ -134,6 +134,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Override
+	public long heartbeats() {
+		return this.factory.instrumentation.heartbeats();
+	}
+
+	@Override
 	public void observe(ServerObserver observer) {
 		this.factory.instrumentation.setObserver(observer);
 	}

@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.server;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
@@ -407,6 +409,12 @@ class ServerCalls implements ClusterService {
 		@Override
 		public boolean isResting() {
 			return resting() != null;
+		}
+
+		@Override
+		public CompletionStage<Void> endOfRest() {
+			ServerRuntime present = resting();
+			return (present != null) ? present.rest.end() : CompletableFuture.completedStage(null);
 		}
 
 		private @Nullable ServerRuntime resting() {

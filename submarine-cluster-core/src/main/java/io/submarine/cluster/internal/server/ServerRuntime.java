@@ -715,6 +715,8 @@ final class ServerRuntime implements ManagedRuntime {
 				closeAll(this.open);
 			});
 			this.closing = thread;
+			// The local client polls the server's status only while the server is awake.
+			this.rest.wake();
 		}
 		return thread;
 	}

@@ -101,6 +101,12 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	long dataLossReports();
 
 	/**
+	 * Returns how many heartbeats this server has received as the Raft leader.
+	 * @return the number of heartbeats since this object was created
+	 */
+	long heartbeats();
+
+	/**
 	 * Sets the observer of this server. The observer stays registered when the server is
 	 * stopped and started again.
 	 * @param observer the observer, which replaces the previous one, or

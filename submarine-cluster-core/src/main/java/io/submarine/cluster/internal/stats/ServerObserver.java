@@ -65,13 +65,6 @@ public interface ServerObserver {
 	}
 
 	/**
-	 * Called on the Raft leader when it has received heartbeats.
-	 * @param count the number of heartbeats
-	 */
-	default void receivedHeartbeats(int count) {
-	}
-
-	/**
 	 * Called on the Raft leader when it has expired leases that were not renewed in time.
 	 * @param count the number of expired leases
 	 */

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -28,6 +30,9 @@ final class ScriptedLocalServer implements LocalServer {
 
 	/** Carries the in-process calls. Unlike a network connection, it is never closed. */
 	private final ScriptedConnection inside;
+
+	/** The server rests while this future is incomplete. */
+	volatile CompletableFuture<Void> rest = CompletableFuture.completedFuture(null);
 
 	ScriptedLocalServer(ScriptedServers servers, ScriptedServer server) {
 		this.servers = servers;
@@ -80,6 +85,16 @@ final class ScriptedLocalServer implements LocalServer {
 	@Override
 	public long stalenessMillis() {
 		return 0;
+	}
+
+	@Override
+	public boolean isResting() {
+		return !this.rest.isDone();
+	}
+
+	@Override
+	public CompletionStage<Void> endOfRest() {
+		return this.rest;
 	}
 
 	@Override

@@ -3,12 +3,15 @@ package io.submarine.cluster.internal.server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
@@ -42,13 +45,33 @@ class RestingServerTests {
 			ServerRuntime runtime = ((ServerCalls) server.local()).lifecycle.runtime();
 			TestCluster.eventually().until(() -> runtime.nanosUntilStallCheck() == Watchdog.REST_NANOS);
 			faults.hang(server, "onApply");
+			CompletionStage<Void> endOfRest = server.local().endOfRest();
+			assertThat(endOfRest).isNotDone();
 			var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
+			assertThat(endOfRest).isDone();
 			assertThat(runtime.nanosUntilStallCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
 			TestCluster.eventually().untilAsserted(() -> assertThat(server.failure()).contains("has not applied"));
 		}
 		finally {
 			faults.heal();
 			server.stop();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void failureOrShutdownEndsTheRest(boolean fails, @TempDir Path root) {
+		try (TestCluster cluster = new TestCluster(root, 1)) {
+			JRaftClusterServer server = cluster.start().leader();
+			CompletionStage<Void> endOfRest = TestCluster.eventually()
+				.until(server.local()::endOfRest, (end) -> !end.toCompletableFuture().isDone());
+			if (fails) {
+				cluster.runtime('a').fail("the test has caused a failure");
+			}
+			else {
+				server.stop();
+			}
+			assertThat(endOfRest).succeedsWithin(Duration.ofSeconds(30));
 		}
 	}
 

@@ -95,7 +95,6 @@ public final class Liveness {
 
 	private void measureMembers(TestCluster cluster) {
 		Benchmark.progress("warming up for " + this.plan.warming());
-		cluster.askLeader(Message.of("heartbeats"));
 		TestCluster.sleep(this.plan.warming());
 		Message before = cluster.askLeader(Message.of("heartbeats"));
 		long entriesBefore = cluster.askLeader(Message.of("status")).number("applied");
@@ -104,8 +103,7 @@ public final class Liveness {
 		Message counts = cluster.askLeader(Message.of("heartbeats"));
 		long entries = cluster.askLeader(Message.of("status")).number("applied") - entriesBefore;
 		double seconds = seconds(start);
-		say("messages to the leader", "%.0f/s with %.0f heartbeats/s",
-				(counts.number("messages") - before.number("messages")) / seconds,
+		say("heartbeats at the leader", "%.0f/s",
 				(counts.number("heartbeats") - before.number("heartbeats")) / seconds);
 		say("log entries", "%.2f/s", entries / seconds);
 	}

@@ -50,8 +50,9 @@ public final class ProductServer {
 		ClusterMetadataTemplate template = MetadataTemplates.of(client);
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("load", ClientProgram.load(new ProductTarget(client)), "local-reads",
-						(request) -> LocalReads.run(template, request), "heartbeats", new HeartbeatCounter(server),
-						"writes", (request) -> writesSoFar(server.view())));
+						(request) -> LocalReads.run(template, request), "heartbeats",
+						(request) -> Message.of("done").with("heartbeats", server.heartbeats()), "writes",
+						(request) -> writesSoFar(server.view())));
 	}
 
 	/** All clients of a benchmark come from one address. */

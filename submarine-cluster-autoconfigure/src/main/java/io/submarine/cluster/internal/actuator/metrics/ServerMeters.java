@@ -47,8 +47,6 @@ final class ServerMeters implements ServerObserver {
 
 	private final Timer snapshots;
 
-	private final Counter heartbeats;
-
 	private final Counter expiredLeases;
 
 	private final Counter events;
@@ -81,8 +79,8 @@ final class ServerMeters implements ServerObserver {
 				"Number of writes batched into each Raft log entry (recorded on the Raft leader only)");
 		this.logWrites = meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries");
 		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
-		this.heartbeats = meters.counter("heartbeats",
-				"Number of heartbeats that this server received while it was the Raft leader");
+		meters.count("heartbeats", "Number of heartbeats that this server received while it was the Raft leader",
+				server::heartbeats);
 		this.expiredLeases = meters.counter("leases.expired",
 				"Number of leases that expired while this server was the Raft leader");
 		this.events = meters.counter("events.published",
@@ -267,11 +265,6 @@ final class ServerMeters implements ServerObserver {
 	@Override
 	public void snapshotWritten(long nanos) {
 		this.snapshots.record(nanos, TimeUnit.NANOSECONDS);
-	}
-
-	@Override
-	public void receivedHeartbeats(int count) {
-		this.heartbeats.increment(count);
 	}
 
 	@Override

@@ -161,7 +161,7 @@ class ServerMetersTests {
 		this.meters.snapshotWritten(6_000_000);
 		this.meters.proposed(7);
 		this.meters.published(8);
-		this.meters.receivedHeartbeats(9);
+		given(this.server.heartbeats()).willReturn(9L);
 		this.meters.leasesExpired(10);
 		this.meters.stateCompared(false);
 		assertThat(
@@ -174,7 +174,7 @@ class ServerMetersTests {
 		assertThat(millis("snapshot")).isEqualTo(6);
 		assertThat(this.registry.get("submarine.cluster.batch").summary().totalAmount()).isEqualTo(7);
 		assertThat(count("events.published")).isEqualTo(8);
-		assertThat(count("heartbeats")).isEqualTo(9);
+		assertThat(this.registry.get("submarine.cluster.heartbeats").functionCounter().count()).isEqualTo(9);
 		assertThat(count("leases.expired")).isEqualTo(10);
 	}
 

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -36,6 +38,8 @@ public final class RestState {
 
 	private long wokenNanos;
 
+	private CompletableFuture<Void> end = CompletableFuture.completedFuture(null);
+
 	/**
 	 * Creates the state of a server that is awake.
 	 * @param onWake called when a rest ends. It must request a tick, and must not block
@@ -47,6 +51,14 @@ public final class RestState {
 
 	public boolean isResting() {
 		return this.resting;
+	}
+
+	/**
+	 * Returns a stage that completes when the current rest ends, and that is already
+	 * complete if the server is awake. Dependent actions must not block.
+	 */
+	public synchronized CompletionStage<Void> end() {
+		return this.end;
 	}
 
 	/** Ends or postpones the rest. On a busy server, this costs one volatile read. */
@@ -75,9 +87,13 @@ public final class RestState {
 	}
 
 	private void setResting(boolean rests) {
-		boolean ends = this.resting && !rests;
-		this.resting = rests;
-		if (ends) {
+		if (rests && !this.resting) {
+			this.end = new CompletableFuture<>();
+			this.resting = true;
+		}
+		else if (!rests && this.resting) {
+			this.resting = false;
+			this.end.complete(null);
 			this.onWake.run();
 		}
 	}

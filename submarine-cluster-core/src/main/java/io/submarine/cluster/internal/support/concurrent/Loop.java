@@ -80,6 +80,14 @@ public interface Loop extends Executor {
 	}
 
 	/**
+	 * Returns whether the loop is known to have no running task and no task that waits
+	 * for its turn. Unlike a task that tests the loop, this method wakes up no thread.
+	 */
+	default boolean isIdle() {
+		return false;
+	}
+
+	/**
 	 * Closes the loop. Discards the tasks that have not started, interrupts the running
 	 * task, and waits up to the given timeout for that task to finish. Does not wait when
 	 * called from the running task itself.

@@ -15,7 +15,7 @@ final class PoolLoop implements Loop {
 
 	private final Scheduler scheduler;
 
-	private final Executor serial;
+	private final SerialExecutor serial;
 
 	private final @Nullable ElasticPool elastic;
 
@@ -54,6 +54,11 @@ final class PoolLoop implements Loop {
 		}
 		Task scheduled = (this.elastic != null) ? this.elastic.trySchedule(() -> execute(task), delayNanos) : null;
 		return (scheduled != null) ? scheduled : this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
+	}
+
+	@Override
+	public boolean isIdle() {
+		return this.serial.isIdle();
 	}
 
 	@Override

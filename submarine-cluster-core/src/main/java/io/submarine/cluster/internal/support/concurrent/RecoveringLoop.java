@@ -77,6 +77,11 @@ public final class RecoveringLoop implements Loop {
 	}
 
 	@Override
+	public boolean isIdle() {
+		return this.loop.isIdle();
+	}
+
+	@Override
 	public void close(Duration limit) {
 		this.loop.close(limit);
 	}

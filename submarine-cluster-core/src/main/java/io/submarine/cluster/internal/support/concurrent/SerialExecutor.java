@@ -61,6 +61,12 @@ public final class SerialExecutor implements Executor {
 		}
 	}
 
+	boolean isIdle() {
+		synchronized (this.waiting) {
+			return !this.running && this.waiting.isEmpty();
+		}
+	}
+
 	private void runNext() {
 		Runnable task;
 		synchronized (this.waiting) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests the delayed tasks that the only thread of a pool schedules for itself. */
 class PoolLoopTests {
@@ -48,6 +49,19 @@ class PoolLoopTests {
 			keepBusy();
 		});
 		assertThat(this.ran).succeedsWithin(LIMIT);
+	}
+
+	@Test
+	void loopIsIdleUnlessATaskIsRunningOrWaitingForTheThread() {
+		this.loop.schedule(() -> this.ran.complete("never"), Long.MAX_VALUE);
+		assertThat(this.loop.isIdle()).isTrue();
+		CompletableFuture<Void> unblocked = new CompletableFuture<>();
+		this.pool.execute(unblocked::join);
+		this.loop.execute(() -> this.ran.complete("idle: " + this.loop.isIdle()));
+		assertThat(this.loop.isIdle()).isFalse();
+		unblocked.complete(null);
+		assertThat(this.ran).succeedsWithin(LIMIT).isEqualTo("idle: false");
+		await().atMost(LIMIT).until(this.loop::isIdle);
 	}
 
 	private void keepBusy() {
