@@ -31,6 +31,8 @@ import io.grpc.MethodDescriptor;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
+import io.submarine.cluster.internal.support.concurrent.LogQueue;
+
 /**
  * Halts a server process, or cuts it off from the other servers, exactly at a
  * {@link CrashPoint}, or slows its votes down. The test and the servers share files for
@@ -160,11 +162,17 @@ public record ServerFaults(Path folder, String server) {
 		List<String> point = Files.readAllLines(file(HALT));
 		Files.delete(file(HALT));
 		AtomicInteger left = new AtomicInteger(Integer.parseInt(point.get(1)));
+		// The server would otherwise continue while the message waits in the queue.
+		System.setProperty(LogQueue.BYPASS, "true");
 		((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new TurboFilter() {
 			@Override
 			public FilterReply decide(Marker marker, Logger logger, Level level, String message, Object[] arguments,
 					Throwable cause) {
-				if (message != null && message.startsWith(point.get(0)) && left.decrementAndGet() == 0) {
+				if (message == null) {
+					// The library passes a message on only if its level is enabled.
+					return logger.getName().startsWith("io.submarine.") ? FilterReply.ACCEPT : FilterReply.NEUTRAL;
+				}
+				if (message.startsWith(point.get(0)) && left.decrementAndGet() == 0) {
 					Runtime.getRuntime().halt(1);
 				}
 				return FilterReply.NEUTRAL;
