@@ -109,7 +109,6 @@ class CpuStarvationTests {
 		this.cluster.launch(0, 1, 2);
 		this.cluster.awaitVoters(0, 1, 2);
 		startLoad();
-		collectGarbage();
 		try {
 			spin(BUSY_THREADS);
 			assertKeepsWorking();
@@ -117,17 +116,6 @@ class CpuStarvationTests {
 		finally {
 			spin(0);
 		}
-	}
-
-	/**
-	 * The first collections after startup copy most of the live objects. With 1/48 of a
-	 * core, one of them has stopped a server for six seconds, which no lock can survive.
-	 */
-	private void collectGarbage() throws IOException {
-		for (int server = 0; server < 3; server++) {
-			this.cluster.ask(server, "collect");
-		}
-		System.gc();
 	}
 
 	private void spin(int threads) throws IOException {

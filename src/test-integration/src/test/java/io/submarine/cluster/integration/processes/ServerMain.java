@@ -86,7 +86,6 @@ public final class ServerMain {
 					.join();
 				case "exhaust" -> exhaustHeap();
 				case "spin" -> spin(Integer.parseInt(request[1]));
-				case "collect" -> collectGarbage();
 				case "waiting" -> String.valueOf(server.voters().waitingFor());
 				case "servers" -> server.voters().servers().toString();
 				case "recover" ->
@@ -116,11 +115,6 @@ public final class ServerMain {
 			thread.start();
 		}
 		return threads + " busy threads";
-	}
-
-	private static String collectGarbage() {
-		System.gc();
-		return "collected";
 	}
 
 	/** Simulates an application request that exhausts the heap. */
