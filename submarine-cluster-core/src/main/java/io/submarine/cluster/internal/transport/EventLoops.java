@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
@@ -29,18 +28,16 @@ final class EventLoops implements AutoCloseable {
 	private static final long CLOSE_SECONDS = 5;
 
 	/**
-	 * The number of event loops of a port. Even a small machine gets two, because the
-	 * operating system divides the CPU time among threads, and the share of a single
-	 * thread is too small for a Raft leader whose application is busy. More threads would
-	 * slow down the reads there, because a request would pass between more threads.
+	 * The number of event loops of a port, even on a machine with fewer cores. The
+	 * operating system divides the CPU time among threads. While the application is busy,
+	 * the share of a single thread is too small for all connections of a Raft leader, and
+	 * one TLS handshake on that thread would delay every lease renewal.
 	 */
-	private static final int THREADS = Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	private static final int THREADS = 4;
 
 	private final int threads;
 
 	private final @Nullable ThreadFactory factory;
-
-	private final AtomicInteger outgoing = new AtomicInteger();
 
 	private volatile @Nullable Group group;
 
@@ -60,12 +57,8 @@ final class EventLoops implements AutoCloseable {
 	}
 
 	EventLoopGroup group() {
-		return started().loops;
-	}
-
-	private Group started() {
 		Group present = this.group;
-		return (present != null) ? present : create();
+		return ((present != null) ? present : create()).loops;
 	}
 
 	private synchronized Group create() {
@@ -97,12 +90,10 @@ final class EventLoops implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the event loop to use for a new outgoing connection. Those connections take
-	 * turns independently of the accepted connections, so that a Raft leader's
-	 * connections to its followers are spread evenly.
+	 * Returns the event loop to use for a new outgoing connection.
 	 */
 	EventLoop next() {
-		return (EventLoop) started().executors.get(Math.floorMod(this.outgoing.getAndIncrement(), this.threads));
+		return group().next();
 	}
 
 	/**
