@@ -117,6 +117,7 @@ class RestingServerTests {
 					assertThat(read.getHeartbeatMillis()).isGreaterThan(logged.getHeartbeatMillis());
 					assertThat(read.getUsage().byteAt(0) - logged.getUsage().byteAt(0)).isGreaterThan(1);
 				});
+				assertThat(cluster.leader().heartbeats()).isGreaterThan(2);
 			}
 			finally {
 				registration.close(limit);
