@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
@@ -28,16 +29,18 @@ final class EventLoops implements AutoCloseable {
 	private static final long CLOSE_SECONDS = 5;
 
 	/**
-	 * The number of event loops of a port, even on a machine with fewer cores. The
-	 * operating system divides the CPU time among threads. While the application is busy,
-	 * the share of a single thread is too small for all connections of a Raft leader, and
-	 * one TLS handshake on that thread would delay every lease renewal.
+	 * The number of event loops of a port. Even a small machine gets two, because the
+	 * operating system divides the CPU time among threads, and the share of a single
+	 * thread is too small for a Raft leader whose application is busy. More threads would
+	 * slow down the reads there, because a request would pass between more threads.
 	 */
-	private static final int THREADS = 4;
+	private static final int THREADS = Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
 	private final int threads;
 
 	private final @Nullable ThreadFactory factory;
+
+	private final AtomicInteger outgoing = new AtomicInteger();
 
 	private volatile @Nullable Group group;
 
@@ -57,8 +60,12 @@ final class EventLoops implements AutoCloseable {
 	}
 
 	EventLoopGroup group() {
+		return started().loops;
+	}
+
+	private Group started() {
 		Group present = this.group;
-		return ((present != null) ? present : create()).loops;
+		return (present != null) ? present : create();
 	}
 
 	private synchronized Group create() {
@@ -90,10 +97,12 @@ final class EventLoops implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the event loop to use for a new outgoing connection.
+	 * Returns the event loop to use for a new outgoing connection. Those connections take
+	 * turns independently of the accepted connections, so that a Raft leader's
+	 * connections to its followers are spread evenly.
 	 */
 	EventLoop next() {
-		return group().next();
+		return (EventLoop) started().executors.get(Math.floorMod(this.outgoing.getAndIncrement(), this.threads));
 	}
 
 	/**
