@@ -2,6 +2,8 @@ package io.submarine.cluster.integration.processes;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,8 +22,9 @@ import io.submarine.cluster.internal.transport.guard.PortGuard;
  * stalls all connections of a server. A loop that is computing, loading classes or
  * starved of CPU is not reported, because that happens to every thread on a busy machine.
  * <p>
- * Each sample pauses the whole JVM. These pauses add up to seconds if many JVMs share few
- * cores, so the instances of a {@link Deployment} are not watched.
+ * Taking a stack trace pauses the whole JVM, which distorts the times that the tests
+ * measure. The watchdog therefore takes a stack trace only if a loop is waiting or has
+ * stopped using CPU time. The instances of a {@link Deployment} are not watched.
  */
 final class EventLoopWatchdog {
 
@@ -47,6 +50,10 @@ final class EventLoopWatchdog {
 	private final Path report;
 
 	private final Map<Thread, Wait> waits = new HashMap<>();
+
+	private final Map<Thread, Stall> stalls = new HashMap<>();
+
+	private final ThreadMXBean cpuTimes = ManagementFactory.getThreadMXBean();
 
 	EventLoopWatchdog(Path folder) {
 		this.report = folder.resolve(REPORT);
@@ -78,16 +85,42 @@ final class EventLoopWatchdog {
 	}
 
 	private void sample(Thread loop) {
+		if (loop.getState() == Thread.State.RUNNABLE) {
+			this.waits.remove(loop);
+			checkFileAccess(loop);
+		}
+		else {
+			checkWait(loop);
+		}
+	}
+
+	/**
+	 * A loop is runnable both while it waits for a file and while it is idle. Only the
+	 * stack trace distinguishes the two, and it cannot change until the loop runs again.
+	 */
+	private void checkFileAccess(Thread loop) {
+		long cpuTime = this.cpuTimes.getThreadCpuTime(loop.getId());
+		Stall before = this.stalls.get(loop);
+		int intervals = (before != null && before.cpuTime() == cpuTime) ? before.intervals() + 1 : 0;
+		this.stalls.put(loop, new Stall(cpuTime, intervals));
+		if (intervals == INTERVALS) {
+			List<StackTraceElement> stack = List.of(loop.getStackTrace());
+			if (accessesFile(stack) && !loadsClass(stack)) {
+				report(loop, stack);
+			}
+		}
+	}
+
+	private void checkWait(Thread loop) {
 		List<StackTraceElement> stack = List.of(loop.getStackTrace());
 		Wait before = this.waits.remove(loop);
-		if (stack.isEmpty() || loadsClass(stack)
-				|| (loop.getState() == Thread.State.RUNNABLE && !accessesFile(stack))) {
+		if (stack.isEmpty() || loadsClass(stack) || loop.getState() == Thread.State.RUNNABLE) {
 			return;
 		}
 		int intervals = (before != null && before.stack().equals(stack)) ? before.intervals() + 1 : 0;
 		this.waits.put(loop, new Wait(stack, intervals));
 		if (intervals == INTERVALS) {
-			write(stack.stream().map(String::valueOf).collect(Collectors.joining("\n\tat ", loop + "\n\tat ", "\n")));
+			report(loop, stack);
 		}
 	}
 
@@ -99,7 +132,10 @@ final class EventLoopWatchdog {
 		return stack.stream().anyMatch((frame) -> frame.getMethodName().equals("loadClass"));
 	}
 
-	private void write(String text) {
+	private void report(Thread loop, List<StackTraceElement> stack) {
+		String text = stack.stream()
+			.map(String::valueOf)
+			.collect(Collectors.joining("\n\tat ", loop + "\n\tat ", "\n"));
 		try {
 			Files.writeString(this.report, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 		}
@@ -122,6 +158,9 @@ final class EventLoopWatchdog {
 	}
 
 	private record Wait(List<StackTraceElement> stack, int intervals) {
+	}
+
+	private record Stall(long cpuTime, int intervals) {
 	}
 
 }

@@ -1,11 +1,15 @@
 package io.submarine.cluster.integration.processes;
 
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +34,28 @@ class EventLoopWatchdogTests {
 		finally {
 			done.complete(null);
 			loop.join();
+		}
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	void eventLoopThatWaitsForAFileIsReported(@TempDir Path folder) throws Exception {
+		EventLoopWatchdog watchdog = new EventLoopWatchdog(folder);
+		String pipe = folder.resolve("pipe").toString();
+		assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+		try (RandomAccessFile file = new RandomAccessFile(pipe, "rw")) {
+			Thread loop = new Thread(new FutureTask<>(file::readByte), PortGuard.THREADS + "-reading");
+			loop.start();
+			try {
+				Awaitility.await().untilAsserted(() -> {
+					watchdog.sample();
+					assertThat(EventLoopWatchdog.reported(folder)).contains(loop.getName(), "RandomAccessFile.read");
+				});
+			}
+			finally {
+				file.write(0);
+				loop.join();
+			}
 		}
 	}
 
