@@ -169,6 +169,7 @@ class ClientTimeoutTests {
 		Router router = mock(Router.class);
 		given(router.readServer()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
 			.willReturn(null);
+		this.begun = System.nanoTime();
 		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock"));
 		try {
 			KeepAlives renewals = new KeepAlives(thread, router, new BackOff(LIMIT, new Random(1)));
