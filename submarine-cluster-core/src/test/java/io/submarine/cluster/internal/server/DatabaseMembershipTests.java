@@ -147,6 +147,28 @@ class DatabaseMembershipTests {
 	}
 
 	@Test
+	void lastVoterCancelsASlowCopyAndStoresTheFinalBackup() {
+		InjectedFaults faults = new InjectedFaults();
+		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
+			.stallTimeout(Duration.ofMinutes(1));
+		bootstrap("a");
+		JRaftClusterServer successor = this.cluster.startInstance('b');
+		faults.hang(successor, "onSnapshotLoad");
+		successor.applicationReady();
+		try {
+			this.cluster.awaitWaiting('a', "is copying the data to <b>");
+			this.cluster.put("during the copy");
+			this.cluster.handOver("a");
+		}
+		finally {
+			faults.heal();
+		}
+		this.cluster.awaitVoters("b");
+		assertThat(this.cluster.has('b', "during the copy")).isTrue();
+		assertThat(successor.dataLossReports()).isZero();
+	}
+
+	@Test
 	void instancesThatRestartWithExchangedAddressesKeepTheirVotes() throws IOException {
 		bootstrap("abc");
 		IdentityFile before = IdentityFile.read(this.cluster.directory('a'));

@@ -286,8 +286,6 @@ record DataSetRules(DatabaseStep step) {
 		if (this.step.leading()) {
 			boolean promotes = !this.step.before.newcomers().isEmpty()
 					|| this.step.actions.stream().anyMatch(Action.ChangeVoters.class::isInstance);
-			boolean late = this.step.now.nanos()
-					- this.step.lifecycle.leavingNanos() >= PromotionSettings.HANDOVER_TIMEOUT.toNanos();
 			// A promotion needs a report from after the last membership change, so an
 			// older report does not show that no standby can be promoted.
 			boolean informed = this.step.leadership.proposed().isEmpty() && round.survey()
@@ -298,11 +296,8 @@ record DataSetRules(DatabaseStep step) {
 							.filter((other) -> !other.equals(this.step.run.address()))
 							.toList(),
 						round.survey().down(), this.step.lastChangeOrStopNanos(round.survey()), this.step.now.nanos());
-			boolean copyIsLong = !this.step.before.newcomers().isEmpty()
-					&& this.step.now.nanos() - this.step.leadership.proposedNanos() > DatabaseStep.SHORT_COPY_NANOS;
 			return this.step.voters().all().size() == 1
-					&& (round.own().getRenewsLease() || status(round).problem() != null)
-					&& (promotes ? late && copyIsLong : informed);
+					&& (round.own().getRenewsLease() || status(round).problem() != null) && !promotes && informed;
 		}
 		return !round.led() && (!this.step.identity().isVoter()
 				|| Objects.requireNonNull(status(round).tables()).row().releasedAt().exists());

@@ -48,7 +48,14 @@ final class DatabaseStep extends VoterStep {
 	 * The minimum time for which a copy of the data to a new voter runs before the leader
 	 * may cancel it. Most copies finish sooner than a cancellation would take effect.
 	 */
-	static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
+	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	/**
+	 * How long after the start of its shutdown the last voter cancels a copy of the data.
+	 * The copy may still complete, so enough time must remain to transfer the leadership
+	 * and to remove a voter.
+	 */
+	private static final long LAST_COPY_NANOS = PromotionSettings.HANDOVER_TIMEOUT.minusSeconds(4).toNanos();
 
 	/**
 	 * The time that each known instance adds to the interval at which all instances are
@@ -366,9 +373,11 @@ final class DatabaseStep extends VoterStep {
 		DatabaseRules rules = rules(survey, reports);
 		this.lifecycle = this.lifecycle
 			.withLeaving(reports.stream().filter(ServerReport::getLeaving).map(ServerReport::getId).toList());
+		VoterState.Attempt attempt = this.leadership.attempt();
+		boolean failed = attempt != null && attempt.failure() != null;
 		// A last voter that is about to store its final backup must remain the only
 		// voter.
-		if (mayChangeVoters() && !mayExit()) {
+		if (mayChangeVoters() && !mayExit() && !(failed && isFinalBackupDue())) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
 			// of all instances instead of only the voters. Otherwise the leader could
@@ -378,21 +387,29 @@ final class DatabaseStep extends VoterStep {
 			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
-			VoterState.Attempt attempt = this.leadership.attempt();
-			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
 					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
 				changeTo(next, rules.successor(self));
 			}
 		}
-		else if (!this.before.newcomers().isEmpty() && rules.isRemovalUrgent()
+		else if (!this.before.newcomers().isEmpty() && (rules.isRemovalUrgent() || isFinalBackupDue())
 				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
 				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
 		return withAttempt(change);
+	}
+
+	/**
+	 * Returns whether the last voter has waited long enough for a replacement. That voter
+	 * cancels the copy and waits for the outcome before it exits. If the copy completed
+	 * during the exit, there would be two voters, and neither would store a final backup.
+	 */
+	private boolean isFinalBackupDue() {
+		return this.lifecycle.application() == Application.STOPPED && voters().all().size() == 1
+				&& this.now.nanos() - this.lifecycle.leavingNanos() >= LAST_COPY_NANOS;
 	}
 
 	/**

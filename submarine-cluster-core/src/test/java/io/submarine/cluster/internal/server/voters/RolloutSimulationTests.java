@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.server.voters.SimulatedDeployment.Release;
 import io.submarine.cluster.testing.LogOnlyInReplay;
@@ -11,6 +13,8 @@ import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -132,6 +136,27 @@ class RolloutSimulationTests {
 		});
 	}
 
+	@ParameterizedTest
+	@MethodSource("copyTimesNearTheEndOfTheHandover")
+	void evictingAllPodsLosesNoWritesIfTheNewPodCatchesUpAtTheLastMoment(Duration copyTime) {
+		DatabaseSimulation.simulate(SEEDS / 7, (cluster) -> {
+			SimulatedDeployment deployment = new SimulatedDeployment(cluster, 1);
+			deployment.settle();
+			cluster.copyTime = copyTime;
+			deployment.roll();
+			cluster.awaitCopy();
+			cluster.runSeconds(cluster.random.nextInt(1, 8));
+			cluster.processes.forEach(deployment::evict);
+			deployment.settle();
+			assertNothingWasLost(cluster);
+		});
+	}
+
+	static Stream<Duration> copyTimesNearTheEndOfTheHandover() {
+		return IntStream.rangeClosed(-18, 2)
+			.mapToObj((step) -> PromotionSettings.HANDOVER_TIMEOUT.plusMillis(250L * step));
+	}
+
 	private static void injectFault(DatabaseSimulation cluster, SimulatedDeployment deployment) {
 		Random random = cluster.random;
 		DatabaseProcess pod = cluster.processes.get(random.nextInt(cluster.processes.size()));
@@ -164,9 +189,13 @@ class RolloutSimulationTests {
 			deployment.settle();
 			scenario.accept(cluster, deployment);
 			deployment.settle();
-			assertThat(cluster.lostWrites).as("lost writes").isZero();
-			assertThat(cluster.reportedLosses).as("reported losses").isZero();
+			assertNothingWasLost(cluster);
 		});
+	}
+
+	private static void assertNothingWasLost(DatabaseSimulation cluster) {
+		assertThat(cluster.lostWrites).as("lost writes").isZero();
+		assertThat(cluster.reportedLosses).as("reported losses").isZero();
 	}
 
 }
