@@ -226,7 +226,9 @@ public final class RegistryPoller {
 		}
 		boolean isClient = this.settings.self() == null;
 		// A client has no row, so the servers do not speed up their heartbeats for it.
-		if (!isClient && this.admissions.hasPending(shortNanos)) {
+		// A waiting instance advances its heartbeat only once per short interval, so the
+		// fast polls must continue for longer than that.
+		if (!isClient && this.admissions.hasPending(2 * shortNanos)) {
 			return this.settings.admissionIntervalNanos();
 		}
 		boolean urgent = server.waits(last.row()) || this.admissions.hasPending()

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 
 import io.submarine.cluster.testing.LogOnlyInReplay;
+import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -82,7 +83,7 @@ class QuietClusterSimulationTests {
 	}
 
 	private static void quietCluster(int instances, BiConsumer<DatabaseSimulation, DatabaseNode> scenario) {
-		DatabaseSimulation.simulate(10, (cluster) -> {
+		DatabaseSimulation.simulate(Seeds.count(30), (cluster) -> {
 			cluster.start(instances);
 			cluster.run(Duration.ofMillis(cluster.random.nextInt(8_000, 12_000)));
 			scenario.accept(cluster, cluster.leader().node);
