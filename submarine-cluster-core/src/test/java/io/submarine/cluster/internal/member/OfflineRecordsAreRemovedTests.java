@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.member;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,19 @@ class OfflineRecordsAreRemovedTests {
 		// initial load is not reported.
 		assertThat(this.views.get(1).list()).isEmpty();
 		this.views.get(1).listen(listener);
-		LivingMember.of(process, MemberRecord.client("python-1").build(Map.of())).close();
+		// The lease outlasts the test, so its expiry cannot race with the deregistration.
+		HeartbeatSettings settings = new HeartbeatSettings(Duration.ofSeconds(3), Duration.ofMinutes(5),
+				TestCluster.TIMEOUT);
+		MemberRegistration registration = new MemberRegistration(process,
+				() -> MemberRecord.client("python-1").build(Map.of()), settings, () -> new byte[0],
+				(lease, replaced) -> {
+				});
+		try {
+			assertThat(registration.start()).succeedsWithin(TestCluster.TIMEOUT);
+		}
+		finally {
+			registration.close(TestCluster.TIMEOUT);
+		}
 		listener.awaitReceived("JOINED python-1", "LEFT python-1");
 	}
 
