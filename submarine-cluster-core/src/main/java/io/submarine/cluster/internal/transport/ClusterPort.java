@@ -304,9 +304,10 @@ public final class ClusterPort implements AutoCloseable {
 			GrpcServer created = new GrpcServer(this.settings,
 					new PortGuard(this.settings.limits(), this.settings.links().silence(), this.settings.security(),
 							(name) -> name.equals(this.cluster) ? this.member : null,
-							(address) -> this.otherServers.contains(address)));
+							(address) -> this.otherServers.contains(address)),
+					this.loops);
 			this.server = created;
-			created.start(bound, this.loops, this.services);
+			created.start(bound, this.services);
 		}
 	}
 

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -314,7 +315,7 @@ public final class ReconnectingChannel {
 		try {
 			for (ReconnectingStream<?, ?, ?> stream : this.streams) {
 				if (!this.lost) {
-					stream.start(this.channel, CallMetadata.of(this.self, this.server, this.settings.environment()));
+					stream.start(this.channel);
 				}
 			}
 		}
@@ -498,11 +499,40 @@ public final class ReconnectingChannel {
 	 */
 	public <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method, CallOptions options, Q request,
 			ClientCall.Listener<R> listener) {
-		ClientCall<Q, R> call = newCall(this.channel, method, options);
-		call.start(listener, CallMetadata.of(this.self, this.server, this.settings.environment()));
-		call.sendMessage(request);
-		call.halfClose();
+		ManagedChannel on = this.channel;
+		ClientCall<Q, R> call = startCall(on, method, options, (created) -> listener);
+		try {
+			call.sendMessage(request);
+			call.halfClose();
+		}
+		catch (IllegalStateException ex) {
+			// If a shutdown has canceled the call, gRPC notifies the listener.
+			if (!on.isShutdown()) {
+				throw ex;
+			}
+		}
 		return call;
+	}
+
+	/**
+	 * Creates and starts a call. If another thread shuts the channel down between those
+	 * two steps, gRPC can throw an exception instead of notifying the listener. A second
+	 * call then fails in the regular way.
+	 */
+	<Q, R> ClientCall<Q, R> startCall(ManagedChannel on, MethodDescriptor<Q, R> method, CallOptions options,
+			Function<ClientCall<Q, R>, ClientCall.Listener<R>> listener) {
+		boolean wasOpen = !on.isShutdown();
+		ClientCall<Q, R> call = newCall(on, method, options);
+		try {
+			call.start(listener.apply(call), CallMetadata.of(this.self, this.server, this.settings.environment()));
+			return call;
+		}
+		catch (IllegalStateException ex) {
+			if (wasOpen && on.isShutdown()) {
+				return startCall(on, method, options, listener);
+			}
+			throw ex;
+		}
 	}
 
 	/**
@@ -510,7 +540,8 @@ public final class ReconnectingChannel {
 	 * incoming call, and a new call that inherited its context would be canceled when the
 	 * incoming call finishes.
 	 */
-	static <Q, R> ClientCall<Q, R> newCall(ManagedChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
+	private static <Q, R> ClientCall<Q, R> newCall(ManagedChannel channel, MethodDescriptor<Q, R> method,
+			CallOptions options) {
 		Context previous = Context.ROOT.attach();
 		try {
 			return channel.newCall(method, options);

@@ -188,9 +188,9 @@ public abstract class ReconnectingStream<Q, R, A> {
 		}
 	}
 
-	final void start(ManagedChannel on, Metadata metadata) {
-		ClientCall<Q, R> next = ReconnectingChannel.newCall(on, this.method, CallOptions.DEFAULT);
-		next.start(new Events(next, on), metadata);
+	final void start(ManagedChannel on) {
+		ClientCall<Q, R> next = this.channel.startCall(on, this.method, CallOptions.DEFAULT,
+				(created) -> new Events(created, on));
 		next.request(READ_AHEAD);
 		this.call = next;
 	}
