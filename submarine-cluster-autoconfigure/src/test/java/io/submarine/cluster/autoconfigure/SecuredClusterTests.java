@@ -65,8 +65,7 @@ class SecuredClusterTests {
 	void clientWithTheWrongSecretCannotWriteAndLogsOneWarning(CapturedOutput log) {
 		List<ConfigurableApplicationContext> servers = servers(OLD);
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> client(NEW).put("a", "1"));
-		assertThat(log.getAll())
-			.containsOnlyOnce("Could not establish a secure connection to cluster 'submarine-server'")
+		assertThat(log.getAll()).containsOnlyOnce("Could not establish a secure connection because server")
 			.containsOnlyOnce("UNAVAILABLE: all servers reject")
 			.doesNotContain("secret-of-the-test-cluster");
 		assertThat(log.getAll().lines().filter((line) -> line.contains("in common with this instance")))

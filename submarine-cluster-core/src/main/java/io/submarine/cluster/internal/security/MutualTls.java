@@ -121,8 +121,7 @@ public final class MutualTls implements ConnectionSecurity {
 		// Accept the target's host even if it is not in the server list. Such an address
 		// was supplied by a server that is already authenticated.
 		ServerNames names = this.servers.with(List.of(server));
-		channel.pipeline()
-			.addFirst(handler, new ClientHandler("server %s of cluster '%s'".formatted(server, self.cluster()), names));
+		channel.pipeline().addFirst(handler, new ClientHandler("server " + server, names));
 	}
 
 	@Override
@@ -175,8 +174,7 @@ public final class MutualTls implements ConnectionSecurity {
 	private final class ClientHandler extends ChannelInboundHandlerAdapter {
 
 		/**
-		 * A description of the server, including its address and cluster name, for use in
-		 * messages.
+		 * A description of the server, including its address, for use in messages.
 		 */
 		private final String server;
 

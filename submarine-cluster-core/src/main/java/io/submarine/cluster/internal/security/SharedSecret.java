@@ -378,8 +378,7 @@ public final class SharedSecret implements ConnectionSecurity {
 		@Override
 		void onFailure(ChannelHandlerContext context, String reason) {
 			SharedSecret.this.failures
-				.warn("Could not establish a secure connection to cluster '%s' because server %s %s"
-					.formatted(this.self.cluster(), this.server, reason));
+				.warn("Could not establish a secure connection because server %s %s".formatted(this.server, reason));
 			close(context, new AuthenticationException("%s %s".formatted(this.server, reason)));
 		}
 
