@@ -3,6 +3,7 @@ package io.submarine.cluster.integration.processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.transport.guard.PortGuard;
@@ -53,9 +55,12 @@ final class EventLoopWatchdog {
 
 	private final Map<Thread, Stall> stalls = new HashMap<>();
 
-	private final ThreadMXBean cpuTimes = ManagementFactory.getThreadMXBean();
+	private final ThreadMXBean management = ManagementFactory.getThreadMXBean();
 
-	EventLoopWatchdog(Path folder) {
+	private final BooleanSupplier starved;
+
+	EventLoopWatchdog(Path folder, BooleanSupplier starved) {
+		this.starved = starved;
 		this.report = folder.resolve(REPORT);
 	}
 
@@ -65,7 +70,7 @@ final class EventLoopWatchdog {
 	 */
 	static void startIfEnabled() {
 		if (Boolean.getBoolean(ENABLED)) {
-			EventLoopWatchdog watchdog = new EventLoopWatchdog(Path.of(""));
+			EventLoopWatchdog watchdog = new EventLoopWatchdog(Path.of(""), ServerMain::isSpinning);
 			Thread thread = new Thread(() -> {
 				while (!Thread.interrupted()) {
 					LockSupport.parkNanos(INTERVAL.toNanos());
@@ -99,7 +104,7 @@ final class EventLoopWatchdog {
 	 * stack trace distinguishes the two, and it cannot change until the loop runs again.
 	 */
 	private void checkFileAccess(Thread loop) {
-		long cpuTime = this.cpuTimes.getThreadCpuTime(loop.getId());
+		long cpuTime = this.management.getThreadCpuTime(loop.getId());
 		Stall before = this.stalls.get(loop);
 		int intervals = (before != null && before.cpuTime() == cpuTime) ? before.intervals() + 1 : 0;
 		this.stalls.put(loop, new Stall(cpuTime, intervals));
@@ -119,9 +124,21 @@ final class EventLoopWatchdog {
 		}
 		int intervals = (before != null && before.stack().equals(stack)) ? before.intervals() + 1 : 0;
 		this.waits.put(loop, new Wait(stack, intervals));
-		if (intervals == INTERVALS) {
+		if (intervals == INTERVALS && (!this.starved.getAsBoolean() || lockOwnerAccessesFile(loop))) {
 			report(loop, stack);
 		}
+	}
+
+	/**
+	 * While a test starves the process of CPU time, any lock can take 50 ms to change its
+	 * owner. A wait then proves a fault only if the owner is waiting for a file.
+	 */
+	private boolean lockOwnerAccessesFile(Thread loop) {
+		ThreadInfo waiter = this.management.getThreadInfo(loop.getId());
+		ThreadInfo owner = (waiter != null && waiter.getLockOwnerId() > 0)
+				? this.management.getThreadInfo(waiter.getLockOwnerId(), Integer.MAX_VALUE) : null;
+		List<StackTraceElement> stack = (owner != null) ? List.of(owner.getStackTrace()) : List.of();
+		return accessesFile(stack) && !loadsClass(stack);
 	}
 
 	private static boolean accessesFile(List<StackTraceElement> stack) {

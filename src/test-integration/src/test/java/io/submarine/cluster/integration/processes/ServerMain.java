@@ -117,6 +117,10 @@ public final class ServerMain {
 		return threads + " busy threads";
 	}
 
+	static boolean isSpinning() {
+		return spinning;
+	}
+
 	/** Simulates an application request that exhausts the heap. */
 	private static String exhaustHeap() {
 		return keepHeapFull(Duration.ofMillis(300).toNanos()) ? "released" : "nothing was kept";
