@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -235,6 +236,24 @@ class ClusterPortLifecycleTests {
 		Inbox inbox = new Inbox();
 		connection.call(Loopback.request(1), inbox);
 		assertThat(inbox.failures).singleElement().asString().contains("closed by this instance");
+	}
+
+	@Test
+	void eventLoopsOutliveAConnectionToAPeerThatIsBeingCreated() throws InterruptedException {
+		TransportSettings settings = spy(TransportSettings.DEFAULT);
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, settings);
+		this.loopback.atEnd(port::close);
+		Thread closing = new Thread(port::close);
+		// The interceptors are requested while the connection is being created.
+		willAnswer((call) -> {
+			closing.start();
+			Loopback.soon().until(() -> !closing.isAlive() || closing.getState() == Thread.State.WAITING);
+			assertThat(port.nextLoop().isShuttingDown()).isFalse();
+			return List.of();
+		}).willCallRealMethod().given(settings).interceptors();
+		new RaftTransport(port).keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
+		closing.join();
+		assertThat(port.nextLoop().isShuttingDown()).isTrue();
 	}
 
 	@Test

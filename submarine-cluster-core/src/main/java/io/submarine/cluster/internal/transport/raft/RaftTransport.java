@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -72,6 +74,13 @@ public final class RaftTransport {
 	private final GrpcRaftServer server;
 
 	private final Map<ServerAddress, PeerLink> links = new ConcurrentHashMap<>();
+
+	/**
+	 * Each thread that opens a connection holds the read lock, and {@link #close}
+	 * acquires the write lock to wait for those threads. Otherwise, a connection could
+	 * outlive its event loop, and gRPC would log an error.
+	 */
+	private final ReadWriteLock opening = new ReentrantReadWriteLock();
 
 	private volatile Identity self;
 
@@ -559,17 +568,22 @@ public final class RaftTransport {
 	@Nullable PeerLink link(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		if (link == null && !this.closed && PeerIds.isKnown(peer)) {
-			link = this.links.computeIfAbsent(peer,
-					(key) -> new PeerLink(key, this.port.nextLoop(), this.port.settings(), this.self,
-							() -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
+			link = open(peer);
 		}
-		// Check again, because the port may have been closed while the connection was
-		// being opened.
-		if (this.closed) {
-			disconnect(peer);
-			return null;
+		return this.closed ? null : link;
+	}
+
+	private @Nullable PeerLink open(ServerAddress peer) {
+		this.opening.readLock().lock();
+		try {
+			return this.closed ? null
+					: this.links.computeIfAbsent(peer,
+							(key) -> new PeerLink(key, this.port.nextLoop(), this.port.settings(), this.self,
+									() -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
 		}
-		return link;
+		finally {
+			this.opening.readLock().unlock();
+		}
 	}
 
 	void disconnect(ServerAddress peer) {
@@ -594,6 +608,8 @@ public final class RaftTransport {
 
 	private void close() {
 		this.closed = true;
+		this.opening.writeLock().lock();
+		this.opening.writeLock().unlock();
 		ATTACHED.values().removeIf((transport) -> transport == this);
 		this.links.keySet().forEach(this::disconnect);
 	}
