@@ -83,6 +83,13 @@ class LocalStateChecksTests {
 	}
 
 	@Test
+	void republishingOfModulithEventsAtStartupIsReported() {
+		assertThat(
+				run(Stateless.class, NO_QUARTZ, "spring.modulith.events.republish-outstanding-events-on-restart=true"))
+			.containsExactly("modulith-republishing");
+	}
+
+	@Test
 	void inMemoryDefaultsOfAReactiveApplicationAreReportedAsUnsharedState() {
 		assertThat(run(Reactive.class, NO_QUARTZ, "spring.main.web-application-type=reactive"))
 			.containsExactly("http-sessions", "session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout");
