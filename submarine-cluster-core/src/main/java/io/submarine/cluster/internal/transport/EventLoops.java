@@ -29,12 +29,12 @@ final class EventLoops implements AutoCloseable {
 	private static final long CLOSE_SECONDS = 5;
 
 	/**
-	 * The number of event loops of a port. Even a small machine gets two, because the
-	 * operating system divides the CPU time among threads, and the share of a single
-	 * thread is too small for a Raft leader whose application is busy. More threads would
-	 * slow down the reads there, because a request would pass between more threads.
+	 * The number of event loops of a port. A machine with two cores gets only one,
+	 * because a second event loop costs 9% of the write throughput there. The price is a
+	 * smaller share of the CPU time while the application is busy, so repeat the long
+	 * form of CpuStarvationTests if you change this number.
 	 */
-	private static final int THREADS = Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
 	private final int threads;
 
