@@ -607,9 +607,13 @@ public final class RaftTransport {
 	}
 
 	private void close() {
-		this.closed = true;
 		this.opening.writeLock().lock();
-		this.opening.writeLock().unlock();
+		try {
+			this.closed = true;
+		}
+		finally {
+			this.opening.writeLock().unlock();
+		}
 		ATTACHED.values().removeIf((transport) -> transport == this);
 		this.links.keySet().forEach(this::disconnect);
 	}
