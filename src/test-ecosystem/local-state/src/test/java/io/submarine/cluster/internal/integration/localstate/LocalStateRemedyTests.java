@@ -124,7 +124,9 @@ class LocalStateRemedyTests {
 
 	@Test
 	void everyLocalStateCheckIsCoveredByATest() {
-		assertThat(Stream.of(this.basicProbes.keySet(), this.furtherProbes.keySet(), Set.of("generated-password"))
+		// ModulithRepublishingTests is in the module that depends on Spring Modulith.
+		Set<String> testedSeparately = Set.of("generated-password", "modulith-republishing");
+		assertThat(Stream.of(this.basicProbes.keySet(), this.furtherProbes.keySet(), testedSeparately)
 			.flatMap(Set::stream)
 			.map((id) -> id.split(":", 2)[0]))
 			.containsExactlyInAnyOrderElementsOf(Checks.all(Set.of()).stream().map(Checks.Check::id).toList());
