@@ -21,6 +21,7 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -43,6 +44,10 @@ final class Checks {
 	private static final List<String> LOCAL_CACHES = List.of("java.util.", "com.github.benmanes.caffeine.",
 			"org.ehcache.", "org.cache2k.", "org.springframework.cache.concurrent.",
 			"org.springframework.cache.caffeine.");
+
+	private static final Set<String> SESSION_PARAMETERS = Set.of("jakarta.servlet.http.HttpSession",
+			"org.springframework.web.server.WebSession",
+			"org.springframework.web.servlet.mvc.support.RedirectAttributes");
 
 	private Checks() {
 	}
@@ -187,11 +192,22 @@ final class Checks {
 
 	/**
 	 * Returns whether the application has declared in all its security filter chains that
-	 * it does not use sessions.
+	 * it does not use sessions, and no bean contradicts that declaration.
 	 */
 	private static boolean isStateless(Components components, String filter, String field, String repository) {
-		return components.has(SECURITY + filter) && components.values(SECURITY + filter, field)
-			.allMatch((used) -> components.is(used, SECURITY + repository));
+		return components.has(SECURITY + filter)
+				&& components.values(SECURITY + filter, field)
+					.allMatch((used) -> components.is(used, SECURITY + repository))
+				&& !components.definesScope("session")
+				&& components.beans().values().stream().noneMatch(Checks::isControllerWithSession);
+	}
+
+	private static boolean isControllerWithSession(Object bean) {
+		MergedAnnotations annotations = MergedAnnotations.from(bean.getClass(), SearchStrategy.TYPE_HIERARCHY);
+		return annotations.isPresent(Controller.class)
+				&& (annotations.isPresent("org.springframework.web.bind.annotation.SessionAttributes")
+						|| applicationMethods(bean).flatMap((method) -> Stream.of(method.getParameterTypes()))
+							.anyMatch((type) -> SESSION_PARAMETERS.contains(type.getName())));
 	}
 
 	private static boolean hasUnbridgedBroker(Components components) {

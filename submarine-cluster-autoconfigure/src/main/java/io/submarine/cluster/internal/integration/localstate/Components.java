@@ -122,6 +122,11 @@ final class Components {
 			.isPresent();
 	}
 
+	boolean definesScope(String scope) {
+		return Stream.of(this.factory.getBeanDefinitionNames())
+			.anyMatch((name) -> scope.equals(this.factory.getBeanDefinition(name).getScope()));
+	}
+
 	boolean has(String... types) {
 		return Stream.of(types).flatMap(this::ofType).findAny().isPresent();
 	}

@@ -18,6 +18,8 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import org.apache.shiro.mgt.DefaultSecurityManager;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.BeanUtils;
@@ -52,6 +54,11 @@ import org.springframework.security.web.authentication.rememberme.InMemoryTokenR
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.SessionAttributes;
+import org.springframework.web.context.annotation.SessionScope;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import org.springframework.web.socket.config.annotation.EnableWebSocketMessageBroker;
 import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
 import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer;
@@ -80,6 +87,13 @@ class LocalStateChecksTests {
 	@Test
 	void nothingIsReportedForAStatelessApplicationWithConfiguredSigningKeys() {
 		assertThat(run(Stateless.class, NO_QUARTZ)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { FlashMessages.class, Wizard.class, Cart.class })
+	void sessionsAreReportedIfABeanUsesThemDespiteAStatelessLogin(Class<?> bean) {
+		assertThat(run(Stateless.class, NO_QUARTZ, "spring.main.sources=" + bean.getName()))
+			.containsExactly("http-sessions");
 	}
 
 	@Test
@@ -183,6 +197,28 @@ class LocalStateChecksTests {
 			.flatMap((check) -> check.run(components).stream())
 			.map(Finding::id)
 			.toList();
+	}
+
+	@Controller
+	static class FlashMessages {
+
+		@PostMapping("/customers")
+		String store(RedirectAttributes attributes) {
+			attributes.addFlashAttribute("message", "Stored");
+			return "redirect:/";
+		}
+
+	}
+
+	@Controller
+	@SessionAttributes("form")
+	static class Wizard {
+
+	}
+
+	@SessionScope
+	static class Cart {
+
 	}
 
 	record Presence(SimpUserRegistry users) {
