@@ -14,11 +14,13 @@ import io.grpc.Status;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.security.Identity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class ReconnectingChannelTests {
 
 	private ReconnectingChannel channel;
