@@ -41,6 +41,13 @@ final class EventLoopWatchdog {
 	private static final Duration INTERVAL = Duration.ofMillis(10);
 
 	/**
+	 * The interval while a test starves the process of CPU time. A healthy loop then
+	 * often gets no CPU time for 50 ms, and each stack trace pauses the JVM for more than
+	 * 100 ms. With the normal interval, the servers were paused for half of the test.
+	 */
+	private static final Duration STARVED_INTERVAL = Duration.ofMillis(200);
+
+	/**
 	 * The watchdog counts samples instead of elapsed time, so that a pause of the whole
 	 * process is treated as a single interval.
 	 */
@@ -73,7 +80,7 @@ final class EventLoopWatchdog {
 			EventLoopWatchdog watchdog = new EventLoopWatchdog(Path.of(""), ServerMain::isSpinning);
 			Thread thread = new Thread(() -> {
 				while (!Thread.interrupted()) {
-					LockSupport.parkNanos(INTERVAL.toNanos());
+					LockSupport.parkNanos((ServerMain.isSpinning() ? STARVED_INTERVAL : INTERVAL).toNanos());
 					watchdog.sample();
 				}
 			}, "watchdog");
