@@ -35,6 +35,8 @@ final class Checks {
 
 	private static final String REPUBLISH = "spring.modulith.events.republish-outstanding-events-on-restart";
 
+	private static final String LEGACY_REPUBLISH = "spring.modulith.republish-outstanding-events-on-restart";
+
 	private static final Pattern RANDOM_UUID = Pattern
 		.compile("[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
 
@@ -89,7 +91,8 @@ final class Checks {
 				"Create Quartz's tables, and set spring.quartz.job-store-type to jdbc. In spring.quartz.properties, set org.quartz.jobStore.isClustered to true "
 						+ "and org.quartz.scheduler.instanceId to AUTO. Alternatively, replace Quartz with @Scheduled methods on the cluster scheduler."));
 		checks.add(new Check("modulith-republishing",
-				when((components) -> Boolean.parseBoolean(components.resolve("${" + REPUBLISH + ":false}"))),
+				when((components) -> Boolean
+					.parseBoolean(components.resolve("${" + REPUBLISH + ":${" + LEGACY_REPUBLISH + ":false}}"))),
 				"An instance that starts also resubmits the Spring Modulith events that other instances are "
 						+ "still processing.",
 				"Set " + REPUBLISH + " to false, and resubmit failed events from a job, as the recipe for "

@@ -104,6 +104,12 @@ class LocalStateChecksTests {
 	}
 
 	@Test
+	void republishingOfModulithEventsIsAlsoReportedWithTheLegacyProperty() {
+		assertThat(run(Stateless.class, NO_QUARTZ, "spring.modulith.republish-outstanding-events-on-restart=true"))
+			.containsExactly("modulith-republishing");
+	}
+
+	@Test
 	void inMemoryDefaultsOfAReactiveApplicationAreReportedAsUnsharedState() {
 		assertThat(run(Reactive.class, NO_QUARTZ, "spring.main.web-application-type=reactive"))
 			.containsExactly("http-sessions", "session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout");
