@@ -117,7 +117,12 @@ sealed interface Action {
 	record ReportDataLoss(Wait loss) implements Action {
 	}
 
-	record CancelCopy(List<PeerId> newcomers) implements Action {
+	/**
+	 * Cancels the copy of the data to new voters.
+	 *
+	 * @param endsHandover whether the last voter is about to exit without a replacement
+	 */
+	record CancelCopy(List<PeerId> newcomers, boolean endsHandover) implements Action {
 	}
 
 	/**

@@ -395,7 +395,7 @@ final class DatabaseStep extends VoterStep {
 		}
 		else if (!this.before.newcomers().isEmpty() && (rules.isRemovalUrgent() || isFinalBackupDue())
 				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
-			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
+			this.actions.add(new Action.CancelCopy(this.before.newcomers(), isFinalBackupDue()));
 		}
 		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
 				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));

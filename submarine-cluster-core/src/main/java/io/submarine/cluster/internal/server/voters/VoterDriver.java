@@ -122,6 +122,8 @@ public final class VoterDriver {
 	 */
 	private volatile boolean undecided;
 
+	private volatile boolean warnedAboutHandover;
+
 	/**
 	 * The end of the Raft log when it could last be read.
 	 */
@@ -554,7 +556,7 @@ public final class VoterDriver {
 			this.host.locate(locate.addresses());
 		}
 		else if (action instanceof Action.CancelCopy cancel) {
-			this.host.cancelCopy(cancel.newcomers());
+			cancelCopy(cancel);
 		}
 		else if (action instanceof Action.ReportDataLoss report) {
 			this.host.reportDataLoss(Messages.of(report.loss()));
@@ -563,6 +565,18 @@ public final class VoterDriver {
 			this.host.switchDataSet(other.dataSet(), other.reason());
 			step(new Observation.RestartBegun());
 		}
+	}
+
+	private void cancelCopy(Action.CancelCopy cancel) {
+		if (cancel.endsHandover() && !this.warnedAboutHandover) {
+			this.warnedAboutHandover = true;
+			logger.warn(
+					"The last server of cluster '{}' is shutting down, and has no time left to copy its data to {}. "
+							+ "Unless the copy completes now, the server stores a final backup instead, "
+							+ "and the remaining instances lose their locks and must wait for a takeover.",
+					this.host.displayName(), this.state.addresses(cancel.newcomers()));
+		}
+		this.host.cancelCopy(cancel.newcomers());
 	}
 
 	private void performPlain(Action.Plain action) {
