@@ -41,8 +41,8 @@ final class HeldLease implements ClusterLease {
 	private HeldLease(MetadataCalls metadataCalls, long id, Duration ttl, Loop loop, Moment sentAt) {
 		this.metadataCalls = metadataCalls;
 		this.ttl = ttl;
-		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop,
-				(left) -> metadataCalls.client.keepAlive(List.of(id), left).thenApply((ttls) -> ttls.get(0)),
+		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop, (timeout,
+				held) -> metadataCalls.client.keepAlive(List.of(id), timeout, held).thenApply((ttls) -> ttls.get(0)),
 				this::lost);
 	}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
@@ -209,7 +210,20 @@ public interface ClusterClient extends AutoCloseable {
 	 * @return a future with the time to live of each lease in milliseconds, in the order
 	 * of the IDs; 0 means that the lease has expired or was revoked
 	 */
-	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout);
+	default CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout) {
+		return keepAlive(leaseIds, timeout, () -> true);
+	}
+
+	/**
+	 * Renews the given leases like {@link #keepAlive(List, Duration)}, but only while the
+	 * caller still holds them.
+	 * @param leaseIds the IDs of the leases to renew
+	 * @param timeout how long to wait for a response
+	 * @param held called on the client thread before each attempt, so it must not block.
+	 * Once it has returned {@code false}, the request is not sent again
+	 * @return a future with the time to live of each lease in milliseconds
+	 */
+	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held);
 
 	/**
 	 * Returns the registry of leases that the client revokes during shutdown, while it

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -72,11 +73,11 @@ final class KeepAlives {
 		this.backOff = backOff;
 	}
 
-	CompletableFuture<List<Long>> renew(List<Long> leases, Duration limit) {
+	CompletableFuture<List<Long>> renew(List<Long> leases, Duration limit, BooleanSupplier held) {
 		if (leases.isEmpty()) {
 			return CompletableFuture.completedFuture(List.of());
 		}
-		return add(KeepAlive.newBuilder().addAllLeaseIds(leases), limit, Duration.ZERO)
+		return add(KeepAlive.newBuilder().addAllLeaseIds(leases), limit, Duration.ZERO, held)
 			.thenApply((reply) -> List.copyOf(reply.getTtlMillisList()));
 	}
 
@@ -88,16 +89,18 @@ final class KeepAlives {
 	 * has expired or was revoked
 	 */
 	CompletableFuture<Long> renewWithOthers(long lease, Duration limit, Duration wait) {
-		return add(KeepAlive.newBuilder().addLeaseIds(lease), limit, wait).thenApply((reply) -> reply.getTtlMillis(0));
+		return add(KeepAlive.newBuilder().addLeaseIds(lease), limit, wait, () -> true)
+			.thenApply((reply) -> reply.getTtlMillis(0));
 	}
 
 	CompletableFuture<HeartbeatReply> heartbeat(Heartbeat heartbeat, Duration limit) {
 		return add(KeepAlive.newBuilder().addLeaseIds(heartbeat.getLeaseId()).addHeartbeats(heartbeat), limit,
-				Duration.ZERO)
+				Duration.ZERO, () -> true)
 			.thenApply((reply) -> new HeartbeatReply(reply.getTtlMillis(0), reply.getMemberLeaseIds(0)));
 	}
 
-	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait) {
+	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait,
+			BooleanSupplier held) {
 		KeepAlive message = request.build();
 		// Batching and timeouts would wake two more threads, and a resting server needs
 		// neither.
@@ -106,7 +109,7 @@ final class KeepAlives {
 		if (reply != null) {
 			return CompletableFuture.completedFuture(reply);
 		}
-		Renewal renewal = new Renewal(this.thread, message, limit);
+		Renewal renewal = new Renewal(this.thread, message, limit, held);
 		if (wait.isZero()) {
 			this.thread.add(renewal);
 		}
@@ -133,7 +136,7 @@ final class KeepAlives {
 	 */
 	void send() {
 		ServerRoute server = this.router.readServer();
-		this.waiting.removeIf((renewal) -> renewal.result.isDone());
+		this.waiting.removeIf((renewal) -> renewal.result.isDone() || !renewal.held.getAsBoolean());
 		if (this.awaited != null || server == null || this.waiting.isEmpty()) {
 			return;
 		}
@@ -253,6 +256,8 @@ final class KeepAlives {
 
 		private final KeepAlive request;
 
+		private final BooleanSupplier held;
+
 		/**
 		 * Whether an earlier, failed attempt may have renewed the leases.
 		 */
@@ -264,9 +269,10 @@ final class KeepAlives {
 		 */
 		private volatile boolean maybeRenewed;
 
-		Renewal(ClientThread thread, KeepAlive request, Duration limit) {
+		Renewal(ClientThread thread, KeepAlive request, Duration limit, BooleanSupplier held) {
 			super(thread, limit);
 			this.request = request;
+			this.held = held;
 		}
 
 		@Override

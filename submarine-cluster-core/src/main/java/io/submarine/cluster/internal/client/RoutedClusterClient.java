@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
@@ -370,9 +371,9 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout) {
+	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held) {
 		RunningClient running = begun();
-		return (running != null) ? running.keepAlives.renew(leaseIds, timeout)
+		return (running != null) ? running.keepAlives.renew(leaseIds, timeout, held)
 				: CompletableFuture.failedFuture(notApplied("The renewal of leases " + leaseIds));
 	}
 

@@ -94,7 +94,7 @@ final class SessionKeeper {
 		// Keep renewing even if renewals are not confirmed in time. Nothing relies on
 		// the session still existing, and the next write detects an expired session.
 		LeaseKeeper keeper = new LeaseKeeper(id, this.thread.loop.clock().now(), new Policy(period, this.ttl, false),
-				this.thread.loop, (left) -> this.keepAlives.renewWithOthers(id, period, wait),
+				this.thread.loop, (timeout, held) -> this.keepAlives.renewWithOthers(id, period, wait),
 				(loss) -> this.thread.execute(() -> writes.sessionExpiring(id)));
 		this.session = keeper;
 		keeper.start();

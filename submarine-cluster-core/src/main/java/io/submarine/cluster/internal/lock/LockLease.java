@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
@@ -86,8 +87,8 @@ final class LockLease {
 		this.keeper.startNow();
 	}
 
-	private CompletableFuture<Long> renew(Duration left) {
-		CompletableFuture<List<Long>> answer = this.lockCalls.client.keepAlive(List.of(this.id), left);
+	private CompletableFuture<Long> renew(Duration timeout, BooleanSupplier held) {
+		CompletableFuture<List<Long>> answer = this.lockCalls.client.keepAlive(List.of(this.id), timeout, held);
 		this.feed.review();
 		List.copyOf(this.electionFeeds.values()).forEach(TicketFeed::review);
 		this.electionFeeds.values().removeIf(TicketFeed::isUnused);

@@ -356,7 +356,7 @@ public final class MemberRegistration {
 			// a Raft leader election.
 			LeaseKeeper keeper = new LeaseKeeper(with, this.requestedAt,
 					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
-					(trusted) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
+					(timeout, held) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
 			this.incarnation = keeper;
 			logger.debug("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.displayName(),
 					with);

@@ -115,7 +115,7 @@ class ClientShutdownTests {
 	private static LeaseKeeper keeper(long lease, List<Long> stopped) {
 		Loop loop = new SimulatedScheduler().newLoop("stands still");
 		return new LeaseKeeper(lease, loop.clock().now(), new LeaseKeeper.Policy(Calls.LIMIT, Calls.LIMIT, true), loop,
-				(left) -> new CompletableFuture<>(),
+				(timeout, held) -> new CompletableFuture<>(),
 				(loss) -> stopped.add((loss == LeaseKeeper.Loss.STOPPED) ? lease : 0));
 	}
 

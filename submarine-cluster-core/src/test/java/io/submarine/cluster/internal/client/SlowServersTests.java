@@ -1,14 +1,19 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +42,8 @@ class SlowServersTests {
 			ClientSettings.of("flock", "m", this.servers.addresses()), this.servers, null, this.process);
 
 	private final List<Long> lease = List.of(this.servers.apply(GRANT).getLease().getId());
+
+	private final List<Loss> losses = new ArrayList<>();
 
 	@BeforeEach
 	void start() {
@@ -70,6 +77,33 @@ class SlowServersTests {
 		this.time.advance(Duration.ofMillis(600));
 		assertThat(later).isCompletedWithValue(List.of(9_000L));
 		assertThat(earlier).isNotDone();
+	}
+
+	@Test
+	void leaseIsKeptAlthoughEveryResponseTakesMoreThanHalfOfTheTrustedPeriod() {
+		Loop network = this.time.newLoop("network");
+		this.servers.script((server, request) -> {
+			if (!request.hasKeepAlive()) {
+				return Fault.NONE;
+			}
+			var unused = network.schedule(() -> this.servers.held.remove().run(), Duration.ofMillis(3_800).toNanos());
+			return Fault.ANSWER_HELD;
+		});
+		LeaseKeeper keeper = keepLeaseWithTheDefaultsOfALock();
+		this.time.advance(LIMIT);
+		assertThat(keeper.isHeld()).isTrue();
+	}
+
+	@Test
+	void pendingRenewalsAreNotRetriedAfterTheLeaseWasReportedAsLost() {
+		hold(CallRequest::hasKeepAlive);
+		keepLeaseWithTheDefaultsOfALock();
+		this.time.advance(LIMIT, () -> !this.losses.isEmpty());
+		assertThat(this.losses).containsExactly(Loss.UNCONFIRMED);
+		assertThat(this.servers.held).isNotEmpty();
+		this.servers.held.clear();
+		this.time.advance(LIMIT);
+		assertThat(this.servers.held).isEmpty();
 	}
 
 	@Test
@@ -115,6 +149,15 @@ class SlowServersTests {
 			deliverOldestResponse();
 		}
 		assertThat(write).isCompleted();
+	}
+
+	private LeaseKeeper keepLeaseWithTheDefaultsOfALock() {
+		LeaseKeeper keeper = new LeaseKeeper(this.lease.get(0), this.process.now(),
+				new Policy(Duration.ofMillis(1_500), Duration.ofSeconds(6), true), this.process.newLoop("leases"),
+				(timeout, held) -> this.client.keepAlive(this.lease, timeout, held).thenApply((ttls) -> ttls.get(0)),
+				this.losses::add);
+		keeper.start();
+		return keeper;
 	}
 
 	private void hold(Predicate<CallRequest> which) {

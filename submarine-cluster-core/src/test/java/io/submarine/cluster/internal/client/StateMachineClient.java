@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -290,7 +291,7 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
-	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout) {
+	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held) {
 		this.keepAlives.incrementAndGet();
 		return answer(timeout, () -> {
 			this.beforeKeepAlive.run();

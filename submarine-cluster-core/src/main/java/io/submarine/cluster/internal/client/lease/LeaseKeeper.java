@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client.lease;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -176,7 +177,7 @@ public final class LeaseKeeper {
 
 	private void renew() {
 		Moment sentAt;
-		long left;
+		Duration timeout;
 		synchronized (this) {
 			if (!isAlive()) {
 				return;
@@ -186,9 +187,11 @@ public final class LeaseKeeper {
 			// succeed.
 			watchDeadline();
 			sentAt = this.loop.clock().now();
-			left = left();
+			// The remaining time would be too short, because the response to an earlier
+			// renewal can still extend it.
+			timeout = this.trusted;
 		}
-		var unused = this.renewal.send(Duration.ofNanos(Math.max(1, left))).whenComplete((ttlMillis, failure) -> {
+		var unused = this.renewal.send(timeout, this::isAlive).whenComplete((ttlMillis, failure) -> {
 			if (failure != null) {
 				logger.debug("Failed to renew lease {}. The next renewal will be sent on schedule.", this.id, failure);
 			}
@@ -260,13 +263,14 @@ public final class LeaseKeeper {
 
 		/**
 		 * Sends a renewal without blocking.
-		 * @param left the remaining time for which the lease is trusted. If the policy
-		 * makes a loss final, the request must time out within this time, because a late
-		 * renewal would extend a lease that has already been reported as lost
+		 * @param timeout the time after which a response can no longer confirm the lease
+		 * @param held returns whether the request may still be sent. If the policy makes
+		 * a loss final, every retry must check this condition, because a late renewal
+		 * would extend a lease that has already been reported as lost
 		 * @return a future with the lease's time to live in milliseconds, or 0 if the
 		 * lease has expired or was revoked
 		 */
-		CompletableFuture<Long> send(Duration left);
+		CompletableFuture<Long> send(Duration timeout, BooleanSupplier held);
 
 	}
 

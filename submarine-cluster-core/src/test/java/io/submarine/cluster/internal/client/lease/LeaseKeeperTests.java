@@ -25,7 +25,7 @@ class LeaseKeeperTests {
 
 	private final LeaseKeeper keeper = new LeaseKeeper(1, this.time.now(),
 			new Policy((wallMillis) -> this.trusted.toNanos() / 4, () -> this.trusted, true),
-			this.time.newLoop("leases"), (left) -> renew(), this.losses::add);
+			this.time.newLoop("leases"), (timeout, held) -> renew(), this.losses::add);
 
 	@Test
 	void leaseIsRenewedInTimeAfterItsValidityPeriodIsShortened() {
