@@ -3,6 +3,7 @@ package io.submarine.cluster.metadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.CallbackPool;
@@ -41,9 +42,12 @@ final class HeldLease implements ClusterLease {
 	private HeldLease(MetadataCalls metadataCalls, long id, Duration ttl, Loop loop, Moment sentAt) {
 		this.metadataCalls = metadataCalls;
 		this.ttl = ttl;
-		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop, (timeout,
-				held) -> metadataCalls.client.keepAlive(List.of(id), timeout, held).thenApply((ttls) -> ttls.get(0)),
+		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop, this::renew,
 				this::lost);
+	}
+
+	private CompletableFuture<Long> renew(Duration timeout, BooleanSupplier held) {
+		return this.metadataCalls.client.keepAlive(List.of(id()), timeout, held).thenApply((ttls) -> ttls.get(0));
 	}
 
 	static ReplyReader<?, ClusterLease> grant(MetadataCalls metadataCalls, Duration ttl, Loop loop) {

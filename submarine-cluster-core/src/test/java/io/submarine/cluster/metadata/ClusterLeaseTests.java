@@ -237,12 +237,16 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void renewalTimeoutIsTheRemainingTimeToLive() {
+	void renewalWaitsForAFullTimeToLiveButIsNotRetriedAfterTheLeaseIsLost() {
 		hold();
+		this.client.fallSilent(true);
 		this.clock.pass(PERIOD);
 		await().until(() -> this.client.keepAlives() == 1);
 		List<Duration> timeouts = this.client.timeouts();
-		assertThat(timeouts.get(timeouts.size() - 1)).isEqualTo(TTL.minus(PERIOD));
+		assertThat(timeouts.get(timeouts.size() - 1)).isEqualTo(TTL);
+		assertThat(this.client.mayRetryLastRenewal()).isTrue();
+		this.clock.pass(TTL.minus(PERIOD));
+		assertThat(this.client.mayRetryLastRenewal()).isFalse();
 	}
 
 	private ClusterLease hold() {

@@ -108,6 +108,8 @@ public final class StateMachineClient implements ClusterClient {
 
 	private final AtomicInteger keepAlives = new AtomicInteger();
 
+	private volatile BooleanSupplier lastRenewalHeld = () -> false;
+
 	private volatile Runnable beforeKeepAlive = () -> {
 	};
 
@@ -182,6 +184,10 @@ public final class StateMachineClient implements ClusterClient {
 	/** Sets or removes the server that runs in this process. */
 	public void serveLocally(@Nullable LocalServer server) {
 		this.localServer = server;
+	}
+
+	public boolean mayRetryLastRenewal() {
+		return this.lastRenewalHeld.getAsBoolean();
 	}
 
 	/** Returns the timeouts of all requests, in order. */
@@ -292,6 +298,7 @@ public final class StateMachineClient implements ClusterClient {
 
 	@Override
 	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held) {
+		this.lastRenewalHeld = held;
 		this.keepAlives.incrementAndGet();
 		return answer(timeout, () -> {
 			this.beforeKeepAlive.run();
