@@ -4,7 +4,6 @@ import java.net.URI;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,10 +24,6 @@ final class NotebookClient implements AutoCloseable {
 	private final BlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
 
 	private final BlockingQueue<JsonNode> changes = new LinkedBlockingQueue<>();
-
-	private final CompletableFuture<Integer> closed = new CompletableFuture<>();
-
-	private volatile boolean reading = true;
 
 	private final WebSocket socket;
 
@@ -106,24 +101,6 @@ final class NotebookClient implements AutoCloseable {
 		return change.get("data");
 	}
 
-	/** Stops reading after the next message, until {@link #readOn()} is called. */
-	void stopReading() {
-		this.reading = false;
-	}
-
-	void readOn() {
-		this.reading = true;
-		this.socket.request(1);
-	}
-
-	/**
-	 * Waits for the connection to close and returns the close code, or 1006 if the server
-	 * sent no code.
-	 */
-	int closedWith() {
-		return this.closed.orTimeout(30, TimeUnit.SECONDS).join();
-	}
-
 	private static JsonNode next(BlockingQueue<JsonNode> messages) {
 		try {
 			JsonNode message = messages.poll(30, TimeUnit.SECONDS);
@@ -153,20 +130,7 @@ final class NotebookClient implements AutoCloseable {
 				boolean answer = message.has("msgId") || message.get("op").asString().equals("ERROR");
 				(answer ? NotebookClient.this.answers : NotebookClient.this.changes).add(message);
 			}
-			if (NotebookClient.this.reading) {
-				from.request(1);
-			}
-			return null;
-		}
-
-		@Override
-		public void onError(WebSocket from, Throwable error) {
-			NotebookClient.this.closed.complete(1006);
-		}
-
-		@Override
-		public CompletionStage<?> onClose(WebSocket from, int code, String reason) {
-			NotebookClient.this.closed.complete(code);
+			from.request(1);
 			return null;
 		}
 

@@ -1,5 +1,6 @@
 package io.submarine.sample;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.UUID;
@@ -163,12 +164,11 @@ class NotebookServerTests {
 	}
 
 	@Test
-	void clientThatStopsReadingIsDisconnectedWithoutBlockingOtherClients() {
+	void clientThatStopsReadingIsDisconnectedWithoutBlockingOtherClients() throws IOException {
 		String text = "{\"text\":\"%s\"}".formatted("x".repeat(60_000));
 		String paragraphs = String.join(",", Collections.nCopies(16, text));
-		try (NotebookClient slow = NotebookClient.connect(this.server);
+		try (StalledNotebookClient slow = new StalledNotebookClient(this.server);
 				NotebookClient other = NotebookClient.connect(this.server)) {
-			slow.stopReading();
 			String id = other
 				.ask("IMPORT_NOTE",
 						"{\"note\":{\"name\":\"%s\",\"paragraphs\":[%s]}}".formatted(this.folder, paragraphs))
@@ -182,8 +182,10 @@ class NotebookServerTests {
 				other.change("RENAME_NOTE", id);
 			}
 			other.ask("DEL_NOTE", note(id));
-			slow.readOn();
-			assertThat(slow.closedWith()).isIn(1006, CloseStatus.SESSION_NOT_RELIABLE.getCode());
+			// On a slow machine, Tomcat's send timeout closes the connection first.
+			// Tomcat then sends GOING_AWAY if the socket has room for it.
+			assertThat(slow.readUntilClosed()).isIn(CloseStatus.SESSION_NOT_RELIABLE.getCode(),
+					CloseStatus.GOING_AWAY.getCode(), CloseStatus.NO_CLOSE_FRAME.getCode());
 			other.ask("GET_CLUSTER", "{}");
 		}
 	}
