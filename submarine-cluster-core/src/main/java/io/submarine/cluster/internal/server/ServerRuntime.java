@@ -354,7 +354,8 @@ final class ServerRuntime implements ManagedRuntime {
 				this.settings.electionTimeout());
 		this.raft.whenConnectionFails(probe::connectionFailed);
 		PeerMonitor peers = new PeerMonitor(this.address, () -> this.node.addresses(this.node.voters()),
-				this.node::alive, this.raft::isRestarting, this.raft::wasNeverReached, Clock.SYSTEM::nanoTime);
+				this.node::alive, this.raft::isDown, this.raft::isRestarting, this.raft::wasNeverReached,
+				Clock.SYSTEM::nanoTime);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
 
 		this.directory.updateUsage();

@@ -29,11 +29,20 @@ public final class PeerMonitor {
 	 */
 	static final Duration START_SPREAD = Duration.ofMinutes(5);
 
+	/**
+	 * How long a connected server may be missing without a warning. JRaft counts a server
+	 * as missing if its responses take about a second, which is normal while a new JVM
+	 * with little CPU time catches up with the log.
+	 */
+	static final Duration SLOW_SERVER_GRACE = Duration.ofSeconds(10);
+
 	private final ServerAddress self;
 
 	private final Supplier<List<ServerAddress>> peers;
 
 	private final Supplier<List<ServerAddress>> alive;
+
+	private final Predicate<ServerAddress> down;
 
 	private final Predicate<ServerAddress> restarting;
 
@@ -47,9 +56,9 @@ public final class PeerMonitor {
 	private final Map<ServerAddress, Long> starting = new HashMap<>();
 
 	/**
-	 * The servers that were unresponsive at the previous check.
+	 * The servers that were unresponsive at the previous check, and since when.
 	 */
-	private Set<ServerAddress> missed = Set.of();
+	private final Map<ServerAddress, Long> missed = new HashMap<>();
 
 	private Set<ServerAddress> silent = Set.of();
 
@@ -61,16 +70,19 @@ public final class PeerMonitor {
 	 * @param peers supplies all servers
 	 * @param alive supplies the servers that are responding to the leader, or an empty
 	 * list if this server is not the leader
+	 * @param down tests whether the connection to a server is down
 	 * @param restarting tests whether a server has shut down gracefully, in which case
 	 * its absence is not logged as a warning
 	 * @param neverReached tests whether this server has had no connection to a server yet
 	 * @param nanoTime the monotonic clock
 	 */
 	public PeerMonitor(ServerAddress self, Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive,
-			Predicate<ServerAddress> restarting, Predicate<ServerAddress> neverReached, LongSupplier nanoTime) {
+			Predicate<ServerAddress> down, Predicate<ServerAddress> restarting, Predicate<ServerAddress> neverReached,
+			LongSupplier nanoTime) {
 		this.self = self;
 		this.peers = peers;
 		this.alive = alive;
+		this.down = down;
 		this.restarting = restarting;
 		this.neverReached = neverReached;
 		this.nanoTime = nanoTime;
@@ -79,19 +91,21 @@ public final class PeerMonitor {
 	/**
 	 * Logs changes in reachability, and returns the servers that were unresponsive at
 	 * both this check and the previous one. Two checks are required because a server that
-	 * is just being promoted to voter can appear unresponsive in a single check.
+	 * is just being promoted to voter can appear unresponsive in a single check. A server
+	 * that is still connected is returned only after {@link #SLOW_SERVER_GRACE}.
 	 */
 	public Set<ServerAddress> check() {
 		List<ServerAddress> answering = this.alive.get();
 		Set<ServerAddress> before = this.silent;
 		Set<ServerAddress> missing = new TreeSet<>();
-		Set<ServerAddress> now = new TreeSet<>(this.missed);
+		Set<ServerAddress> now = new TreeSet<>(this.missed.keySet());
 		if (!answering.isEmpty()) {
 			missing.addAll(this.peers.get());
 			missing.removeAll(answering);
 			missing.remove(this.self);
 		}
 		now.retainAll(missing);
+		now.removeIf((server) -> !before.contains(server) && mayBeSlow(server));
 		if (!answering.isEmpty()) {
 			now.stream()
 				.filter((server) -> !before.contains(server) || isOverdue(server))
@@ -103,9 +117,16 @@ public final class PeerMonitor {
 				.forEach((server) -> logger.info("Server {} is responding to the Raft leader again", server));
 		}
 		this.starting.keySet().retainAll(now);
-		this.missed = missing;
+		this.missed.keySet().retainAll(missing);
+		missing.forEach((server) -> this.missed.putIfAbsent(server, this.nanoTime.getAsLong()));
 		this.silent = now;
 		return now;
+	}
+
+	private boolean mayBeSlow(ServerAddress server) {
+		Long since = this.missed.get(server);
+		return since != null && !this.down.test(server)
+				&& this.nanoTime.getAsLong() - since <= SLOW_SERVER_GRACE.toNanos();
 	}
 
 	private boolean isOverdue(ServerAddress server) {

@@ -24,6 +24,8 @@ class PeerMonitorTests {
 
 	private final List<ServerAddress> neverReached = new ArrayList<>();
 
+	private final List<ServerAddress> connected = new ArrayList<>();
+
 	private long nanos;
 
 	@Test
@@ -91,8 +93,46 @@ class PeerMonitorTests {
 		assertThat(output).containsOnlyOnce("c:1 is not responding").containsPattern("WARN .*c:1");
 	}
 
+	@Test
+	void connectedServerCausesAWarningOnlyIfItStaysSlow(CapturedOutput output) {
+		this.connected.add(C);
+		List<ServerAddress> alive = new ArrayList<>(List.of(A, B));
+		PeerMonitor monitor = monitor(() -> List.of(A, B, C), () -> alive);
+		checkDuringTheGracePeriod(monitor);
+		alive.add(C);
+		monitor.check();
+		alive.remove(C);
+		checkDuringTheGracePeriod(monitor);
+		assertThat(output).doesNotContain("c:1");
+		this.nanos++;
+		monitor.check();
+		assertThat(output).containsPattern("WARN .*c:1 is not responding");
+	}
+
+	@Test
+	void slowServerThatDisconnectsIsReportedImmediatelyAndOnlyOnce(CapturedOutput output) {
+		this.connected.add(C);
+		PeerMonitor monitor = monitor(() -> List.of(A, B, C), () -> List.of(A, B));
+		monitor.check();
+		assertThat(monitor.check()).isEmpty();
+		this.connected.remove(C);
+		assertThat(monitor.check()).containsExactly(C);
+		this.connected.add(C);
+		checkDuringTheGracePeriod(monitor);
+		this.nanos++;
+		monitor.check();
+		assertThat(output).containsOnlyOnce("c:1 is not responding");
+	}
+
+	private void checkDuringTheGracePeriod(PeerMonitor monitor) {
+		monitor.check();
+		this.nanos += PeerMonitor.SLOW_SERVER_GRACE.toNanos();
+		monitor.check();
+	}
+
 	private PeerMonitor monitor(Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive) {
-		return new PeerMonitor(A, peers, alive, (server) -> false, this.neverReached::contains, () -> this.nanos);
+		return new PeerMonitor(A, peers, alive, (server) -> !this.connected.contains(server), (server) -> false,
+				this.neverReached::contains, () -> this.nanos);
 	}
 
 }
