@@ -234,6 +234,16 @@ class JobTimesTests {
 	}
 
 	@Test
+	void cronJobKeepsRunningWhenTheClockOfTheElectionLeaderIsSetBackByMoreThanMaxDelay() {
+		Instance instance = start(new Task("job", JobSimulation.every(ofMinutes(1))));
+		instance.setBack = ofHours(1);
+		this.simulation.advance(ofMinutes(5));
+		assertThat(planned()).hasSizeGreaterThanOrEqualTo(3);
+		assertThat(this.simulation.record("job").missed()).isZero();
+		assertThat(this.simulation.warnings()).singleElement().asString().contains("Check the clocks");
+	}
+
+	@Test
 	void changedScheduleDoesNotCatchUpOrReportRunsFromBeforeTheChange() {
 		stop(start(HOURLY));
 		this.simulation.jumpTo(ONE.minus(ofMinutes(29)));

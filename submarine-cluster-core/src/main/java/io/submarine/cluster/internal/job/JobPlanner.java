@@ -125,6 +125,7 @@ final class JobPlanner {
 	 * on what this election leader has seen while it waited.
 	 */
 	@Nullable Duration planWait(JobRecord record, Instant now) {
+		currentLeadership().followClock(now);
 		currentLeadership().sawPause |= record.control().paused();
 		Duration left = (record.control().requested() != null) ? Duration.ZERO : untilDue(record, now);
 		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
@@ -185,6 +186,7 @@ final class JobPlanner {
 	 */
 	JobRecord plan(Stored stored, Instant now, Instant dataLoss, String instance, long token) {
 		know(stored);
+		currentLeadership().followClock(now);
 		JobRecord record = settle(Objects.requireNonNull(stored.record()), now).withElection(this.jobs.electionName());
 		// A time far in the future comes from a wrong clock, and would stop the job.
 		if (dataLoss.isBefore(now.plus(MAX_CLOCK_SKEW))) {
@@ -421,9 +423,9 @@ final class JobPlanner {
 
 	private static final class Leadership {
 
-		private final Instant since;
-
 		private final BooleanSupplier holds;
+
+		private Instant since;
 
 		private boolean hasRun;
 
@@ -434,6 +436,17 @@ final class JobPlanner {
 		Leadership(Instant since, BooleanSupplier holds) {
 			this.since = since;
 			this.holds = holds;
+		}
+
+		/**
+		 * Keeps the start of the leadership in the past after the clock has been set
+		 * back. Otherwise, punctual runs would appear to have been due before that start,
+		 * and would be treated as missed.
+		 */
+		void followClock(Instant now) {
+			if (this.since.isAfter(now)) {
+				this.since = now;
+			}
 		}
 
 	}
