@@ -87,7 +87,7 @@ final class LockInterceptor implements MethodInterceptor {
 		Method called = invocation.getMethod();
 		Class<?> type = (target != null) ? AopUtils.getTargetClass(target) : called.getDeclaringClass();
 		LockedMethod method = this.methods.computeIfAbsent(new MethodClassKey(called, type),
-				(absent) -> LockedMethod.of(AopUtils.getMostSpecificMethod(called, type), type, this.beans));
+				(absent) -> LockedMethod.of(LockedMethod.targetMethod(called, type), type, this.beans));
 		String name = method.lockName(target, invocation.getArguments());
 		if (method.reactive) {
 			return LockedMono.of(this.locks.get(), name, method, invocation, this.nestedCalls);

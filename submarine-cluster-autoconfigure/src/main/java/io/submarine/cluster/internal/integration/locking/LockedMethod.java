@@ -8,12 +8,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
@@ -77,6 +79,22 @@ final class LockedMethod {
 		catch (RuntimeException ex) {
 			throw new IllegalStateException(problem(method, ex.getMessage()), ex);
 		}
+	}
+
+	/**
+	 * Returns the method that handles a call on a bean of the given type. If the bean
+	 * itself is a JDK proxy, such as a MyBatis mapper, that is the method of the first
+	 * interface that has it, and not the final method of the generated class.
+	 */
+	static Method targetMethod(Method called, Class<?> type) {
+		if (!Proxy.isProxyClass(type)) {
+			return AopUtils.getMostSpecificMethod(called, type);
+		}
+		return Stream.of(type.getInterfaces())
+			.map((declared) -> ClassUtils.getMethodIfAvailable(declared, called.getName(), called.getParameterTypes()))
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(called);
 	}
 
 	static String problem(Method method, @Nullable String problem) {

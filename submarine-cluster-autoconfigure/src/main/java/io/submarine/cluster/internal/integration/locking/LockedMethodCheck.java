@@ -146,7 +146,7 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 			if (AopUtils.isJdkDynamicProxy(bean) && Stream.of(bean.getClass().getInterfaces())
 				.flatMap((type) -> Stream.of(type.getMethods()))
 				.noneMatch((offered) -> method
-					.equals(AopUtils.getMostSpecificMethod(offered, AopProxyUtils.ultimateTargetClass(bean))))) {
+					.equals(LockedMethod.targetMethod(offered, AopProxyUtils.ultimateTargetClass(bean))))) {
 				throw new IllegalStateException(LockedMethod.problem(method,
 						("Bean '%s' has an interface-based proxy, and none of its interfaces declares this "
 								+ "method. Add the method to an interface, or set spring.aop.proxy-target-class=true.")

@@ -1,10 +1,12 @@
 package io.submarine.cluster.internal.integration.locking;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -27,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.PriorityOrdered;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.mockito.Mockito.mock;
 
@@ -88,6 +91,18 @@ class LockedMethodCheckTests {
 	void methodOfAGenericInterfaceIsAccepted() {
 		this.runner.withBean("generic", Generic.class)
 			.run((context) -> assertThat(AopUtils.isJdkDynamicProxy(context.getBean("generic"))).isTrue());
+	}
+
+	@Test
+	void beanThatIsAPlainJdkProxyAcquiresTheLockOfItsInterface() {
+		Mapper mapper = (Mapper) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Mapper.class },
+				(proxy, method, arguments) -> method.getName().equals("update") ? null
+						: method.invoke(this, arguments));
+		this.runner.withBean(Mapper.class, () -> mapper)
+			// The mocked locks are never available.
+			.run((context) -> assertThatExceptionOfType(LockTimeoutException.class)
+				.isThrownBy(context.getBean(Mapper.class)::update)
+				.withMessageContaining("'mapper'"));
 	}
 
 	@Test
@@ -325,6 +340,13 @@ class LockedMethodCheckTests {
 		@ClusterLocked(name = "a")
 		public void work() {
 		}
+
+	}
+
+	public interface Mapper {
+
+		@ClusterLocked(name = "mapper")
+		void update();
 
 	}
 
