@@ -8,9 +8,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -64,14 +66,26 @@ public final class BeanMethods {
 	/**
 	 * Returns whether a class belongs to a framework. Generated classes do not, because
 	 * they can implement the application's interfaces. The package alone is not
-	 * sufficient, because an application can add classes to a framework's package.
+	 * sufficient, because an application can add classes to a framework's package, and
+	 * can give its jar a name such as {@code spring-security-demo}.
 	 */
 	public static boolean isFrameworkClass(Class<?> type) {
 		if (type.getName().startsWith("java.")) {
 			return true;
 		}
 		return FRAMEWORK.matcher(type.getName()).lookingAt() && !Proxy.isProxyClass(type)
-				&& !type.getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR) && isInFrameworkJar(type);
+				&& !type.getName().contains(ClassUtils.CGLIB_CLASS_SEPARATOR) && isInFrameworkJar(type)
+				&& !isApplicationComponent(type);
+	}
+
+	/**
+	 * Returns whether the class looks like a component of an application. Spring's own
+	 * components are almost all configuration classes without proxied bean methods.
+	 */
+	private static boolean isApplicationComponent(Class<?> type) {
+		MergedAnnotations annotations = MergedAnnotations.from(type);
+		return annotations.isPresent(Component.class)
+				&& annotations.get(Configuration.class).getValue("proxyBeanMethods", Boolean.class).orElse(true);
 	}
 
 	private static boolean isInFrameworkJar(Class<?> type) {
