@@ -139,7 +139,7 @@ final class EventLoops implements AutoCloseable {
 
 		void close() {
 			try {
-				ServerNameResolver.awaitDeliveries(CLOSE_SECONDS);
+				ServerNameResolver.Deliveries.await(CLOSE_SECONDS);
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();

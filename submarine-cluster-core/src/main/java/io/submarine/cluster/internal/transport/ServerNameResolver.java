@@ -47,13 +47,6 @@ final class ServerNameResolver extends NameResolverProvider {
 	 */
 	static final NameResolver.Args.Key<Runnable> ON_UNKNOWN_HOST = NameResolver.Args.Key.create("onUnknownHost");
 
-	/**
-	 * Tracks the resolver threads that are passing addresses to gRPC, which then starts
-	 * to connect. Each such thread holds the read lock, and {@link #awaitDeliveries}
-	 * acquires the write lock to wait for them.
-	 */
-	private static final ReadWriteLock DELIVERIES = new ReentrantReadWriteLock();
-
 	private static final LastKnownAddresses ADDRESSES = new LastKnownAddresses(HostNames::lookUp, THREADS,
 			Scheduler.SYSTEM);
 
@@ -110,25 +103,12 @@ final class ServerNameResolver extends NameResolverProvider {
 	}
 
 	private static void deliver(List<EquivalentAddressGroup> found, Listener2 listener) {
-		DELIVERIES.readLock().lock();
+		Deliveries.LOCK.readLock().lock();
 		try {
 			listener.onResult(ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
 		}
 		finally {
-			DELIVERIES.readLock().unlock();
-		}
-	}
-
-	/**
-	 * Waits until gRPC has finished processing the resolved addresses that are currently
-	 * being delivered. Call this method before shutting down the event loops. A channel
-	 * that is shut down during a delivery still starts to connect, and logs errors if its
-	 * event loop has already terminated. Later deliveries are harmless because a channel
-	 * ignores them after shutdown.
-	 */
-	static void awaitDeliveries(long seconds) throws InterruptedException {
-		if (DELIVERIES.writeLock().tryLock(seconds, TimeUnit.SECONDS)) {
-			DELIVERIES.writeLock().unlock();
+			Deliveries.LOCK.readLock().unlock();
 		}
 	}
 
@@ -155,6 +135,34 @@ final class ServerNameResolver extends NameResolverProvider {
 	@Override
 	protected int priority() {
 		return 0;
+	}
+
+	/**
+	 * Tracks the resolver threads that are passing addresses to gRPC, which then starts
+	 * to connect. This is a separate class, so that closing a port that has never opened
+	 * a connection does not initialize gRPC's resolvers.
+	 */
+	static final class Deliveries {
+
+		/** Each thread that delivers addresses holds the read lock. */
+		private static final ReadWriteLock LOCK = new ReentrantReadWriteLock();
+
+		private Deliveries() {
+		}
+
+		/**
+		 * Waits until gRPC has finished processing the resolved addresses that are
+		 * currently being delivered. Call this method before shutting down the event
+		 * loops. A channel that is shut down during a delivery still starts to connect,
+		 * and logs errors if its event loop has already terminated. Later deliveries are
+		 * harmless because a channel ignores them after shutdown.
+		 */
+		static void await(long seconds) throws InterruptedException {
+			if (LOCK.writeLock().tryLock(seconds, TimeUnit.SECONDS)) {
+				LOCK.writeLock().unlock();
+			}
+		}
+
 	}
 
 }
