@@ -22,13 +22,20 @@ public record MemberLocation(@Nullable String httpAddress, @Nullable String host
 	private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[?[0:]+:1]?");
 
 	/**
-	 * Returns the host and port of the member's web server, or {@code null} if they do
-	 * not identify the member. Behind a sidecar proxy, for example, the instances on all
-	 * machines listen on the same loopback address.
+	 * Returns the host and HTTP port that identify the member, or {@code null} if the
+	 * member has no web server. If the web server listens on a loopback address, the
+	 * member's host is used instead. Behind a sidecar proxy, for example, the instances
+	 * on all machines listen on the same loopback address.
 	 */
 	public static @Nullable String httpAddressOf(ClusterMember member) {
 		URI uri = member.uri();
-		return (uri == null || (isLoopback(uri.getHost()) && !isLoopback(member.host()))) ? null : uri.getAuthority();
+		if (uri == null) {
+			return null;
+		}
+		if (!isLoopback(uri.getHost()) || isLoopback(member.host()) || uri.getPort() < 0) {
+			return uri.getAuthority();
+		}
+		return (member.host().contains(":") ? "[" + member.host() + "]" : member.host()) + ":" + uri.getPort();
 	}
 
 	private static boolean isLoopback(@Nullable String host) {
