@@ -1,11 +1,15 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
+import java.util.Map;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -120,7 +124,7 @@ public class ClusterEndpointWebExtension {
 
 	static WebEndpointResponse<Object> respond(Supplier<Object> operation) {
 		try {
-			return new WebEndpointResponse<>(operation.get());
+			return new WebEndpointResponse<>(plain(operation.get()));
 		}
 		catch (EndpointProblemException ex) {
 			return problem(ex);
@@ -128,6 +132,17 @@ public class ClusterEndpointWebExtension {
 		catch (ClusterException ex) {
 			return problem(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, ex);
 		}
+	}
+
+	/**
+	 * Converts a descriptor to maps, lists and simple values. The application may write
+	 * JSON with another library, such as Gson, which cannot serialize times and
+	 * durations.
+	 */
+	private static Object plain(Object body) {
+		return (body instanceof OperationResponseBody) ? OperationResponseBody
+			.of(JsonMapper.shared().convertValue(body, new TypeReference<Map<String, Object>>() {
+			})) : body;
 	}
 
 	static WebEndpointResponse<Object> problem(EndpointProblemException reason) {

@@ -185,10 +185,11 @@ class ClusterEndpointTests {
 	@Test
 	void memberListIsCompleteByDefaultAndSupportsPagedSearch() {
 		given(this.members.list()).willReturn(IntStream.range(0, 150).mapToObj((i) -> member("Web-" + i)).toList());
-		assertThat(((ClusterDescriptors.Members) look("members").getBody()).members()).hasSize(150);
-		ClusterDescriptors.Members page = (ClusterDescriptors.Members) this.web
-			.look(NAME, "members", 2, "Web-14", null, "wEB-14")
-			.getBody();
+		assertThat(this.json.convertValue(look("members").getBody(), ClusterDescriptors.Members.class).members())
+			.hasSize(150);
+		ClusterDescriptors.Members page = this.json.convertValue(
+				this.web.look(NAME, "members", 2, "Web-14", null, "wEB-14").getBody(),
+				ClusterDescriptors.Members.class);
 		assertThat(page.members()).extracting("id").containsExactly("Web-140", "Web-141");
 		assertThat(page.total()).isEqualTo(11);
 		assertThat(page.next()).isEqualTo("Web-141");
@@ -199,7 +200,14 @@ class ClusterEndpointTests {
 		given(this.server.voters())
 			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, 0L, false, null),
 					new VotersView.Server(PEER, 12, false, true, null, false, null)), null));
-		assertThat(look("status").getBody()).extracting("quorum").isEqualTo(new ClusterDescriptors.Quorum(2, 1, 2));
+		assertThat(look("status").getBody()).extracting("quorum")
+			.isEqualTo(Map.of("voters", 2, "reachable", 1, "needed", 2));
+	}
+
+	@Test
+	void timesAndDurationsAreTextSoThatAnyJsonLibraryCanWriteThem() {
+		assertThat(look("status").getBody()).extracting("staleness", "server.lastSnapshot")
+			.containsExactly("PT1.5S", "2026-01-02T03:04:05Z");
 	}
 
 	@Test

@@ -83,9 +83,8 @@ class EndpointEntriesTests {
 		List<String> names = new ArrayList<>();
 		String after = null;
 		do {
-			ClusterDescriptors.Tree page = (ClusterDescriptors.Tree) this.web
-				.look(NAME, "tree", limit, after, "t/", null)
-				.getBody();
+			ClusterDescriptors.Tree page = read(this.web.look(NAME, "tree", limit, after, "t/", null),
+					ClusterDescriptors.Tree.class);
 			assertThat(page.folders().size() + page.entries().size()).isBetween(1, limit);
 			assertThat(page.entries()).allMatch((entry) -> entry.value() == null);
 			names.addAll(page.folders());
@@ -114,7 +113,11 @@ class EndpointEntriesTests {
 	}
 
 	private ClusterDescriptors.EntryPage search(String after) {
-		return (ClusterDescriptors.EntryPage) this.web.look(NAME, "entries", 2, after, null, "nEEd").getBody();
+		return read(this.web.look(NAME, "entries", 2, after, null, "nEEd"), ClusterDescriptors.EntryPage.class);
+	}
+
+	private static <T> T read(WebEndpointResponse<Object> response, Class<T> type) {
+		return JsonMapper.shared().convertValue(response.getBody(), type);
 	}
 
 	@Test
@@ -238,8 +241,8 @@ class EndpointEntriesTests {
 	}
 
 	private static ClusterDescriptors.Locks hiddenLocks(String after, String prefix, String search) {
-		return (ClusterDescriptors.Locks) endpoint(ShowEntries.NONE).look(NAME, "locks", 1, after, prefix, search)
-			.getBody();
+		return read(endpoint(ShowEntries.NONE).look(NAME, "locks", 1, after, prefix, search),
+				ClusterDescriptors.Locks.class);
 	}
 
 	private static String json(ShowEntries shown, String part) {
