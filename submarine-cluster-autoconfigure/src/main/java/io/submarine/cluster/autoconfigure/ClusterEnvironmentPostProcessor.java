@@ -1,8 +1,5 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.util.Map;
-import java.util.stream.Stream;
-
 import io.submarine.cluster.internal.check.ModuleVersions;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.test.IsolatedCluster;
@@ -14,43 +11,22 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 
 /**
  * Prepares the environment of an application that takes part in a cluster. The
  * environment is left unchanged if all clusters are disabled.
  * <p>
- * This post-processor adds default log levels that silence JRaft, which would otherwise
- * log thousands of messages about an unreachable peer. Log levels set by the user take
- * precedence. If the application is run as a build step, it also applies an
+ * If the application is run as a build step, this post-processor applies an
  * {@link IsolatedCluster} so that the build cannot touch production servers or data.
  */
 final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor, Ordered {
 
-	static final String PROPERTY_SOURCE = "submarineClusterDefaults";
-
-	/**
-	 * Default levels for JRaft's loggers. JRaft logs several lines per second for as long
-	 * as a peer is unreachable, and also logs routine events such as a new server, a
-	 * shutdown or a leader change. The library itself logs unreachable peers, leader
-	 * changes and quorum loss, once for each occurrence. Netty warns on a machine without
-	 * a network card, although it needs the hardware address only to name its channels.
-	 */
-	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "ERROR",
-			"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
-			"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF",
-			"logging.level.io.netty.util.internal.MacAddressUtil", "ERROR");
-
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
 		ModuleVersions.check();
-		if (Stream.of(ClusterName.values())
-			.noneMatch((name) -> name.isWanted(environment) && name.isEnabled(environment))) {
+		if (!ClusterName.isAnyEnabled(environment)) {
 			return;
 		}
-		environment.getPropertySources().addLast(new MapPropertySource(PROPERTY_SOURCE, LOG_LEVELS));
 		if (isBuildStep()) {
 			// Add the overrides as late as possible, because other initializers also add
 			// property sources and must not take precedence.

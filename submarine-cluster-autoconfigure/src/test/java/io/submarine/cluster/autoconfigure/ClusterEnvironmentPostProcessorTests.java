@@ -15,7 +15,6 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
-import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -23,27 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ClusterEnvironmentPostProcessorTests {
 
-	private static final String LEVEL = "logging.level.com.alipay.sofa.jraft";
-
 	private final SpringApplication application = new SpringApplication();
 
 	private final MockEnvironment environment = new MockEnvironment();
-
-	@Test
-	void jraftLogLevelDefaultsToErrorAndCanBeOverridden() {
-		process();
-		assertThat(this.environment.getProperty(LEVEL)).isEqualTo("ERROR");
-		assertThat(this.environment.withProperty(LEVEL, "DEBUG").getProperty(LEVEL)).isEqualTo("DEBUG");
-	}
-
-	@Test
-	void propertySourcesAreUnchangedWhenTheClusterIsDisabled() {
-		this.environment.setProperty("submarine.cluster.enabled", "false");
-		ConfigurationPropertySources.attach(this.environment);
-		List<PropertySource<?>> sources = this.environment.getPropertySources().stream().toList();
-		process();
-		assertThat(this.environment.getPropertySources()).containsExactlyElementsOf(sources);
-	}
 
 	@ParameterizedTest
 	@CsvSource({ "spring.aot.processing, true", "spring.context.exit, onRefresh" })

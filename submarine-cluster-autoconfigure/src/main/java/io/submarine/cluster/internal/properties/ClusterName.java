@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.properties;
 
+import java.util.Arrays;
+
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -76,6 +78,11 @@ public enum ClusterName {
 		return Binder.get(environment)
 			.bind(property("enabled"), Boolean.class)
 			.orElseGet(() -> this == SUBMARINE || SUBMARINE.isEnabled(environment));
+	}
+
+	/** Returns whether the application takes part in at least one cluster. */
+	public static boolean isAnyEnabled(Environment environment) {
+		return Arrays.stream(values()).anyMatch((name) -> name.isWanted(environment) && name.isEnabled(environment));
 	}
 
 }

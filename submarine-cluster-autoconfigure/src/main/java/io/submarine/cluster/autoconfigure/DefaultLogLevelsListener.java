@@ -1,0 +1,50 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.util.Map;
+
+import io.submarine.cluster.internal.properties.ClusterName;
+
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Silences the loggers of dependencies for which the user has not configured a level.
+ * Default values for {@code logging.level} would be simpler, but Spring Boot lets those
+ * properties override a file such as {@code logback-spring.xml}.
+ */
+final class DefaultLogLevelsListener implements ApplicationListener<ApplicationPreparedEvent> {
+
+	/**
+	 * JRaft logs several lines per second for as long as a peer is unreachable, and also
+	 * logs routine events such as a new server, a shutdown or a leader change. The
+	 * library itself logs unreachable peers, leader changes and quorum loss, once for
+	 * each occurrence. Netty warns on a machine without a network card, although it needs
+	 * the hardware address only to name its channels.
+	 */
+	private static final Map<String, LogLevel> LEVELS = Map.of("com.alipay.sofa.jraft", LogLevel.ERROR,
+			"com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", LogLevel.OFF, "com.alipay.sofa.jraft.core.Replicator",
+			LogLevel.OFF, "com.alipay.sofa.jraft.core.ReplicatorGroupImpl", LogLevel.OFF,
+			"com.alipay.sofa.jraft.rpc.impl", LogLevel.OFF, "io.netty.util.internal.MacAddressUtil", LogLevel.ERROR);
+
+	@Override
+	public void onApplicationEvent(ApplicationPreparedEvent event) {
+		ConfigurableApplicationContext context = event.getApplicationContext();
+		if (ClusterName.isAnyEnabled(context.getEnvironment()) && context.getBeanFactory()
+			.getSingleton(LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME) instanceof LoggingSystem logging) {
+			LEVELS.forEach((logger, level) -> setUnlessConfigured(logging, logger, level));
+		}
+	}
+
+	private static void setUnlessConfigured(LoggingSystem logging, String logger, LogLevel level) {
+		LoggerConfiguration configuration = logging.getLoggerConfiguration(logger);
+		if (configuration == null || configuration.getConfiguredLevel() == null) {
+			logging.setLogLevel(logger, level);
+		}
+	}
+
+}
