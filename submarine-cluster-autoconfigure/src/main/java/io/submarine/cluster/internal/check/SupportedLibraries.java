@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.io.UrlResource;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -38,6 +40,16 @@ public final class SupportedLibraries {
 
 	private static final Map<String, String> GRPC_MODULES = Map.of("grpc-api", "io.grpc.Status", "grpc-core",
 			"io.grpc.internal.GrpcUtil", "grpc-netty", "io.grpc.netty.NegotiationType");
+
+	/**
+	 * The required provider of each service for which several jars contain a service
+	 * file. A build that merges the jars can keep only one of those files by mistake.
+	 */
+	static final Map<String, String> PROVIDERS = Map.of("io.grpc.LoadBalancerProvider",
+			"io.grpc.internal.PickFirstLoadBalancerProvider", "com.alipay.sofa.jraft.rpc.RaftRpcFactory",
+			"io.submarine.cluster.internal.transport.raft.GrpcRaftRpcFactory",
+			"com.alipay.sofa.jraft.util.timer.RaftTimerFactory",
+			"io.submarine.cluster.internal.server.raft.ElectionTimer$Factory");
 
 	private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
 
@@ -63,9 +75,11 @@ public final class SupportedLibraries {
 		checkBoot(SpringBootVersion.getVersion());
 		checkNetty(LOADER);
 		checkGrpc(grpcVersions());
+		checkServiceFiles(LOADER);
 		// Use a lambda instead of a method reference. A method reference would link the
 		// class here, outside the error handling in checkProtobuf.
 		checkProtobuf(() -> Messages.own());
+		JsonLibraryCheck.check(LOADER);
 		supported = true;
 	}
 
@@ -147,6 +161,30 @@ public final class SupportedLibraries {
 
 	private static int minor(Matcher version) {
 		return (version.matches() && version.group(1).equals("1")) ? Integer.parseInt(version.group(2)) : 0;
+	}
+
+	static void checkServiceFiles(ClassLoader loader) {
+		PROVIDERS.forEach((service, provider) -> {
+			String file = "META-INF/services/" + service;
+			if (loader.resources(file).noneMatch((location) -> read(location).contains(provider))) {
+				throw new ClusterStartException(
+						("Submarine Cluster cannot start because no file %s on the class path lists %s. This usually "
+								+ "means that the build has merged all jars into one without merging their service files.")
+							.formatted(file, provider),
+						"Package the application with Spring Boot's build plugin. Alternatively, configure your plugin "
+								+ "to merge the files in META-INF/services, for example with the "
+								+ "ServicesResourceTransformer of the Maven Shade Plugin.");
+			}
+		});
+	}
+
+	private static String read(URL file) {
+		try {
+			return new UrlResource(file).getContentAsString(StandardCharsets.UTF_8);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Cannot read " + file, ex);
+		}
 	}
 
 	/**

@@ -1,6 +1,7 @@
 /**
  * Checks that detect mistakes at startup. {@code ModuleVersions}, {@code JRaftVersion}
- * and {@code SupportedLibraries} check the versions on the class path.
+ * and {@code SupportedLibraries} check the versions on the class path, and
+ * {@code JsonLibraryCheck} reports a conflict with the application's JSON library.
  * {@code DeploymentCheck} reports mistakes in the deployment, which it inspects through
  * {@code Platform} and {@code Container}. {@code PropertyCheck} detects misspelled,
  * renamed and removed properties.

@@ -1,10 +1,16 @@
 package io.submarine.cluster.internal.check;
 
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 import io.submarine.cluster.ClusterStartException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.io.ClassPathResource;
@@ -42,6 +48,20 @@ class SupportedLibrariesTests {
 	void versionsOfGrpcAreReadFromItsJars() {
 		assertThat(SupportedLibraries.grpcVersions()).containsOnlyKeys("grpc-api", "grpc-core", "grpc-netty")
 			.allSatisfy((module, version) -> assertThat(version).startsWith("1."));
+	}
+
+	@Test
+	void mergedJarThatHasLostAServiceProviderIsRejected(@TempDir Path merged) throws IOException {
+		Path services = Files.createDirectories(merged.resolve("META-INF/services"));
+		for (Map.Entry<String, String> service : SupportedLibraries.PROVIDERS.entrySet()) {
+			Files.writeString(services.resolve(service.getKey()), service.getValue());
+		}
+		Files.writeString(services.resolve("io.grpc.LoadBalancerProvider"), "io.grpc.util.OtherProvider");
+		try (URLClassLoader loader = new URLClassLoader(new URL[] { merged.toUri().toURL() }, null)) {
+			assertRefused(() -> SupportedLibraries.checkServiceFiles(loader),
+					"no file META-INF/services/io.grpc.LoadBalancerProvider on the class path lists");
+		}
+		assertThatNoException().isThrownBy(() -> SupportedLibraries.checkServiceFiles(getClass().getClassLoader()));
 	}
 
 	@Test
