@@ -74,8 +74,12 @@ public final class SupportedLibraries {
 		}
 		checkBoot(SpringBootVersion.getVersion());
 		checkNetty(LOADER);
-		checkGrpc(grpcVersions());
-		checkServiceFiles(LOADER);
+		Map<String, String> grpcVersions = grpcVersions();
+		checkGrpc(grpcVersions);
+		if (grpcVersions.isEmpty()) {
+			// The jars have been merged.
+			checkServiceFiles(LOADER);
+		}
 		// Use a lambda instead of a method reference. A method reference would link the
 		// class here, outside the error handling in checkProtobuf.
 		checkProtobuf(() -> Messages.own());
