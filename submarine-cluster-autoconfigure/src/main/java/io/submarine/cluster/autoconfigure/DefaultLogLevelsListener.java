@@ -3,7 +3,9 @@ package io.submarine.cluster.autoconfigure;
 import java.util.Map;
 
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.logging.LogLevel;
@@ -18,6 +20,8 @@ import org.springframework.context.ConfigurableApplicationContext;
  * properties override a file such as {@code logback-spring.xml}.
  */
 final class DefaultLogLevelsListener implements ApplicationListener<ApplicationPreparedEvent> {
+
+	private static final String LOGGING_SYSTEM = LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME;
 
 	/**
 	 * JRaft logs several lines per second for as long as a peer is unreachable, and also
@@ -34,9 +38,19 @@ final class DefaultLogLevelsListener implements ApplicationListener<ApplicationP
 	@Override
 	public void onApplicationEvent(ApplicationPreparedEvent event) {
 		ConfigurableApplicationContext context = event.getApplicationContext();
-		if (ClusterName.isAnyEnabled(context.getEnvironment()) && context.getBeanFactory()
-			.getSingleton(LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME) instanceof LoggingSystem logging) {
-			LEVELS.forEach((logger, level) -> setUnlessConfigured(logging, logger, level));
+		// The bean can belong to a parent, such as Spring Cloud's bootstrap context.
+		BeanFactory beans = context.getBeanFactory();
+		if (ClusterName.isAnyEnabled(context.getEnvironment()) && beans.containsBean(LOGGING_SYSTEM)) {
+			LoggingSystem logging = beans.getBean(LOGGING_SYSTEM, LoggingSystem.class);
+			try {
+				LEVELS.forEach((name, level) -> setUnlessConfigured(logging, name, level));
+			}
+			catch (UnsupportedOperationException ex) {
+				Loggers.get(DefaultLogLevelsListener.class)
+					.warn("The logging system {} does not support changing log levels, so JRaft can log many messages. "
+							+ "Configure the following levels in that system: {}", logging.getClass().getName(),
+							LEVELS);
+			}
 		}
 	}
 

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,19 +52,31 @@ class DefaultLogLevelsListenerTests {
 		assertThat(REPLICATOR.getLevel()).isNull();
 	}
 
-	/**
-	 * Starts an application whose logging configuration has the given level for JRaft.
-	 */
+	@Test
+	void levelsAreSetAlthoughTheLoggingSystemIsABeanOfTheParentContext() {
+		try (ConfigurableApplicationContext parent = application(null, "submarine.cluster.enabled=true").run()) {
+			application(null, "submarine.cluster.enabled=true").initializers((context) -> context.setParent(parent))
+				.run()
+				.close();
+			assertThat(JRAFT.getLevel()).isEqualTo(Level.ERROR);
+		}
+	}
+
 	private static void run(Level configured, String property) {
-		new SpringApplicationBuilder(Object.class).web(WebApplicationType.NONE)
+		application(configured, property).run().close();
+	}
+
+	/**
+	 * Creates an application whose logging configuration has the given level for JRaft.
+	 */
+	private static SpringApplicationBuilder application(Level configured, String property) {
+		return new SpringApplicationBuilder(Object.class).web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.properties(property)
 			.initializers((context) -> {
 				JRAFT.setLevel(configured);
 				REPLICATOR.setLevel(null);
-			})
-			.run()
-			.close();
+			});
 	}
 
 }
