@@ -164,12 +164,15 @@ public final class JdbcRegistry implements Registry {
 		// also drop our tables or grant the privileges for them.
 		this.migrations.run();
 		// This also opens the second connection while the password is known to be valid.
-		if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
+		boolean creates = this.access == Access.CREATE && !schema.isComplete(opened.backups);
+		if (creates) {
 			schema.create(opened.backups, this.name);
+		}
+		schema.checkWritable(opened.backups);
+		if (creates) {
 			logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", displayName(this.name),
 					opened.backups.withConnection(Schema::name), schema.file());
 		}
-		schema.checkWritable(opened.backups);
 		List<String> competing = schema.isPostgres() ? Postgres.competingSchemas(opened.backups, this.name, false)
 				: List.of();
 		if (!competing.isEmpty()) {

@@ -96,6 +96,23 @@ record Schema(String file, boolean inMemory) {
 	}
 
 	/**
+	 * Returns whether the creation of all tables has finished. H2 makes a new table
+	 * visible before it adds the primary key. In that state, {@link #create} waits for
+	 * the session that is creating the table.
+	 */
+	boolean isComplete(Statements statements) throws SQLException {
+		if (!exists(statements)) {
+			return false;
+		}
+		for (Table table : TABLES) {
+			if (this.file.endsWith("h2.sql") && !statements.withConnection(table::hasPrimaryKey)) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
 	 * Creates the missing tables, unless other instances of the cluster may be using
 	 * tables in another schema.
 	 */

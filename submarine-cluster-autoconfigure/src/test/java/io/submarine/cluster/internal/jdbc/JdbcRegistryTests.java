@@ -46,6 +46,8 @@ import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import liquibase.integration.spring.SpringLiquibase;
 import org.flywaydb.core.Flyway;
+import org.h2.engine.SessionLocal;
+import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -252,6 +255,29 @@ class JdbcRegistryTests {
 		assertThat(inserts).hasValue(1);
 		assertThat(takeovers).hasValue(1);
 		assertThat(open("shop").readInstances()).hasSize(20);
+	}
+
+	/**
+	 * H2 adds the primary key after the table has become visible, and holds its lock on
+	 * the metadata in between. The test stops in that state.
+	 */
+	@Test
+	void startupWaitsForAnotherInstanceThatIsCreatingTheLastTableOnH2() throws Exception {
+		assumeTrue(this.product.equals("h2"), "The other databases create a table atomically");
+		open("shop");
+		this.admin.batchUpdate("ALTER TABLE submarine_backup DROP PRIMARY KEY", "SET DEFAULT_LOCK_TIMEOUT 60000");
+		ExecutorService thread = Executors.newSingleThreadExecutor();
+		this.resources.push(thread::shutdownNow);
+		try (Connection creator = DriverManager.getConnection(this.url); Statement ddl = creator.createStatement()) {
+			SessionLocal session = (SessionLocal) ((JdbcConnection) creator).getSession();
+			session.getDatabase().lockMeta(session);
+			Future<Registry> start = thread.submit(() -> open("shop"));
+			await().atMost(Duration.ofSeconds(30))
+				.until(() -> start.isDone() || Stream.of(session.getDatabase().getSessions(false))
+					.anyMatch((other) -> other.getWaitForLock() != null));
+			ddl.execute("ALTER TABLE submarine_backup ADD PRIMARY KEY (%s)".formatted(Schema.BACKUP_KEY));
+			assertThat(start.get().insertCluster(ROW)).isTrue();
+		}
 	}
 
 	@Test
