@@ -17,8 +17,9 @@ public interface ClusterLease extends AutoCloseable {
 	/**
 	 * Returns whether this lease is known to still be valid. The check is local and does
 	 * not contact the cluster. If the process was paused or the machine was suspended for
-	 * too long, this method returns {@code false} as soon as the process resumes. Once it
-	 * has returned {@code false}, it never returns {@code true} again.
+	 * so long that the lease may have expired, this method returns {@code false} as soon
+	 * as the process resumes. Once it has returned {@code false}, it never returns
+	 * {@code true} again.
 	 * @return {@code true} if the lease is still held, or {@code false} if it is lost or
 	 * closed
 	 */

@@ -43,7 +43,8 @@ final class HeldLease implements ClusterLease {
 		this.metadataCalls = metadataCalls;
 		this.ttl = ttl;
 		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop, this::renew,
-				this::lost);
+				this::lost)
+			.relyOn(metadataCalls.client::keepWhileResting);
 	}
 
 	private CompletableFuture<Long> renew(Duration timeout, BooleanSupplier held) {

@@ -65,7 +65,9 @@ final class JobWatchdog {
 		else {
 			this.jobs.loop.execute(() -> response.complete(null));
 		}
-		this.loop.schedule(() -> check(event, response, 1), PERIOD);
+		// While the server rests, no other instance could take over the jobs.
+		boolean relaxed = response.isDone() && this.jobs.client.isServerResting();
+		this.loop.schedule(() -> check(event, response, 1), relaxed ? LIMIT : PERIOD);
 	}
 
 	private void check(LeadershipEvent event, CompletableFuture<Void> response, int checks) {
