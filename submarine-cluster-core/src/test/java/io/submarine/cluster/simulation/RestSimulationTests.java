@@ -3,11 +3,13 @@ package io.submarine.cluster.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
@@ -85,6 +87,19 @@ class RestSimulationTests {
 						steps.get(this.random.nextInt(steps.size())).run();
 					}
 				}));
+	}
+
+	@Test
+	void restingServerKeepsOnlyAFewOfManyLeases() {
+		this.time = new SimulatedScheduler(1);
+		this.cluster = new SimulatedCluster(this.time, (batch, applied) -> {
+		});
+		this.cluster.leaderMayRest = true;
+		pass(5_000);
+		this.server = this.cluster.leader.runtime();
+		List<Long> leases = Stream.generate(() -> grant(60_000)).limit(100).toList();
+		pass(6_000);
+		assertThat(leases.stream().map(this.server::keepWhileResting).filter(Objects::nonNull)).hasSize(64);
 	}
 
 	private void expireLease() {

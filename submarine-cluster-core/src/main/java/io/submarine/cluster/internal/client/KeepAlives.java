@@ -142,8 +142,15 @@ final class KeepAlives {
 	 */
 	void send() {
 		ServerRoute server = this.router.readServer();
+		if (this.awaited != null || server == null) {
+			// A scan of the whole queue for each renewal would take quadratic time.
+			while (!this.waiting.isEmpty() && this.waiting.element().result.isDone()) {
+				this.waiting.remove();
+			}
+			return;
+		}
 		this.waiting.removeIf((renewal) -> renewal.result.isDone() || !renewal.held.getAsBoolean());
-		if (this.awaited != null || server == null || this.waiting.isEmpty()) {
+		if (this.waiting.isEmpty()) {
 			return;
 		}
 		KeepAliveBatch<Renewal> packed = KeepAliveBatch.from(this.waiting, (renewal) -> renewal.request);

@@ -89,6 +89,11 @@ record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) 
 	}
 
 	@Override
+	public boolean isTickOverdue() {
+		return this.server.ticker.overdueNanos() > Watchdog.PERIOD_NANOS;
+	}
+
+	@Override
 	public boolean isResting() {
 		// A call that is stuck behind a hanging network thread could not end the rest.
 		return this.server.rest.isResting() && !this.server.port.hasNetworkThreads();

@@ -427,10 +427,6 @@ class ServerCalls implements ClusterService {
 		@Override
 		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
 			ServerRuntime present = resting();
-			if (present != null && present.ticker.overdueNanos() > Watchdog.PERIOD_NANOS) {
-				// Nothing expires while the timer thread hangs, so wake the watchdog.
-				present.rest.wake();
-			}
 			return (present != null && present.node.leadsAlone()) ? present.liveness.renewAlone(request) : null;
 		}
 

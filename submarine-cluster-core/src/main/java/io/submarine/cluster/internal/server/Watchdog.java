@@ -37,8 +37,9 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * thread.
  * <p>
  * While the server is resting, the watchdog sleeps after each sample that shows no
- * problem. New work wakes the watchdog, and so does a lease renewal that finds a tick
- * overdue. The watchdog does not sleep while the cluster port has network threads.
+ * problem. New work wakes the watchdog, and so does an overdue tick, because nothing
+ * expires while the timer thread hangs. The watchdog does not sleep while the cluster
+ * port has network threads.
  */
 final class Watchdog {
 
@@ -47,8 +48,11 @@ final class Watchdog {
 	 */
 	static final long PERIOD_NANOS = Supervisor.STALL_CHECK_NANOS;
 
+	/** The interval at which a sleeping watchdog looks for an overdue tick. */
+	static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
+
 	/** The time between two samples of a resting server. */
-	static final long REST_NANOS = TimeUnit.SECONDS.toNanos(30);
+	private static final long REST_SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	/**
 	 * The number of stall timeouts for which slow work may continue without visible
@@ -144,8 +148,11 @@ final class Watchdog {
 	 * should stay in service.
 	 */
 	@Nullable String check() {
-		this.asleep.set(false);
 		long now = this.clock.nanoTime();
+		if (this.asleep.get() && now - this.checkedNanos < REST_SAMPLE_NANOS && !this.host.isTickOverdue()) {
+			return null;
+		}
+		this.asleep.set(false);
 		boolean late = now - this.checkedNanos > PERIOD_NANOS + PERIOD_NANOS / 2;
 		this.checkedNanos = now;
 		long elapsed = late ? PERIOD_NANOS / LATE_DISCOUNT : PERIOD_NANOS;
@@ -422,6 +429,11 @@ final class Watchdog {
 		 * block.
 		 */
 		boolean isResting();
+
+		/**
+		 * Returns whether the timer thread has missed a tick. Must not block.
+		 */
+		boolean isTickOverdue();
 
 		/**
 		 * Proposes a log entry that changes nothing. Called on the timer thread.

@@ -57,14 +57,32 @@ class WatchdogTests {
 		assertThat(run(20)).isNull();
 	}
 
-	@Test
-	void watchdogOfARestingServerSleepsUntilWorkArrives() {
+	private void restUntilTheWatchdogSleeps() {
 		this.server.resting = true;
 		while (this.watchdog.nanosUntilCheck() != Watchdog.REST_NANOS) {
 			assertThat(this.clock.elapsed()).isLessThan(Duration.ofSeconds(23));
 			this.clock.advance(this.checkInterval);
 			assertThat(this.watchdog.check()).isNull();
 		}
+	}
+
+	@Test
+	void overdueTickWakesTheWatchdogOfARestingServer() {
+		restUntilTheWatchdogSleeps();
+		this.clock.advance(Duration.ofNanos(Watchdog.REST_NANOS));
+		assertThat(this.watchdog.check()).isNull();
+		assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.REST_NANOS);
+		this.timer.hangs = true;
+		this.server.tickOverdue = true;
+		this.clock.advance(Duration.ofNanos(Watchdog.REST_NANOS));
+		assertThat(this.watchdog.check()).isNull();
+		assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
+		assertThat(run(6)).contains("timer thread");
+	}
+
+	@Test
+	void watchdogOfARestingServerSleepsUntilWorkArrives() {
+		restUntilTheWatchdogSleeps();
 		this.clock.advance(Duration.ofSeconds(20));
 		this.server.resting = false;
 		this.server.locked = true;
@@ -367,6 +385,13 @@ class WatchdogTests {
 		private long cpuNanos;
 
 		private @Nullable String rejection;
+
+		private boolean tickOverdue;
+
+		@Override
+		public boolean isTickOverdue() {
+			return this.tickOverdue;
+		}
 
 		@Override
 		public boolean isResting() {

@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeptLeases {
 
+	/**
+	 * The number of leases above which holders renew their leases themselves. The end of
+	 * a rest delays a write and wakes all holders at once, so its cost must be bounded.
+	 */
+	private static final int MAX_LEASES = 64;
+
 	private final Leases leases;
 
 	private final MemberTracker members;
@@ -41,9 +47,13 @@ final class KeptLeases {
 
 	/**
 	 * Keeps a lease until the rest ends or the holder completes the returned future.
-	 * Returns {@code null} if the lease cannot be renewed.
+	 * Returns {@code null} if the lease cannot be renewed, or if too many leases are
+	 * kept.
 	 */
 	@Nullable CompletableFuture<Moment> keep(long lease, CompletionStage<?> endOfRest, Clock holderClock) {
+		if (this.kept.size() >= MAX_LEASES) {
+			return null;
+		}
 		CompletableFuture<Moment> end = new CompletableFuture<>();
 		this.kept.put(lease, end);
 		if (!renewNow(lease)) {
