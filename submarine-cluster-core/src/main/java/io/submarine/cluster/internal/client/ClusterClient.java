@@ -227,15 +227,6 @@ public interface ClusterClient extends AutoCloseable {
 	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held);
 
 	/**
-	 * Returns whether the only server runs in this process and
-	 * {@linkplain LocalServer#isResting is resting}.
-	 * @return {@code true} if no other instance is using the cluster
-	 */
-	default boolean isServerResting() {
-		return false;
-	}
-
-	/**
 	 * Lets the server in this process renew a lease for as long as that server rests.
 	 * @param leaseId the ID of the lease
 	 * @return a future as for {@link LocalServer#keepWhileResting}, or {@code null} if no

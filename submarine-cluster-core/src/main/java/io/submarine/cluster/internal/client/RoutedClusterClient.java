@@ -379,12 +379,6 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public boolean isServerResting() {
-		RunningClient running = this.run;
-		return running != null && running.endOfRest() != null;
-	}
-
-	@Override
 	public @Nullable CompletableFuture<Moment> keepWhileResting(long leaseId) {
 		RunningClient running = this.run;
 		return (running != null) ? running.keepAlives.keepWhileResting(leaseId) : null;

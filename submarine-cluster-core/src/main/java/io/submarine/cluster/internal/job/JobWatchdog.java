@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.job;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -59,15 +60,17 @@ final class JobWatchdog {
 
 	private void ping(LeadershipEvent event) {
 		CompletableFuture<Void> response = new CompletableFuture<>();
-		if (this.jobs.loop.isIdle()) {
+		Runnable scheduleCheck = () -> this.loop.schedule(() -> check(event, response, 1), PERIOD);
+		CompletionStage<Void> busy = this.jobs.loop.whenBusy();
+		if (busy != null) {
+			// An idle loop cannot stall, so the watchdog waits for its next task.
 			response.complete(null);
+			var unused = busy.thenRun(scheduleCheck);
 		}
 		else {
 			this.jobs.loop.execute(() -> response.complete(null));
+			scheduleCheck.run();
 		}
-		// While the server rests, no other instance could take over the jobs.
-		boolean relaxed = response.isDone() && this.jobs.client.isServerResting();
-		this.loop.schedule(() -> check(event, response, 1), relaxed ? LIMIT : PERIOD);
 	}
 
 	private void check(LeadershipEvent event, CompletableFuture<Void> response, int checks) {

@@ -84,7 +84,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	/**
 	 * The number of heartbeat intervals until the next sample. The first sample covers
-	 * almost no time, so the next one follows early. Guarded by {@code this}.
+	 * almost no time, so the second sample is taken early. Guarded by {@code this}.
 	 */
 	private long heartbeatsLeft;
 
@@ -146,7 +146,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	}
 
 	/**
-	 * Returns how many sampling periods have ended since the last sample.
+	 * Returns how many sampling periods have elapsed since the last sample.
 	 */
 	private synchronized long dueWeight() {
 		long now = this.nanoTime.getAsLong();

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
@@ -95,6 +96,23 @@ class TopicsTests {
 			this.cluster.time.advance(Duration.ofMillis(100));
 		}
 		assertThat(this.listener.calls()).containsOnly(GAP);
+	}
+
+	@Test
+	void senderSleepsWhileTheServerRestsAndProbesWhenTheRestEnds() {
+		CompletableFuture<Void> endOfRest = new CompletableFuture<>();
+		TopicTransport transport = Mockito.mock(TopicTransport.class);
+		Mockito.when(transport.loop()).thenReturn(this.a.loop());
+		Mockito.when(transport.endOfRest()).thenAnswer((call) -> endOfRest.isDone() ? null : endOfRest);
+		new TopicSender(new TopicLog(4096), transport, this.cluster.random, (expired) -> {
+		}).start();
+		this.cluster.advance(10);
+		Mockito.clearInvocations(transport);
+		this.cluster.advance(60);
+		Mockito.verifyNoInteractions(transport);
+		endOfRest.complete(null);
+		this.cluster.advance(1);
+		Mockito.verify(transport).servers(List.of());
 	}
 
 	@Test

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
  * <p>
  * While the only server is in the same process and rests, that server renews the lease
  * itself (see {@link #relyOn}). The lease then cannot expire, so the keeper has no
- * deadline, and sends a renewal only every 30 seconds. The end of the rest counts as a
- * confirmed renewal.
+ * deadline, and sends a renewal only every 30 seconds. The end of the rest is treated as
+ * a confirmed renewal.
  */
 public final class LeaseKeeper {
 

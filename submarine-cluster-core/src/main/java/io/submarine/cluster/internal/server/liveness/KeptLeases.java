@@ -24,7 +24,8 @@ final class KeptLeases {
 
 	/**
 	 * The number of leases above which holders renew their leases themselves. The end of
-	 * a rest delays a write and wakes all holders at once, so its cost must be bounded.
+	 * a rest delays a write and wakes all holders simultaneously, so its cost must be
+	 * bounded.
 	 */
 	private static final int MAX_LEASES = 64;
 

@@ -251,7 +251,8 @@ public final class Liveness {
 	 * Returns how long a resting server may sleep. A pause of the process cannot be
 	 * detected during that time, so the server sleeps for only half of the time that any
 	 * lease or member has left. After a pause of any length, the holder still has the
-	 * other half for its renewal. Leases that the server keeps need no such reserve.
+	 * other half for its renewal. Leases that the server keeps do not require this
+	 * reserve.
 	 */
 	private long restNanos() {
 		return Math.min(RestState.MAX_TICK_NANOS, Math.min(this.leases.nanosUntilFirstEnd(this.kept::contains),

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
@@ -57,8 +58,8 @@ final class PoolLoop implements Loop {
 	}
 
 	@Override
-	public boolean isIdle() {
-		return this.serial.isIdle();
+	public @Nullable CompletionStage<Void> whenBusy() {
+		return this.serial.whenBusy();
 	}
 
 	@Override

@@ -1,7 +1,10 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Loop} decorator that runs a recovery task after any other task has failed. A
@@ -77,8 +80,8 @@ public final class RecoveringLoop implements Loop {
 	}
 
 	@Override
-	public boolean isIdle() {
-		return this.loop.isIdle();
+	public @Nullable CompletionStage<Void> whenBusy() {
+		return this.loop.whenBusy();
 	}
 
 	@Override

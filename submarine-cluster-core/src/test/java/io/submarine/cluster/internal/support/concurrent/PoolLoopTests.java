@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,14 +55,17 @@ class PoolLoopTests {
 	@Test
 	void loopIsIdleUnlessATaskIsRunningOrWaitingForTheThread() {
 		this.loop.schedule(() -> this.ran.complete("never"), Long.MAX_VALUE);
-		assertThat(this.loop.isIdle()).isTrue();
+		CompletionStage<Void> busy = this.loop.whenBusy();
+		assertThat(busy).isNotDone();
 		CompletableFuture<Void> unblocked = new CompletableFuture<>();
 		this.pool.execute(unblocked::join);
-		this.loop.execute(() -> this.ran.complete("idle: " + this.loop.isIdle()));
-		assertThat(this.loop.isIdle()).isFalse();
+		this.loop.execute(() -> this.ran.complete("idle: " + (this.loop.whenBusy() != null)));
+		assertThat(busy).isDone();
+		assertThat(this.loop.whenBusy()).isNull();
 		unblocked.complete(null);
 		assertThat(this.ran).succeedsWithin(LIMIT).isEqualTo("idle: false");
-		await().atMost(LIMIT).until(this.loop::isIdle);
+		await().atMost(LIMIT).until(() -> this.loop.whenBusy() != null);
+		assertThat(this.loop.whenBusy()).isNotDone();
 	}
 
 	private void keepBusy() {
