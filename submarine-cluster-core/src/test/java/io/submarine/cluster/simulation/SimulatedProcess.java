@@ -147,19 +147,32 @@ final class SimulatedProcess {
 		}));
 	}
 
-	/**
-	 * Uses separate timers, so that the client can react to a timeout that has elapsed
-	 * during a pause of the process.
-	 */
 	private Loop.Task checkDoneAfter(int timeouts, CompletableFuture<?> call) {
-		return this.loop.schedule(() -> this.loop.schedule(() -> {
+		return this.loop.schedule(() -> afterClientHasReacted(() -> {
 			if (timeouts > 1 && !call.isDone()) {
 				checkDoneAfter(timeouts - 1, call);
 			}
 			else {
 				this.history.check(call.isDone(), "a call outlasts its timeout", this.name);
 			}
-		}, TIMEOUT_PRECISION), LIMIT);
+		}), LIMIT);
+	}
+
+	/**
+	 * Runs a check once the process has run for long enough to notice a timeout. A pause
+	 * restarts that wait, because the check would otherwise run before the client's
+	 * callback when the process resumes.
+	 */
+	private void afterClientHasReacted(Runnable check) {
+		long due = this.scheduler.nanoTime() + TIMEOUT_PRECISION.toNanos();
+		this.loop.schedule(() -> {
+			if (this.scheduler.nanoTime() - due > 0) {
+				afterClientHasReacted(check);
+			}
+			else {
+				check.run();
+			}
+		}, TIMEOUT_PRECISION);
 	}
 
 	void check() {
