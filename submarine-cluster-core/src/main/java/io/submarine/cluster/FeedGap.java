@@ -1,19 +1,65 @@
 package io.submarine.cluster;
 
 /**
- * A range of revisions that a watch or an event listener has missed because the cluster
- * no longer retains those changes in its change feed. Any data may have changed within
- * this range, so you should reload the state that you depend on.
+ * Reports that a watch or an event listener has missed changes. Any data may have changed
+ * in the meantime, so you should reload the state that you depend on.
  * <p>
- * A gap is also reported if the cluster's data was replaced by a restore, a recovery or
- * the bootstrap of a new, empty cluster. The gap then ranges from revision 1 to the
- * current revision of the new data, which is 0 if nothing has been written yet. In this
- * case, discard all revisions that you have stored, because subsequent revisions may be
- * lower.
+ * With the cause {@link Cause#NOT_RETAINED}, the revisions are the exact range that was
+ * missed. With the other causes, the missed changes are unknown, and the gap ranges from
+ * revision 1 to the current revision, which is 0 if nothing has been written yet.
  *
- * @param fromRevision the first missed revision
- * @param toRevision the last missed revision
+ * @param fromRevision the first revision of the gap
+ * @param toRevision the last revision of the gap
+ * @param cause why the changes were missed
  */
-public record FeedGap(long fromRevision, long toRevision) {
+public record FeedGap(long fromRevision, long toRevision, Cause cause) {
+
+	/**
+	 * Creates a gap of revisions that the cluster no longer retains.
+	 * @param fromRevision the first missed revision
+	 * @param toRevision the last missed revision
+	 */
+	public FeedGap(long fromRevision, long toRevision) {
+		this(fromRevision, toRevision, Cause.NOT_RETAINED);
+	}
+
+	/**
+	 * Describes the gap for a log message. The wording can change in any release.
+	 */
+	@Override
+	public String toString() {
+		return switch (this.cause) {
+			case NOT_RETAINED ->
+				"revisions %s to %s, which the cluster no longer retains".formatted(this.fromRevision, this.toRevision);
+			case DATA_REPLACED -> "any changes that were still undelivered when the cluster continued with a new "
+					+ "change feed after a takeover, a restore, a recovery or a bootstrap";
+			case POSITION_LOST -> "any changes since its last shutdown, because its saved position could not be read";
+		};
+	}
+
+	/**
+	 * The reasons for a gap.
+	 */
+	public enum Cause {
+
+		/**
+		 * The reader was disconnected or too slow, and the change feed no longer retains
+		 * the revisions.
+		 */
+		NOT_RETAINED,
+
+		/**
+		 * The cluster's data was replaced by a takeover, a restore, a recovery or the
+		 * bootstrap of a new, empty cluster. Discard all revisions that you have stored,
+		 * because subsequent revisions may be lower.
+		 */
+		DATA_REPLACED,
+
+		/**
+		 * The position that an event listener had saved could not be read.
+		 */
+		POSITION_LOST
+
+	}
 
 }

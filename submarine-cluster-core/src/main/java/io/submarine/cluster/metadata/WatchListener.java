@@ -3,6 +3,7 @@ package io.submarine.cluster.metadata;
 import java.util.List;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.support.ListenerNames;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -58,14 +59,11 @@ public interface WatchListener<E> {
 	 * or {@link WatchOptions#after}. A watch that started with the existing entries
 	 * recovers automatically by reloading the entries and delivering the differences. If
 	 * the data was replaced, such a watch delivers every entry again.
-	 * @param gap the range of revisions that were missed
+	 * @param gap the revisions that were missed, and the cause
 	 */
 	default void onGap(FeedGap gap) {
-		logger().warn(
-				"Watch listener {} missed revisions {} to {}, which the cluster no longer retains. Data "
-						+ "that the listener maintains may be out of date. Override WatchListener.onGap() to "
-						+ "reload the data when this happens.",
-				getClass().getName(), gap.fromRevision(), gap.toRevision());
+		logger().warn("The listener {} has missed {}. Data that the listener maintains may be out of date. "
+				+ "Override WatchListener.onGap() to reload the data when this happens.", name(), gap);
 	}
 
 	/**
@@ -75,8 +73,8 @@ public interface WatchListener<E> {
 	 * @param error the exception that occurred
 	 */
 	default void onError(Throwable error) {
-		logger().error("Watch listener {} could not process a change. The change is not retried, and the watch "
-				+ "continues with the next change.", getClass().getName(), error);
+		logger().error("The listener {} could not process a change or an event, which is not retried. The listener "
+				+ "continues with the next one.", name(), error);
 	}
 
 	private void report(Throwable error) {
@@ -85,10 +83,14 @@ public interface WatchListener<E> {
 		}
 		catch (Throwable ex) {
 			logger().error(
-					"The onError method of watch listener {} threw an exception. The watch continues with "
-							+ "the next change. The error being handled was: {}",
-					getClass().getName(), error.toString(), ex);
+					"The onError method of the listener {} threw an exception. The listener continues with "
+							+ "the next change or event. The error being handled was: {}",
+					name(), error.toString(), ex);
 		}
+	}
+
+	private String name() {
+		return ListenerNames.of(this);
 	}
 
 	private static Logger logger() {

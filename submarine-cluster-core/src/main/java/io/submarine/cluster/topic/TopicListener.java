@@ -1,5 +1,6 @@
 package io.submarine.cluster.topic;
 
+import io.submarine.cluster.internal.support.ListenerNames;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 
 /**
@@ -33,7 +34,7 @@ public interface TopicListener<T> {
 		Loggers.get(TopicListener.class)
 			.warn("The topic listener {} may have missed messages, for example because it is too slow or a server "
 					+ "was unreachable. The messages will not be redelivered. Override TopicListener.onGap() "
-					+ "to reload the affected state.", getClass().getName());
+					+ "to reload the affected state.", ListenerNames.of(this));
 	}
 
 }

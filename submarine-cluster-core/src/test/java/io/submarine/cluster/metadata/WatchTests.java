@@ -391,7 +391,7 @@ class WatchTests {
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isPositive();
 		}
-		assertThat(output).contains("not retried, and the watch continues with the next change")
+		assertThat(output).contains("The listener that is declared in " + WatchTests.class.getName(), "not retried")
 			.contains("not ready for the first");
 	}
 

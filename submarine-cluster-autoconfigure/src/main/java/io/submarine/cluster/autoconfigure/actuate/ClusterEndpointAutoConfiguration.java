@@ -13,12 +13,14 @@ import io.submarine.cluster.internal.actuator.endpoint.CsrfTokens;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
+import io.submarine.cluster.internal.member.MemberLocation;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
@@ -74,8 +76,14 @@ public final class ClusterEndpointAutoConfiguration {
 		Access access = accessResolver
 			.getIfAvailable(() -> new PropertiesEndpointAccessResolver(context.getEnvironment()))
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
-		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
+		ClusterEndpointWebExtension extension = new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
 				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()));
+		Environment environment = context.getEnvironment();
+		if (ManagementPortType.get(environment) == ManagementPortType.SAME
+				&& !MemberLocation.isLoopback(environment.getProperty("server.address"))) {
+			extension.expectLogin();
+		}
+		return extension;
 	}
 
 	@Bean("submarine.clusterInfoContributor")

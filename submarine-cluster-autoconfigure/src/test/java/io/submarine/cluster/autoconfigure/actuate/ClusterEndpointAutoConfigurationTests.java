@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,6 +18,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -59,7 +62,7 @@ class ClusterEndpointAutoConfigurationTests {
 					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
 			.withPropertyValues(EXPOSED_OVER_HTTP, "management." + first, "management." + second)
 			.run((context) -> assertThat(
-					context.getBean(ClusterEndpointWebExtension.class).clusters("settings").getBody())
+					context.getBean(ClusterEndpointWebExtension.class).clusters("settings", null).getBody())
 				.extracting("writable", "showEntries")
 				.containsExactly(writable, "NONE"));
 	}
@@ -71,10 +74,11 @@ class ClusterEndpointAutoConfigurationTests {
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
 				assertThat(web.page().getContentType()).hasToString("text/html;charset=UTF-8");
-				assertThat(web.clusters("console.js").getContentType()).hasToString("text/javascript;charset=UTF-8");
-				assertThat(web.clusters("Console.class").getStatus()).isEqualTo(404);
-				assertThat(web.clusters("/META-INF/spring.factories").getStatus()).isEqualTo(404);
-				assertThat(web.clusters("csrf").getBody()).isEqualTo(Map.of());
+				assertThat(web.clusters("console.js", null).getContentType())
+					.hasToString("text/javascript;charset=UTF-8");
+				assertThat(web.clusters("Console.class", null).getStatus()).isEqualTo(404);
+				assertThat(web.clusters("/META-INF/spring.factories", null).getStatus()).isEqualTo(404);
+				assertThat(web.clusters("csrf", null).getBody()).isEqualTo(Map.of());
 			});
 	}
 
@@ -135,6 +139,21 @@ class ClusterEndpointAutoConfigurationTests {
 		Cluster cluster = mock(Cluster.class);
 		given(cluster.name()).willReturn("submarine-server");
 		return cluster;
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "other=1, 1", "server.address=0.0.0.0, 1", "server.address=127.0.0.1, 0",
+			"management.server.port=9090, 0" })
+	@ExtendWith(OutputCaptureExtension.class)
+	void firstRequestWithoutALoginOnAPublicPortCausesAWarning(String property, int warnings, CapturedOutput log) {
+		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, property).run((context) -> {
+			ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
+			web.clusters("settings", () -> "operator");
+			assertThat(log).doesNotContain("without a login");
+			web.clusters("settings", null);
+			web.clusters("console.js", null);
+			assertThat(log.getAll().lines().filter((line) -> line.contains("without a login"))).hasSize(warnings);
+		});
 	}
 
 }

@@ -79,10 +79,10 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 			}
 		}
 		if (this.chosen != 0 && dataSet != this.chosen) {
+			// Each lock, lease and listener that is affected logs its own warning.
 			logger
-				.warn("Cluster '{}' continues with data set {} instead of {} after a takeover. All locks and leases of "
-						+ "this instance are lost, and its watches and listeners will be notified of a gap in the "
-						+ "change feed.", this.cluster, dataSet, this.chosen);
+				.info("Cluster '{}' continues after a takeover. Any locks and leases that this instance held are lost, "
+						+ "and its watches and listeners are notified of a gap in the change feed.", this.cluster);
 		}
 		// A takeover waits only for the lock time in the row.
 		long announced = reply.getMaxLockTrustMillis();

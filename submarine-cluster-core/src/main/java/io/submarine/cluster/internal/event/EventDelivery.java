@@ -81,10 +81,8 @@ final class EventDelivery {
 	 */
 	boolean deliver(FeedGap gap, StopSignal stop) {
 		this.observer.get().gap(gap.toRevision() - gap.fromRevision() + 1);
-		logger.warn(
-				"Listener '{}' has missed revisions {} to {} because the cluster no longer retains them. "
-						+ "Any events in that range will not be delivered.",
-				this.listener, gap.fromRevision(), gap.toRevision());
+		logger.warn("Listener '{}' has missed {}. Events among those changes will not be delivered.", this.listener,
+				gap);
 		return attempt(gap, () -> {
 			this.target.onGap(gap);
 			return false;

@@ -95,11 +95,7 @@ final class ListenerPosition {
 	 */
 	synchronized @Nullable FeedGap begin(FeedCursor end) {
 		if (this.unreadable && end.nextRevision() > 1) {
-			logger.warn(
-					"Listener '{}' continues at revision {} because its saved position could not be read. "
-							+ "Earlier events that it has not handled will not be delivered.",
-					this.listener, end.nextRevision());
-			return new FeedGap(1, end.nextRevision() - 1);
+			return new FeedGap(1, end.nextRevision() - 1, FeedGap.Cause.POSITION_LOST);
 		}
 		if (this.next == 0) {
 			restart(end);

@@ -152,7 +152,7 @@ final class ListenerRun implements FeedFollower.Reader {
 		FeedGap gap = this.position.begin(end);
 		if (gap != null) {
 			this.positioned.complete(null);
-			restartAfter(gap, end);
+			onReplaced(gap, end);
 		}
 		// If the listener was stopped while it was being notified of the gap, its
 		// position is still unknown.
@@ -203,14 +203,6 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	@Override
 	public void onReplaced(FeedGap gap, FeedCursor cursor) {
-		logger.warn(
-				"Listener '{}' continues at revision {} because the cluster's data was replaced. Earlier "
-						+ "events that it has not handled will not be delivered.",
-				this.listener, cursor.nextRevision());
-		restartAfter(gap, cursor);
-	}
-
-	private void restartAfter(FeedGap gap, FeedCursor cursor) {
 		if (this.delivery.deliver(gap, this.stop)) {
 			this.position.restart(cursor);
 		}

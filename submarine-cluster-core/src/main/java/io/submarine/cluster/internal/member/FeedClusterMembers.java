@@ -215,8 +215,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 	 */
 	public MemberLocation locate(String id) {
 		MemberTable.Known known = this.table.find(id);
-		return (known != null) ? new MemberLocation(MemberLocation.httpAddressOf(known.member()),
-				MemberRecord.hostName(known.record())) : MemberLocation.UNKNOWN;
+		return (known != null) ? MemberLocation.of(known) : MemberLocation.UNKNOWN;
 	}
 
 	@Override

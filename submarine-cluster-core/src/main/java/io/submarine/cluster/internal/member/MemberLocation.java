@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.member;
 
 import java.net.URI;
+import java.time.Instant;
 import java.util.regex.Pattern;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,23 @@ public record MemberLocation(@Nullable String httpAddress, @Nullable String host
 		return (member.host().contains(":") ? "[" + member.host() + "]" : member.host()) + ":" + uri.getPort();
 	}
 
-	private static boolean isLoopback(@Nullable String host) {
+	/**
+	 * Returns the location that a member's entry describes.
+	 * @param record the value of the entry, or an empty value if it is unknown
+	 */
+	public static MemberLocation of(String key, ByteString record) {
+		return record.isEmpty() ? UNKNOWN
+				: of(MemberTable.Known.of("", key, record, 0, Instant.EPOCH, ClusterMember.State.UP));
+	}
+
+	static MemberLocation of(MemberTable.Known known) {
+		return new MemberLocation(httpAddressOf(known.member()), MemberRecord.hostName(known.record()));
+	}
+
+	/**
+	 * Returns whether a host is a literal loopback address or {@code localhost}.
+	 */
+	public static boolean isLoopback(@Nullable String host) {
 		return host != null && LOOPBACK.matcher(host).matches();
 	}
 

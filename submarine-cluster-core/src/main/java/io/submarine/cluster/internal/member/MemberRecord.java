@@ -174,7 +174,10 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		return fields.path("NODE_NAME").asString("");
 	}
 
-	private static String id(String key) {
+	/**
+	 * Returns the member ID that the key of a member's entry contains.
+	 */
+	public static String id(String key) {
 		return key.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.CLIENTS).length());
 	}
 

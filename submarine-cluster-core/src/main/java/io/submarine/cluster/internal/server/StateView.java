@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
@@ -62,6 +63,11 @@ final class StateView implements ReplicaView {
 	@Override
 	public List<QuotaUsage> quotas() {
 		return Quotas.ALL.stream().map(this.state::quota).toList();
+	}
+
+	@Override
+	public List<Incident> incidents() {
+		return this.state.incidents();
 	}
 
 	@Override

@@ -7,6 +7,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Gap;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
@@ -64,6 +65,8 @@ public final class ClusterState {
 
 	final RetainedFeed feed;
 
+	private final List<Incident> incidents;
+
 	final long encodedBytes;
 
 	final long results;
@@ -88,6 +91,7 @@ public final class ClusterState {
 		this.sessions = draft.sessions;
 		this.statuses = draft.statuses;
 		this.feed = draft.feed;
+		this.incidents = draft.incidents;
 		this.encodedBytes = draft.encodedBytes;
 		this.results = draft.results;
 		this.reservedBytes = draft.reservedBytes;
@@ -142,6 +146,7 @@ public final class ClusterState {
 		draft.formatLevel = this.formatLevel;
 		draft.dataSet = newDataSet;
 		draft.limits = this.limits;
+		draft.incidents = this.incidents;
 		draft.transients = complete ? this.transients.withEndedSessions(0) : TransientStore.EMPTY;
 		for (Entry entry : this.entries.values()) {
 			if (entry.getLeaseId() == 0) {
@@ -193,6 +198,26 @@ public final class ClusterState {
 					.setModRevision(this.revision)
 					.build());
 		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns this initial state of a data set with a record of the takeover that has
+	 * created the data set.
+	 * @param kind the kind of takeover
+	 * @return the initial state
+	 */
+	public ClusterState withIncident(Incident.Kind kind) {
+		Draft draft = new Draft(this);
+		Incidents.add(draft, Incident.newBuilder().setKind(kind));
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns the most recent crashes and takeovers.
+	 * @return the incidents, oldest first
+	 */
+	public List<Incident> incidents() {
+		return this.incidents;
 	}
 
 	/**

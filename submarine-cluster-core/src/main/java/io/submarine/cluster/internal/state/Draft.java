@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import com.google.protobuf.MessageLite;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.MemberStatus;
@@ -77,6 +78,8 @@ final class Draft {
 	TreePMap<String, MemberStatus> statuses;
 
 	RetainedFeed feed;
+
+	List<Incident> incidents = List.of();
 
 	/**
 	 * The total encoded size of all entries, member statuses and cached session results.
@@ -167,6 +170,7 @@ final class Draft {
 		this.sessions = before.sessions;
 		this.statuses = before.statuses;
 		this.feed = before.feed;
+		this.incidents = before.incidents();
 		this.encodedBytes = before.encodedBytes;
 		this.results = before.results;
 		this.reservedBytes = before.reservedBytes;
@@ -253,6 +257,7 @@ final class Draft {
 		this.formatLevel = source.formatLevel;
 		this.dataSet = source.dataSet;
 		this.limits = source.limits;
+		this.incidents = source.incidents;
 		this.entries = source.entries;
 		this.expiries = source.expiries;
 		this.transients = source.transients;

@@ -160,6 +160,11 @@ final class EntryOperations {
 		draft.change().setPut(entry);
 		if (present == null || present.getLeaseId() != lease) {
 			MemberOperations.changed(draft, entry, MemberChange.Kind.JOINED);
+			// A process that restarts quickly replaces the record of its predecessor,
+			// which contains a different start time.
+			if (present != null && !present.getValue().equals(entry.getValue())) {
+				Incidents.abandoned(draft, present);
+			}
 		}
 		return PutResult.newBuilder()
 			.setVersion(entry.getVersion())
@@ -207,6 +212,9 @@ final class EntryOperations {
 		draft.change().setDeletion(Deletion.newBuilder().setKey(entry.getKey()).setCause(cause));
 		MemberOperations.changed(draft, entry,
 				(cause == Deletion.Cause.LEASE_EXPIRED) ? MemberChange.Kind.LOST : MemberChange.Kind.LEFT);
+		if (cause == Deletion.Cause.LEASE_EXPIRED) {
+			Incidents.abandoned(draft, entry);
+		}
 	}
 
 }

@@ -168,6 +168,7 @@ public final class SnapshotReader {
 		this.draft.limits = head.getLimits();
 		this.draft.formatLevel = head.getFormatLevel();
 		this.draft.dataSet = head.getDataSet();
+		this.draft.incidents = head.getIncidentsList();
 		this.draft.feed = RetainedFeed.after(head.getFeedTrimmedTo());
 		this.draft.transients = TransientStore.EMPTY.withEndedSessions(head.getEndedSessions());
 		for (QuotaCounters counters : head.getQuotasList()) {

@@ -144,6 +144,7 @@ public final class SnapshotWriter {
 				.setFeedTrimmedTo(state.feed.trimmedTo())
 				.setEndedSessions(state.endedSessionCount())
 				.addAllQuotas(counters(state.transients))
+				.addAllIncidents(state.incidents())
 				.setDataSet(state.dataSet())));
 		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
 			.stream()

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import io.submarine.cluster.internal.protocol.Incident;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,12 @@ public interface ReplicaView {
 	 * @return the changes, ordered from oldest to newest
 	 */
 	List<Change> recentChanges(int limit);
+
+	/**
+	 * Returns the most recent crashes and takeovers, regardless of their age.
+	 * @return the incidents, oldest first
+	 */
+	List<Incident> incidents();
 
 	/**
 	 * Returns a page of entries in key order. A page ends when it reaches either the

@@ -308,7 +308,8 @@ class AnnotatedListenerTests {
 		this.listeners.save("second", 1_001);
 		start(WithGaps.class);
 		WithGaps bean = this.context.getBean(WithGaps.class);
-		awaitSeen(bean.gaps, new FeedGap(1, 5), new FeedGap(1, 5));
+		FeedGap gap = new FeedGap(1, 5, FeedGap.Cause.DATA_REPLACED);
+		awaitSeen(bean.gaps, gap, gap);
 	}
 
 	static class WithGaps {

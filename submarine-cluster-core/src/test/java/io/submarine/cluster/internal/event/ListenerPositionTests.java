@@ -160,7 +160,7 @@ class ListenerPositionTests {
 		Files.writeString(file, Files.readString(file).replace("next-revision=3", "next-revision=4"));
 		restart();
 		TestListeners.await().until(() -> this.listeners.saved("a") == 6);
-		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5));
+		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5, FeedGap.Cause.POSITION_LOST));
 		this.listeners.publish(1);
 		this.handler.awaitEvents(1);
 		assertThat(this.handler.events).hasSize(1);
@@ -174,7 +174,7 @@ class ListenerPositionTests {
 		TestListeners.await().until(() -> !this.handler.gaps.isEmpty());
 		this.listeners.publish(1);
 		this.handler.awaitEvents(1);
-		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5));
+		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5, FeedGap.Cause.DATA_REPLACED));
 		assertThat(this.handler.notes()).containsExactly("0");
 	}
 

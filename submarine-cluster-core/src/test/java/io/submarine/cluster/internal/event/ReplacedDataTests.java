@@ -186,7 +186,7 @@ class ReplacedDataTests {
 		ClusterMetadataTemplate metadata = metadata(client("new", null));
 		Copy copy = new Copy();
 		Watch watch = closing(metadata.watch("notes/", String.class, copy, WatchOptions.after(500)));
-		TestListeners.await().until(() -> copy.gaps.equals(List.of(new FeedGap(1, 0))));
+		TestListeners.await().until(() -> copy.gaps.equals(List.of(new FeedGap(1, 0, FeedGap.Cause.DATA_REPLACED))));
 		metadata.put("notes/a", "new");
 		TestListeners.await().until(() -> watch.revision() == 1);
 		assertThat(copy.entries).containsOnlyKeys("notes/a");

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.actuator.endpoint;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.MemberLocation;
+import io.submarine.cluster.internal.member.MemberRecord;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
@@ -55,7 +58,7 @@ final class ClusterDescriptors {
 	record Status(String cluster, String displayName, @Nullable String application, String self, String role,
 			String status, @Nullable String reason, @Nullable String waitingFor, @Nullable String serverFailure,
 			@Nullable String leader, @Nullable Quorum quorum, long term, long revision, Duration staleness,
-			boolean drained, @Nullable Server server) implements OperationResponseBody {
+			boolean drained, boolean databaseMode, @Nullable Server server) implements OperationResponseBody {
 
 		static Status of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
@@ -68,7 +71,7 @@ final class ClusterDescriptors {
 					view.status().name(), view.detail(), voters.waitingFor(),
 					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
 					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
-					(server != null) ? Server.of(server.stats()) : null);
+					parts.database() != null, (server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}
@@ -281,6 +284,37 @@ final class ClusterDescriptors {
 	}
 
 	record Limits(ReplicaView.Limits limits) implements OperationResponseBody {
+
+	}
+
+	/**
+	 * The crashes and takeovers of the last hour, newest first.
+	 */
+	record Incidents(List<RecentIncident> incidents) implements OperationResponseBody {
+
+		private static final Duration PERIOD = Duration.ofHours(1);
+
+		static Incidents of(ReplicaView replica, Instant now) {
+			List<RecentIncident> recent = new ArrayList<>();
+			for (Incident incident : replica.incidents()) {
+				if (incident.getWallMillis() >= now.minus(PERIOD).toEpochMilli()) {
+					recent.add(0, RecentIncident.of(incident));
+				}
+			}
+			return new Incidents(recent);
+		}
+
+	}
+
+	record RecentIncident(Instant time, String kind, @Nullable String member, @Nullable String httpAddress,
+			@Nullable String hostName) {
+
+		static RecentIncident of(Incident incident) {
+			String key = incident.getMemberKey();
+			MemberLocation location = MemberLocation.of(key, incident.getMemberRecord());
+			return new RecentIncident(Instant.ofEpochMilli(incident.getWallMillis()), incident.getKind().name(),
+					key.isEmpty() ? null : MemberRecord.id(key), location.httpAddress(), location.hostName());
+		}
 
 	}
 

@@ -102,7 +102,7 @@ public class ClusterEndpoint {
 	 * the locks.
 	 * @param cluster the name of the cluster
 	 * @param part one of status, servers, members, jobs, locks, entries, tree, leases,
-	 * queue, changes, quotas, local-state or limits
+	 * queue, changes, incidents, quotas, local-state or limits
 	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
 	 * for members and 100 for all other parts.
 	 * @param after the name or lease ID after which the page starts
@@ -137,12 +137,14 @@ public class ClusterEndpoint {
 					selection.limit(), names);
 			case "queue" -> ClusterDescriptors.Queue.of(shown.retryQueue().get());
 			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit(), names);
+			case "incidents" ->
+				ClusterDescriptors.Incidents.of(data(shown), Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
 			case "quotas" -> new ClusterDescriptors.Quotas(data(shown).quotas());
 			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
 					("Unknown part '%s'. The available parts are status, servers, members, jobs, locks, "
-							+ "entries, tree, leases, queue, changes, quotas, local-state and limits.")
+							+ "entries, tree, leases, queue, changes, incidents, quotas, local-state and limits.")
 						.formatted(part));
 		};
 	}

@@ -1,11 +1,15 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
+import java.security.Principal;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,11 +30,15 @@ import org.springframework.util.MimeTypeUtils;
 @EndpointWebExtension(endpoint = ClusterEndpoint.class)
 public class ClusterEndpointWebExtension {
 
+	private static final Logger logger = Loggers.get(ClusterEndpointWebExtension.class);
+
 	private static final MimeType PROBLEM = MimeType.valueOf("application/problem+json");
 
 	private final ClusterEndpoint endpoint;
 
 	private final Console console;
+
+	private final AtomicBoolean warnAboutAnonymousAccess = new AtomicBoolean();
 
 	/**
 	 * Creates the extension.
@@ -42,6 +50,14 @@ public class ClusterEndpointWebExtension {
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken) {
 		this.endpoint = endpoint;
 		this.console = new Console(endpoint, writable, csrfToken);
+	}
+
+	/**
+	 * Makes the extension log a warning for the first request without a login. Only a
+	 * request shows reliably what the application's security rules permit.
+	 */
+	public void expectLogin() {
+		this.warnAboutAnonymousAccess.set(true);
 	}
 
 	/**
@@ -58,10 +74,18 @@ public class ClusterEndpointWebExtension {
 	 * console if the {@code console} parameter is present.
 	 * @param console the name of a console resource, such as {@code console.js} or
 	 * {@code settings}
+	 * @param user the user who is logged in, if any
 	 * @return the status of each cluster keyed by cluster name, or the console resource
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> clusters(@Nullable String console) {
+	public WebEndpointResponse<Object> clusters(@Nullable String console, @Nullable Principal user) {
+		if (user == null && this.warnAboutAnonymousAccess.compareAndSet(true, false)) {
+			logger.warn("The Actuator endpoint 'cluster' has served a request without a login on the application's "
+					+ "own port. Anyone who can reach the application can therefore open the console, which shows "
+					+ "the addresses of the instances and the names of the jobs. Require a login for "
+					+ "EndpointRequest.to(\"cluster\") in your security configuration, or set "
+					+ "management.server.port to a port that only operators can reach.");
+		}
 		return (console != null) ? this.console.get(console) : respond(this.endpoint::clusters);
 	}
 

@@ -64,9 +64,9 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	@Override
 	public void onGap() {
 		this.log
-			.warn("This instance may have missed session events because it was disconnected, its listeners are too slow, or the cluster's data was replaced. "
-					+ "Your listeners may not have released the resources of deleted sessions. "
-					+ "If the data was replaced by a restore, a recovery or a takeover that may have lost writes, all users have been logged out.");
+			.warn("This instance may have missed session events, because it was disconnected, its listeners are too slow, "
+					+ "or the cluster has continued after a takeover, a restore or a recovery. If the application has "
+					+ "session listeners, they may not have released the resources of deleted sessions.");
 	}
 
 	@Override

@@ -80,8 +80,8 @@ const visible = (value) => String(value).replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\
 /** Like visible(), but also replaces leading, trailing, repeated and non-ASCII spaces, which are hard to recognize in a name. */
 const visibleName = (value) => visible(value).replace(/(?! )\p{Zs}|^ | $|(?<= ) /gu, spelledOut);
 
-/** Renders a name, and allows a long name to wrap after slashes and dots. */
-const text = (value) => h('bdi', {}, visibleName(value).split(/(?<=[/.])(?=[a-z])/i).map((part, index) => [index > 0 && h('wbr', {}), part]));
+/** Renders a name, and allows a long name to wrap after a separator and between the words of a name in camel case. */
+const text = (value) => h('bdi', {}, visibleName(value).split(/(?<=[/.#$_])(?=[a-zA-Z])|(?<=[a-z])(?=[A-Z][a-z])/).map((part, index) => [index > 0 && h('wbr', {}), part]));
 const badge = (label, tone = 'plain') => h('span', { class: `badge ${tone}` }, label);
 const note = (...content) => h('p', { class: 'note' }, content);
 const problem = (error) => h('p', { class: 'problem' }, sentence(error.message));
@@ -323,7 +323,7 @@ function searchBox(app, label, onSearch) {
 // Status banner
 
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
-function verdict(status, jobs, quotas, localState) {
+function verdict(status, jobs, quotas, localState, incidents) {
 	const { quorum, reason, waitingFor, serverFailure } = status;
 	const available = status.status === 'AVAILABLE';
 	const spare = quorum && quorum.reachable - quorum.needed;
@@ -338,11 +338,14 @@ function verdict(status, jobs, quotas, localState) {
 		: quorum.voters === 1 ? 'The cluster has only one server, so it cannot tolerate a server failure.'
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
-				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.` : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
-	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : localState && 'some state is not shared');
+				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.`
+				: status.databaseMode && quorum.voters === 2 ? '. If one of them fails, the other server takes over after a short pause.' : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
+	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : incidents ? 'a failure occurred recently'
+		: localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
 		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
+		incidents,
 		...jobs.lines,
 		...quotas,
 		localState,
@@ -451,11 +454,11 @@ const LISTS = {
 		footnote: (app, { jobs }) => app.settings.showEntries !== 'VALUES' && jobs.some(({ lastFailure }) => lastFailure)
 			&& note('Exception messages are hidden because they can contain private data. Set ', showEntriesHint('values'), ' to show them.'),
 		columns: (app) => [
-			{ title: 'Job', kind: 'wide', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
+			{ title: 'Job', kind: 'widest', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
 				disabled && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
-			{ title: 'Last run', kind: 'wide', cell: (job) => jobRuns(app, job) },
+			{ title: 'Last run', kind: 'medium', cell: (job) => jobRuns(app, job) },
 			{ title: 'Next run', cell: nextJobRun },
-			{ title: 'Missed runs', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
+			{ title: 'Missed runs', kind: 'narrow', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ name, paused, disabled }) => h('div', { class: 'row' },
 				!disabled && jobButton(app, name, 'run'), jobButton(app, name, paused ? 'resume' : 'pause')) },
 		],
@@ -556,6 +559,32 @@ function quotasSection(app) {
 		{ title: 'Evictions', cell: ({ evictions }) => number(evictions) },
 		{ title: 'Rejections', cell: ({ rejections }) => (rejections ? badge(number(rejections), 'warn') : 0) },
 	], quotas.map((quota) => ({ ...quota, usage: quota })), ({ name }) => name));
+}
+
+const INCIDENTS = {
+	MEMBER_LOST: ['Instance lost', 'bad', 'The instance crashed, or lost contact with the cluster.'],
+	RESTART: ['Restart', 'plain', 'All servers were shut down, and the cluster continued from the final backup.'],
+	TAKEOVER: ['Takeover', 'warn', 'An instance took over with all acknowledged writes after the cluster had lost its quorum. All locks were lost.'],
+	TAKEOVER_WITH_POSSIBLE_LOSS: ['Takeover', 'bad', 'An instance took over after the database lease had expired. The most recent writes may be lost.'],
+};
+
+const readIncidents = async (app) => (hasData(app.status) ? (await app.read('incidents')).incidents : []);
+
+/** Returns the banner's line about recent failures. A restart after a final backup is part of an ordinary deployment. */
+function incidentReport(app, incidents) {
+	const failures = incidents.filter(({ kind }) => kind !== 'RESTART');
+	const lost = failures.filter(({ kind }) => kind === 'MEMBER_LOST').length;
+	const parts = [lost > 0 && count(lost, 'lost instance'), failures.length > lost && count(failures.length - lost, 'takeover')].filter(Boolean);
+	return failures.length > 0 && [h('b', {}, 'Last hour: '), h('a', { href: app.link({ view: 'overview' }) }, parts.join(' and ')), ', most recently ', time(failures[0].time), '.'];
+}
+
+function incidentsSection(app) {
+	return optionalSection(app, 'Crashes and takeovers of the last hour', () => readIncidents(app), (incidents) => table([
+		{ title: 'Event', cell: ({ kind }) => badge(INCIDENTS[kind]?.[0] ?? kind, INCIDENTS[kind]?.[1]) },
+		{ title: 'Time', cell: (incident) => [time(incident.time), h('small', {}, new Date(incident.time).toLocaleTimeString())] },
+		{ title: 'Instance', cell: ({ member, httpAddress, hostName }) => (member ? [text(httpAddress ?? member), hostName ? h('small', {}, text(hostName)) : null] : '–') },
+		{ title: 'Details', kind: 'widest', cell: ({ kind }) => INCIDENTS[kind]?.[2] },
+	], incidents, (incident) => `${incident.time} ${incident.member}`));
 }
 
 const readLocalState = async (app) => (await app.read('local-state')).findings;
@@ -856,7 +885,7 @@ const remove = (app, { key, version, modRevision }) => confirmOperation(app, {
 // The <cluster-console> element
 
 const VIEWS = {
-	overview: (app) => [localStateSection(app), serversSection(app), listSection(app, 'jobs', true), quotasSection(app),
+	overview: (app) => [localStateSection(app), serversSection(app), incidentsSection(app), listSection(app, 'jobs', true), quotasSection(app),
 		listSection(app, 'members', true), listSection(app, 'locks', true)],
 	...Object.fromEntries(Object.keys(LISTS).map((name) => [name, (app) => [listSection(app, name, false)]])),
 	entries: (app) => [entriesSection(app)],
@@ -911,6 +940,8 @@ class ClusterConsole extends HTMLElement {
 	#quotasPoller;
 	#localState = [];
 	#localStatePoller;
+	#incidents = [];
+	#incidentsPoller;
 	#selfChanges = 0;
 	#head = h('header', { class: 'row' });
 	#verdict = h('div', { class: 'verdict', role: 'status' });
@@ -997,13 +1028,17 @@ class ClusterConsole extends HTMLElement {
 			if (isOther) {
 				this.#openView();
 			}
-			// The jobs, quotas and local state are polled separately, so that a slow response does not delay the status.
+			// The other parts of the banner are polled separately, so that a slow response does not delay the status.
 			this.#jobsPoller ??= new Poller(this, this.#summary, () => this.read('jobs', { limit: 1 }), (page) => {
 				this.#jobs = page?.summary;
 				this.#draw();
 			});
 			this.#localStatePoller ??= new Poller(this, this.#summary, () => readLocalState(this), (findings) => {
 				this.#localState = findings ?? this.#localState;
+				this.#draw();
+			});
+			this.#incidentsPoller ??= new Poller(this, this.#summary, () => readIncidents(this), (incidents) => {
+				this.#incidents = incidents ?? [];
 				this.#draw();
 			});
 			this.#quotasPoller ??= new Poller(this, this.#summary, () => readQuotas(this), (quotas) => {
@@ -1054,7 +1089,8 @@ class ClusterConsole extends HTMLElement {
 	#draw() {
 		const { status, settings, failure } = this;
 		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
-		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), [...storeReport(status), ...quotaReport(this.#quotas)], localStateReport(this, this.#localState))
+		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), [...storeReport(status), ...quotaReport(this.#quotas)], localStateReport(this, this.#localState),
+			incidentReport(this, this.#incidents))
 			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
 				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Access denied' : 'No response',
 					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
@@ -20,6 +21,8 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.protocol.Incident;
+import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.RetryQueueView;
@@ -115,7 +118,7 @@ class ClusterEndpointTests {
 		String status = """
 				{"cluster":"submarine-server","displayName":"submarine-server",\
 				"self":"a:1","role":"LEADER","status":"AVAILABLE","leader":"a:1","term":3,\
-				"revision":42,"staleness":"PT1.5S","drained":false,"server":{"lastIndex":12,"committedIndex":10,\
+				"revision":42,"staleness":"PT1.5S","drained":false,"databaseMode":false,"server":{"lastIndex":12,"committedIndex":10,\
 				"appliedIndex":7,"waitingChanges":4,"feedReaders":6,"entries":20,"storeBytes":2000,"maxStoreBytes":9000,\
 				"logBytes":41,"diskFreeBytes":40000,"lastSnapshot":"2026-01-02T03:04:05Z","connections":50}}""";
 		assertThat(this.json.writeValueAsString(this.endpoint.clusters()))
@@ -131,7 +134,7 @@ class ClusterEndpointTests {
 		assertShown("status", """
 				{"cluster":"submarine-server","displayName":"submarine-server",\
 				"self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
-				"staleness":"PT1.5S","drained":false}""");
+				"staleness":"PT1.5S","drained":false,"databaseMode":false}""");
 		assertShown("servers",
 				"""
 						{"servers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
@@ -353,6 +356,21 @@ class ClusterEndpointTests {
 		verify(this.cluster).undrain();
 		willThrow(new IllegalStateException("no server")).given(this.cluster).drain(any());
 		assertProblem(operate("drain", null), 409, "could not be drained. Cause: no server");
+	}
+
+	@Test
+	void incidentsOfTheLastHourAreShownNewestFirst() {
+		Incident.Builder takeover = Incident.newBuilder().setKind(Incident.Kind.TAKEOVER);
+		given(this.replica.incidents()).willReturn(List.of(takeover.setWallMillis(TIME.toEpochMilli() - 1).build(),
+				takeover.setWallMillis(TIME.toEpochMilli()).build(),
+				Incident.newBuilder()
+					.setWallMillis(TIME.plusSeconds(60).toEpochMilli())
+					.setMemberKey(MemberKeys.SERVERS + "b:2")
+					.setMemberRecord(ByteString.copyFromUtf8("{\"NODE_NAME\":\"shop-1\"}"))
+					.build()));
+		assertThat(ClusterDescriptors.Incidents.of(this.replica, TIME.plusSeconds(3600)).incidents()).containsExactly(
+				new ClusterDescriptors.RecentIncident(TIME.plusSeconds(60), "MEMBER_LOST", "b:2", null, "shop-1"),
+				new ClusterDescriptors.RecentIncident(TIME, "TAKEOVER", null, null, null));
 	}
 
 }

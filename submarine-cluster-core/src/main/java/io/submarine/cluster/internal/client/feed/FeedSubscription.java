@@ -147,7 +147,8 @@ public final class FeedSubscription implements AutoCloseable {
 	private void handle(FeedChunk chunk, List<List<FeedItem>> commands) {
 		long dataSet = (chunk.getDataSet() != 0) ? chunk.getDataSet() : this.cursor.dataSet();
 		if (isOpen() && chunk.hasGap()) {
-			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision());
+			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision(),
+					chunk.getGap().getReplaced() ? FeedGap.Cause.DATA_REPLACED : FeedGap.Cause.NOT_RETAINED);
 			FeedCursor after = FeedCursor.after(gap.toRevision()).in(dataSet);
 			if (chunk.getGap().getReplaced()) {
 				// Update the cursor first, so that the listener cannot observe a

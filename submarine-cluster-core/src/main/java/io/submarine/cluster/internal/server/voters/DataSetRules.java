@@ -205,10 +205,15 @@ record DataSetRules(DatabaseStep step) {
 
 	/**
 	 * Reports an instance only after the heartbeat timeout, because a healthy instance
-	 * does not respond until it has admitted this instance.
+	 * does not respond until it has admitted this instance. The timeout starts when this
+	 * instance begins to poll all instances. A follower otherwise hears only from the
+	 * leader, and would blame the network for an instance that has just crashed.
 	 */
 	private Decision checkReachable(Round round) {
 		long nanos = this.step.settings.heartbeatTimeout().toNanos();
+		if (!this.step.hasAskedAllFor(nanos)) {
+			return Decision.proceed();
+		}
 		List<ServerAddress> silent = this.step.known.silent(round.reports().keySet(), nanos, this.step.now.nanos());
 		List<InstanceRow> unreachable = status(round).admitted()
 			.stream()

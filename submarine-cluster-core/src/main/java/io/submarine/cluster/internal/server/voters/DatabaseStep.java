@@ -279,6 +279,11 @@ final class DatabaseStep extends VoterStep {
 				&& survey.answers().areComplete(otherInstances(survey), survey.down(), since, this.now.nanos()));
 	}
 
+	boolean hasAskedAllFor(long nanos) {
+		Long since = this.contact.asksAllNanos();
+		return since != null && this.now.nanos() - since >= nanos;
+	}
+
 	private Set<ServerAddress> otherInstances(Survey survey) {
 		Set<ServerAddress> instances = new TreeSet<>(others());
 		instances.removeAll(survey.answers().aliases().keySet());

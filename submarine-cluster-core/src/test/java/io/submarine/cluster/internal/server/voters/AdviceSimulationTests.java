@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,6 +167,21 @@ class AdviceSimulationTests {
 		process.stop();
 		cluster.await(() -> !process.isRunning());
 		cluster.add(process.address);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 3, 5 })
+	void crashesAreNotReportedAsANetworkProblem(int instances) {
+		DatabaseSimulation.simulate(Seeds.count(15), (cluster) -> {
+			cluster.start(instances);
+			cluster.runSeconds(20);
+			cluster.messages.clear();
+			List<DatabaseProcess> crashing = new ArrayList<>(cluster.processes);
+			crashing.remove(cluster.random.nextInt(instances));
+			crashing.forEach(DatabaseProcess::crash);
+			cluster.runSeconds(60);
+			assertThat(cluster.messages).isNotEmpty().noneMatch((text) -> text.contains("Allow connections"));
+		});
 	}
 
 }

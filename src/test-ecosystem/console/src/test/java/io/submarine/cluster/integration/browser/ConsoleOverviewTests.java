@@ -6,8 +6,13 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.store.TransientEntries;
@@ -18,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,6 +68,50 @@ class ConsoleOverviewTests {
 			window.awaitText(".summary.warn .verdict", "a quota is running out", "Sessions of authenticated users",
 					"85% full", "submarine.cluster.sessions.max-size");
 		}
+	}
+
+	@Test
+	void overviewAndBannerShowACrashAfterTheMemberHasBeenRemoved(@TempDir Path directory) {
+		try (ConsoleApplication server = new ConsoleApplication(directory,
+				List.of(ConsoleApplication.Open.class, LongJobName.class));
+				Chromium chromium = new Chromium();
+				ConsoleWindow window = new ConsoleWindow(chromium)) {
+			window.open(server.url("/actuator/cluster"));
+			window.awaitText("[aria-label=Jobs]", "sendRemindersForOverdueApplications");
+			assertThat(window.count("[aria-label^=Crashes][hidden]")).isOne();
+			registerWithoutHeartbeats((ClusterClient) ReflectionTestUtils.getField(server.cluster(), "client"),
+					"10.0.0.7:6060");
+			window.awaitText("[aria-label^=Crashes]", "Instance lost", "10.0.0.7:6060", "shop-7");
+			window.awaitText(".summary.warn .verdict", "a failure occurred recently", "1 lost instance");
+			window.takeScreenshot("incidents");
+		}
+	}
+
+	private static void registerWithoutHeartbeats(ClusterClient client, String address) {
+		Duration timeout = Duration.ofSeconds(30);
+		Command.Builder command = Command.newBuilder().setReservedKeys(true);
+		long lease = client
+			.write("grant", command.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(3_000)).build(), timeout)
+			.join()
+			.getLease()
+			.getId();
+		client
+			.write("register",
+					command.setPut(Put.newBuilder()
+						.setKey(MemberKeys.SERVERS + address)
+						.setValue(ByteString.copyFromUtf8("{\"NODE_NAME\":\"shop-7\"}"))
+						.setLeaseId(lease)).build(),
+					timeout)
+			.join();
+	}
+
+	@EnableScheduling
+	static class LongJobName {
+
+		@Scheduled(cron = "0 0 2 * * *", scheduler = "clusterScheduler")
+		void sendRemindersForOverdueApplications() {
+		}
+
 	}
 
 	static class Login {
