@@ -11,6 +11,11 @@ CREATE TABLE IF NOT EXISTS submarine_cluster (
 	released_at VARCHAR(57),
 	revision BIGINT NOT NULL,
 	secret VARCHAR(255) NOT NULL,
+	renewed_ms BIGINT NOT NULL,
+	recent_id BIGINT NOT NULL,
+	recent_lease_ms BIGINT NOT NULL,
+	recent_lock_ms BIGINT NOT NULL,
+	origin VARCHAR(100),
 	PRIMARY KEY (name)
 );
 

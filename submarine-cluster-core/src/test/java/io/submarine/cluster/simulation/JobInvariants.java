@@ -67,6 +67,14 @@ final class JobInvariants {
 		this.revision = state.revision();
 	}
 
+	/** Continues with the older records of a backup. */
+	void restored(ClusterState state) {
+		this.revision = state.revision();
+		this.tickets.clear();
+		this.running.clear();
+		this.records.replaceAll((job, lost) -> JobRecord.parse(state.get(Keys.JOBS + job).getValue().toByteArray()));
+	}
+
 	private void deleted(Deletion deletion) {
 		Predicate<Entry> isDeleted = (ticket) -> ticket.getKey().equals(deletion.getKey());
 		this.tickets.values().removeIf(isDeleted);

@@ -4,12 +4,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.database.RecentRenewals;
 import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
@@ -62,6 +64,8 @@ public final class JdbcRegistry implements Registry {
 
 	private volatile @Nullable DroppedTables droppedTables;
 
+	private volatile @Nullable RowOrigin origin;
+
 	private volatile String schemaFile = Schema.FILES;
 
 	private volatile boolean temporary;
@@ -104,6 +108,7 @@ public final class JdbcRegistry implements Registry {
 			Schema schema = prepare(opened);
 			DroppedTables dropped = (this.access == Access.CREATE) ? new DroppedTables(this.name, schema, opened.polls,
 					this.clock, schema.otherTables(opened.backups) > 0) : null;
+			this.origin = new RowOrigin(schema, this.clock);
 			kept = this.connections.compareAndSet(null, opened);
 			if (kept) {
 				this.droppedTables = dropped;
@@ -216,15 +221,18 @@ public final class JdbcRegistry implements Registry {
 	private static ClusterRow clusterRow(ResultSet row) throws SQLException {
 		return new ClusterRow(row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"),
 				row.getLong("lock_ms"), row.getLong("idle_ms"), position(row.getString("released_at")),
-				row.getLong("revision"), row.getString("secret"));
+				row.getLong("revision"), row.getString("secret"), row.getLong("renewed_ms"), new RecentRenewals(
+						row.getLong("recent_id"), row.getLong("recent_lease_ms"), row.getLong("recent_lock_ms")));
 	}
 
 	@Override
 	public boolean insertCluster(ClusterRow row) {
 		return this.vanishedRows.mayInsert(this.name) && call((open) -> open.polls.insert(
-				"INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+				"INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS
+						+ ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, ?)",
 				Schema.CLUSTER_KEY, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(),
-				text(row.releasedAt()), row.revision(), row.secret(), this.name));
+				text(row.releasedAt()), row.revision(), row.secret(), row.renewedMillis(), row.recent().id(),
+				row.recent().leaseMillis(), row.recent().lockMillis(), this.name));
 	}
 
 	@Override
@@ -232,22 +240,39 @@ public final class JdbcRegistry implements Registry {
 		String sql = """
 				UPDATE submarine_cluster
 				SET data_set = ?, version = ?, lease_ms = ?, lock_ms = ?, idle_ms = ?, released_at = ?,
-					revision = ?, secret = ?
+					revision = ?, secret = ?, renewed_ms = ?, recent_id = ?, recent_lease_ms = ?, recent_lock_ms = ?,
+					origin = %s
 				WHERE name = ? AND version = ?""";
-		return call((open) -> open.polls.update(sql, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(),
-				row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name,
-				expectedVersion) > 0);
+		return call((open) -> open.polls.update(sql.formatted(origin().preserved()), row.dataSet(), row.version(),
+				row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(),
+				row.secret(), row.renewedMillis(), row.recent().id(), row.recent().leaseMillis(),
+				row.recent().lockMillis(), this.name, expectedVersion) > 0);
 	}
 
 	@Override
-	public boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision) {
+	public boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision,
+			long renewedMillis) {
 		String sql = """
 				UPDATE submarine_cluster
 				SET version = ?, idle_ms = 0, released_at = NULL, lease_ms = GREATEST(lease_ms, ?),
-					lock_ms = GREATEST(lock_ms, ?), revision = GREATEST(revision, ?)
+					lock_ms = GREATEST(lock_ms, ?), revision = GREATEST(revision, ?),
+					renewed_ms = GREATEST(renewed_ms, ?), recent_lease_ms = GREATEST(recent_lease_ms, ?),
+					recent_lock_ms = GREATEST(recent_lock_ms, ?), origin = %s
 				WHERE name = ? AND data_set = ?""";
-		return call(
-				(open) -> open.polls.update(sql, version, leaseMillis, lockMillis, revision, this.name, dataSet) > 0);
+		return call((open) -> open.polls.update(sql.formatted(origin().renewed(open.polls)), version, leaseMillis,
+				lockMillis, revision, renewedMillis, leaseMillis, lockMillis, this.name, dataSet) > 0);
+	}
+
+	@Override
+	public boolean mayBeRestored(long version) {
+		return call((open) -> open.polls.query(
+				"SELECT 1 FROM submarine_cluster WHERE name = ? AND version = ? AND " + origin().matches(open.polls),
+				ResultSet::getRow, this.name, version))
+			.isEmpty();
+	}
+
+	private RowOrigin origin() {
+		return Objects.requireNonNull(this.origin);
 	}
 
 	@Override
@@ -338,6 +363,17 @@ public final class JdbcRegistry implements Registry {
 	public void deleteBackupsBefore(LogPosition backup) {
 		call((open) -> open.backups.update("DELETE FROM submarine_backup WHERE name = ? AND log_position < ?",
 				this.name, backup.toString()));
+	}
+
+	@Override
+	public void deleteAbandonedBackups(LogPosition before) {
+		// MySQL allows a limit, and a query of the same table, only in a derived table.
+		String sql = """
+				DELETE FROM submarine_backup WHERE name = ? AND log_position IN (SELECT log_position FROM (
+					SELECT log_position FROM submarine_backup WHERE name = ? AND log_position < ?
+					GROUP BY log_position HAVING MAX(CASE WHEN last_chunk THEN 1 ELSE 0 END) = 0
+					ORDER BY log_position DESC LIMIT 1000 OFFSET 1) abandoned)""";
+		call((open) -> open.backups.update(sql, this.name, this.name, before.toString()));
 	}
 
 	private <T> T call(Statements.Work<Connections, T> work) {

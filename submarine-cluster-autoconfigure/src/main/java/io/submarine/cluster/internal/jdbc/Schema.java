@@ -22,7 +22,8 @@ import io.submarine.cluster.ClusterStartException;
  */
 record Schema(String file, boolean inMemory) {
 
-	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, name";
+	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, "
+			+ "renewed_ms, recent_id, recent_lease_ms, recent_lock_ms, origin, name";
 
 	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, server_id, expired_renewal, moved_to, name, process_id";
 
@@ -71,6 +72,10 @@ record Schema(String file, boolean inMemory) {
 		return this.file.endsWith("postgresql.sql");
 	}
 
+	boolean isMySql() {
+		return this.file.endsWith("mysql.sql");
+	}
+
 	/**
 	 * Returns how many tables in the current schema belong to the application.
 	 */
@@ -88,7 +93,7 @@ record Schema(String file, boolean inMemory) {
 		for (Table table : TABLES) {
 			// MySQL reports a missing table as a missing privilege to some users, and
 			// MariaDB's driver would log a warning for the query of a missing table.
-			if ((this.file.endsWith("mysql.sql") && !table.isListedByMySql(statements)) || !table.exists(statements)) {
+			if ((isMySql() && !table.isListedByMySql(statements)) || !table.exists(statements)) {
 				return false;
 			}
 		}

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.setup;
 
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,14 +56,11 @@ public final class DataDirectoryChoice implements AutoCloseable {
 
 	private final Path path;
 
-	private final @Nullable LockFile claim;
+	private final @Nullable Closeable claim;
 
-	private final boolean temporary;
-
-	private DataDirectoryChoice(Path path, @Nullable LockFile claim, boolean temporary) {
+	private DataDirectoryChoice(Path path, @Nullable Closeable claim) {
 		this.path = path;
 		this.claim = claim;
-		this.temporary = temporary;
 	}
 
 	static DataDirectoryChoice forDatabase(ClusterName name, String qualifiedName, @Nullable Path configured) {
@@ -77,7 +75,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		Path configured = properties.dataDir();
 		ServerAddress self = role.self();
 		if (self == null) {
-			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
+			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null)
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
 		Path path = path(name.cluster(), self, configured);
@@ -91,7 +89,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 							+ "single-instance cluster, its data is in {}. To keep using that data, stop this server "
 							+ "and replace {} with that directory.{}", self, old, path, grow));
 		}
-		return new DataDirectoryChoice(path, null, false);
+		return new DataDirectoryChoice(path, null);
 	}
 
 	/**
@@ -111,26 +109,26 @@ public final class DataDirectoryChoice implements AutoCloseable {
 			for (Path existing : mostRecentFirst(parent, String.valueOf(preferred.getFileName()))) {
 				LockFile claim = LockFile.tryLock(parent, existing.getFileName() + ".lock");
 				if (claim != null) {
-					return new DataDirectoryChoice(existing, claim, false);
+					return new DataDirectoryChoice(existing, claim);
 				}
 			}
 			for (int number = 1;; number++) {
 				String directory = preferred.getFileName() + ((number > 1) ? "+" + number : "");
 				LockFile claim = LockFile.tryLock(parent, directory + ".lock");
 				if (claim != null) {
-					return new DataDirectoryChoice(parent.resolve(directory), claim, false);
+					return new DataDirectoryChoice(parent.resolve(directory), claim);
 				}
 			}
 		}
 		catch (IOException ex) {
 			if (!configured) {
 				try {
-					Path temporary = Files.createTempDirectory("submarine-cluster-");
+					TemporaryDirectory temporary = TemporaryDirectory.create(systemTemporary());
 					log.warn(
 							"The default data directory {} is not writable, so this instance uses the temporary directory "
 									+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.",
-							preferred, temporary);
-					return new DataDirectoryChoice(temporary, null, true);
+							preferred, temporary.path());
+					return new DataDirectoryChoice(temporary.path(), temporary);
 				}
 				catch (IOException second) {
 					ex.addSuppressed(second);
@@ -138,7 +136,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 			}
 			// The server reports an unusable directory when it starts.
 			log.debug("Cannot lock the data directory {}", preferred, ex);
-			return new DataDirectoryChoice(preferred, null, false);
+			return new DataDirectoryChoice(preferred, null);
 		}
 	}
 
@@ -207,6 +205,10 @@ public final class DataDirectoryChoice implements AutoCloseable {
 				Stream.of(embedded(defaultRoot(cluster), application)).filter(Files::exists));
 	}
 
+	private static Path systemTemporary() {
+		return Path.of(System.getProperty("java.io.tmpdir"));
+	}
+
 	private static Path defaultRoot(String cluster) {
 		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
 	}
@@ -270,7 +272,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 				if (owner(path).isEmpty()) {
 					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
 				}
-				return new DataDirectoryChoice(path, claim, false);
+				return new DataDirectoryChoice(path, claim);
 			}
 			return temporary(path);
 		}
@@ -278,7 +280,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 			// Do not fail here. The server runs into the same error when it starts, and
 			// reports it with instructions for the user.
 			log.debug("Cannot lock the data directory {} for this application", path, ex);
-			return new DataDirectoryChoice(path, claim, false);
+			return new DataDirectoryChoice(path, claim);
 		}
 	}
 
@@ -297,12 +299,12 @@ public final class DataDirectoryChoice implements AutoCloseable {
 
 	private static DataDirectoryChoice temporary(Path taken) {
 		try {
-			Path temporary = Files.createTempDirectory("submarine-cluster-");
+			TemporaryDirectory temporary = TemporaryDirectory.create(systemTemporary());
 			log.warn("Another instance of this application is already using the data directory {}. This "
 					+ "instance starts without data and uses the temporary directory {}, which is deleted at "
 					+ "shutdown. To keep the data of this instance, set submarine.cluster.data-dir to a "
-					+ "separate directory.", taken, temporary);
-			return new DataDirectoryChoice(temporary, null, true);
+					+ "separate directory.", taken, temporary.path());
+			return new DataDirectoryChoice(temporary.path(), temporary);
 		}
 		catch (IOException ex) {
 			throw new ClusterStartException(
@@ -319,9 +321,6 @@ public final class DataDirectoryChoice implements AutoCloseable {
 
 	@Override
 	public void close() throws IOException {
-		if (this.temporary) {
-			RetryingFiles.deleteRecursively(this.path);
-		}
 		if (this.claim != null) {
 			this.claim.close();
 		}

@@ -8,6 +8,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.database.RecentRenewals;
 import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
@@ -83,7 +85,8 @@ class JdbcRegistryTests {
 
 	private static final LogPosition LATE = new LogPosition(Long.MAX_VALUE, 10, 2);
 
-	private static final ClusterRow ROW = new ClusterRow(7, Long.MIN_VALUE, 30_000, 6_000, 5, EARLY, 100, "secret");
+	private static final ClusterRow ROW = new ClusterRow(7, Long.MIN_VALUE, 30_000, 6_000, 5, EARLY, 100, "secret", 50,
+			new RecentRenewals(11, 12, 13));
 
 	private static final Deque<AutoCloseable> servers = new ArrayDeque<>();
 
@@ -147,7 +150,7 @@ class JdbcRegistryTests {
 	void clusterRowIsInsertedOnceAndReplacedOnlyIfTheVersionMatches() {
 		Registry registry = open("shop");
 		assertThat(registry.readCluster()).isNull();
-		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other");
+		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other", 5, new RecentRenewals(6, 7, 9));
 		assertThat(registry.insertCluster(ROW)).isTrue();
 		assertThat(registry.insertCluster(next)).isFalse();
 		assertThat(registry.replaceCluster(1, next)).isFalse();
@@ -163,14 +166,53 @@ class JdbcRegistryTests {
 	void clusterRowRenewalRequiresAMatchingDataSetIdAndNeverLowersStoredMaximums() {
 		Registry registry = open("shop");
 		registry.insertCluster(ROW);
-		assertThat(registry.renew(6, 1, 1, 1, 1)).isFalse();
+		assertThat(registry.renew(6, 1, 1, 1, 1, 1)).isFalse();
 		assertThat(registry.readCluster()).isEqualTo(ROW);
-		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
+		assertThat(registry.renew(7, 2, 1, 1, 1, 1)).isTrue();
 		assertThat(registry.readCluster())
-			.isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret"));
-		registry.renew(7, 3, 100_000, 10_000, Long.MAX_VALUE - 1);
-		assertThat(registry.readCluster())
-			.isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE, Long.MAX_VALUE - 1, "secret"));
+			.isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret", 50, ROW.recent()));
+		registry.renew(7, 3, 100_000, 10_000, Long.MAX_VALUE - 1, 60);
+		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE,
+				Long.MAX_VALUE - 1, "secret", 60, new RecentRenewals(11, 100_000, 10_000)));
+	}
+
+	@Test
+	void rowCountsAsRestoredFromTheLoadingOfADumpUntilTheNextRenewal() {
+		boolean cannotTell = this.product.equals("h2");
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		assertThat(registry.mayBeRestored(ROW.version())).isTrue();
+		registry.renew(7, 1, 1, 1, 1, 1);
+		registry.replaceCluster(1, ROW);
+		assertThat(registry.mayBeRestored(ROW.version())).isEqualTo(cannotTell);
+		assertThat(registry.mayBeRestored(1)).isTrue();
+		this.admin.execute("CREATE TABLE dumped AS SELECT * FROM submarine_cluster");
+		// MySQL stores the creation time of a table in seconds.
+		long second = Instant.now().getEpochSecond();
+		await().until(() -> Instant.now().minusMillis(100).getEpochSecond() > second);
+		this.admin.execute("DROP TABLE submarine_cluster");
+		open("shop");
+		this.admin.execute("INSERT INTO submarine_cluster SELECT * FROM dumped");
+		assertThat(registry.mayBeRestored(ROW.version())).isTrue();
+		assertThat(registry.replaceCluster(ROW.version(), ROW)).isTrue();
+		assertThat(registry.mayBeRestored(ROW.version())).isTrue();
+		this.clock.advance(Duration.ofMinutes(1));
+		registry.renew(7, 2, 1, 1, 1, 1);
+		assertThat(registry.mayBeRestored(2)).isEqualTo(cannotTell);
+	}
+
+	@Test
+	void abandonedBackupsAreDeletedExceptForTheNewest() {
+		Registry registry = open("shop");
+		List<LogPosition> positions = IntStream.rangeClosed(1, 5)
+			.mapToObj((term) -> new LogPosition(1, term, 1))
+			.toList();
+		positions
+			.forEach((position) -> registry.writeChunk(position, 0, new Chunk(ByteString.EMPTY, position.term() == 1)));
+		registry.deleteAbandonedBackups(positions.get(4));
+		assertThat(positions).filteredOn((position) -> registry.readChunk(position, 0) != null)
+			.extracting(LogPosition::term)
+			.containsExactly(1L, 4L, 5L);
 	}
 
 	@Test
@@ -215,7 +257,7 @@ class JdbcRegistryTests {
 		assertThat(other.readInstances()).isEmpty();
 		assertThat(other.newestBackup()).isEqualTo(LogPosition.NONE);
 		assertThat(other.readChunk(EARLY, 0)).isNull();
-		assertThat(other.renew(7, 1, 1, 1, 1)).isFalse();
+		assertThat(other.renew(7, 1, 1, 1, 1, 1)).isFalse();
 		assertThat(other.replaceCluster(ROW.version(), ROW)).isFalse();
 		other.deleteInstance(1);
 		other.deleteBackupsBefore(LATE);
@@ -342,7 +384,7 @@ class JdbcRegistryTests {
 		// primary.
 		Registry connected = open("shop", Access.READ, pool(limited));
 		this.admin.execute(readOnly + "OFF");
-		assertThat(connected.renew(7, 1, 1, 1, 1)).isTrue();
+		assertThat(connected.renew(7, 1, 1, 1, 1, 1)).isTrue();
 	}
 
 	@Test
@@ -357,13 +399,13 @@ class JdbcRegistryTests {
 			statement.execute("DELETE FROM submarine_backup");
 			statement.execute("DELETE FROM submarine_cluster");
 			CompletableFuture<Void> backup = CompletableFuture.runAsync(() -> registry.deleteBackupsBefore(LATE));
-			assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 1, 1, 1, 1));
+			assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 1, 1, 1, 1, 1));
 			assertThat(registry.readCluster()).isEqualTo(ROW);
 			assertThat(backup).isNotDone();
 			blocker.rollback();
 			backup.join();
 		}
-		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
+		assertThat(registry.renew(7, 2, 1, 1, 1, 1)).isTrue();
 	}
 
 	@Test

@@ -100,7 +100,7 @@ class PostgresTests {
 		Registry registry = open("shop", this.url);
 		registry.insertCluster(ROW);
 		loseStandby();
-		assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 2, 1, 1, 1));
+		assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 2, 1, 1, 1, 1));
 	}
 
 	@ParameterizedTest
@@ -111,7 +111,7 @@ class PostgresTests {
 		Registry registry = open("shop", location);
 		loseStandby();
 		List<Runnable> writes = List.of(() -> registry.insertCluster(ROW), () -> registry.replaceCluster(1, ROW),
-				() -> registry.renew(7, 2, 1, 1, 1), () -> writeChunk(registry));
+				() -> registry.renew(7, 2, 1, 1, 1, 1), () -> writeChunk(registry));
 		for (Runnable write : writes) {
 			CompletableFuture<Void> result = CompletableFuture.runAsync(write);
 			cancel(result);

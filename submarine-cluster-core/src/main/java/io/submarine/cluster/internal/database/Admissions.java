@@ -24,6 +24,12 @@ final class Admissions {
 
 	private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+	/**
+	 * Applies to an instance that this process has never seen running, so that
+	 * short-lived processes also delete the rows of their predecessors.
+	 */
+	private static final long NEVER_SEEN_NANOS = TimeUnit.SECONDS.toNanos(20);
+
 	private volatile Map<Long, Watched> watched = Map.of();
 
 	/**
@@ -90,7 +96,8 @@ final class Admissions {
 	 * Returns the rows that crashed instances have left behind.
 	 */
 	List<InstanceRow> abandoned() {
-		return rows((instance) -> instance.stillNanos >= ABANDONED_NANOS);
+		return rows((instance) -> instance.stillNanos >= ((instance.advancedNanos != null) ? ABANDONED_NANOS
+				: NEVER_SEEN_NANOS));
 	}
 
 	private List<InstanceRow> rows(Predicate<Watched> condition) {

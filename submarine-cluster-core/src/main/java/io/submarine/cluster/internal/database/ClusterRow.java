@@ -14,9 +14,22 @@ package io.submarine.cluster.internal.database;
  * cluster, and otherwise {@link LogPosition#NONE}
  * @param revision the highest revision that a voter has reported
  * @param secret the generated secret with which the instances authenticate each other
+ * @param renewedMillis the latest system time that a renewal has reported, or 0 if it is
+ * unknown. It decides only which runs of jobs are caught up after a takeover, because
+ * leases and locks must not depend on clocks that show the same time
+ * @param recent what the recent renewals have asked for
  */
 public record ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
-		LogPosition releasedAt, long revision, String secret) {
+		LogPosition releasedAt, long revision, String secret, long renewedMillis, RecentRenewals recent) {
+
+	/**
+	 * Creates a row that knows nothing about earlier renewals.
+	 */
+	public ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
+			LogPosition releasedAt, long revision, String secret) {
+		this(dataSet, version, leaseMillis, lockMillis, idleMillis, releasedAt, revision, secret, 0,
+				RecentRenewals.NONE);
+	}
 
 	/**
 	 * Returns the idle time after which no voter has a lease and no instance trusts a
@@ -36,7 +49,22 @@ public record ClusterRow(long dataSet, long version, long leaseMillis, long lock
 
 	ClusterRow withIdleTime(long addedMillis) {
 		return new ClusterRow(this.dataSet, this.version + addedMillis, this.leaseMillis, this.lockMillis,
-				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret);
+				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret, this.renewedMillis,
+				this.recent);
+	}
+
+	ClusterRow withRenewalTime(long millis) {
+		return new ClusterRow(this.dataSet, this.version, this.leaseMillis, this.lockMillis, this.idleMillis,
+				this.releasedAt, this.revision, this.secret, millis, this.recent);
+	}
+
+	/**
+	 * Returns this row with other waiting times. The new version also identifies a new
+	 * observation of the renewals.
+	 */
+	ClusterRow withWaitingTimes(long newVersion, long newLeaseMillis, long newLockMillis) {
+		return new ClusterRow(this.dataSet, newVersion, newLeaseMillis, newLockMillis, this.idleMillis, this.releasedAt,
+				this.revision, this.secret, this.renewedMillis, new RecentRenewals(newVersion, 0, 0));
 	}
 
 	/**

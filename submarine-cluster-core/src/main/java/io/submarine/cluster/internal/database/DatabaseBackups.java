@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.util.Enumeration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,6 +35,18 @@ final class DatabaseBackups {
 	private static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / 100_000;
 
 	/**
+	 * Limits the backups to 1 KB per second while only the progress of jobs changes.
+	 */
+	private static final long PROGRESS_NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / 1_000;
+
+	/**
+	 * How far the clock of a job may be ahead of the leader's clock before its progress
+	 * is stored like data. A takeover could not tell from the time that such a job has
+	 * already run.
+	 */
+	private static final long MAX_JOB_SKEW_MILLIS = 5_000;
+
+	/**
 	 * How often the leader checks that its last backup still exists. A database restore
 	 * can remove the backup without changing the data set in the cluster row.
 	 */
@@ -49,7 +60,9 @@ final class DatabaseBackups {
 
 	private LogPosition stored = LogPosition.NONE;
 
-	private List<Long> storedFingerprint = List.of();
+	private Fingerprint storedFingerprint = Fingerprint.NONE;
+
+	private long progressDueNanos;
 
 	private long intervalNanos;
 
@@ -77,7 +90,8 @@ final class DatabaseBackups {
 
 	/**
 	 * Stores a backup if this leader has not stored one in its term, or if the last
-	 * backup lacks persistent changes and the interval has elapsed.
+	 * backup lacks persistent changes and the interval has elapsed. The interval is much
+	 * longer if only the progress of jobs has changed.
 	 * @param current the leader's state, or {@code null} if this server must not store
 	 * backups
 	 * @param leaving whether the process may be killed soon, so that backups must not
@@ -94,6 +108,7 @@ final class DatabaseBackups {
 				DatabaseHost.Snapshot next = Objects.requireNonNullElse(this.unfinished, current);
 				this.unfinished = next;
 				this.checkedNanos = this.clock.nanoTime();
+				deleteLeftovers(next.position());
 				long bytes = store(next.position(), next.state().forBackup(), (write) -> {
 					if (canceled.getAsBoolean()) {
 						throw new RegistryException("the backup was canceled because the server is stopping", null);
@@ -102,7 +117,8 @@ final class DatabaseBackups {
 				});
 				this.unfinished = null;
 				this.stored = next.position();
-				this.storedFingerprint = next.state().persistentFingerprint();
+				this.storedFingerprint = Fingerprint.of(next.state());
+				this.progressDueNanos = this.checkedNanos + bytes * PROGRESS_NANOS_PER_BYTE;
 				this.intervalNanos = Math.max(MIN_INTERVAL_NANOS, bytes * NANOS_PER_BYTE);
 				this.verifiedNanos = this.clock.nanoTime();
 				this.problem = null;
@@ -121,7 +137,7 @@ final class DatabaseBackups {
 		if (this.unfinished != null) {
 			return leaving || now - this.checkedNanos >= MIN_INTERVAL_NANOS;
 		}
-		if (current.position().dataSet() != this.stored.dataSet() || current.position().term() != this.stored.term()) {
+		if (isFirstOfTerm(current.position())) {
 			return true;
 		}
 		if (now - this.verifiedNanos >= VERIFY_NANOS) {
@@ -135,7 +151,32 @@ final class DatabaseBackups {
 		}
 		// The comparison reads all entries, so it also runs only once per interval.
 		this.checkedNanos = now;
-		return !current.state().persistentFingerprint().equals(this.storedFingerprint);
+		Fingerprint fingerprint = Fingerprint.of(current.state());
+		if (!fingerprint.hasSameDataAs(this.storedFingerprint)) {
+			return true;
+		}
+		boolean ahead = fingerprint.coveredUntilMillis() > Math.max(this.storedFingerprint.coveredUntilMillis(),
+				this.clock.wallMillis() + MAX_JOB_SKEW_MILLIS);
+		return (leaving || ahead || now - this.progressDueNanos >= 0) && !fingerprint.equals(this.storedFingerprint);
+	}
+
+	private boolean isFirstOfTerm(LogPosition position) {
+		return position.dataSet() != this.stored.dataSet() || position.term() != this.stored.term();
+	}
+
+	/**
+	 * Deletes what earlier leaders have uploaded in part. Otherwise, the table would grow
+	 * at every start of an application that crashes before its first backup is complete.
+	 */
+	private void deleteLeftovers(LogPosition position) {
+		try {
+			if (isFirstOfTerm(position)) {
+				this.registry.deleteAbandonedBackups(position);
+			}
+		}
+		catch (RegistryException ex) {
+			logger.debug("Failed to delete incomplete backups. The next complete backup replaces them.", ex);
+		}
 	}
 
 	/**

@@ -61,7 +61,7 @@ public final class DatabaseDriver {
 	 * Starts the driver and its poller, unless they are already running.
 	 */
 	public void start() {
-		this.poller.participate(this::participation, this.host::polled);
+		this.poller.participate(this::participation, this.host);
 		this.poller.start();
 		synchronized (this) {
 			if (this.loop == null) {

@@ -82,7 +82,8 @@ public interface DatabaseHost {
 		/**
 		 * Archives the files of the server, and makes the server the only voter of the
 		 * data set of the given state.
-		 * @param keepArchive whether later takeovers must not delete the archive
+		 * @param keepArchive whether the database does not know the archived data, so
+		 * that routine takeovers must not delete the archive
 		 */
 		void install(ClusterState state, boolean keepArchive);
 

@@ -35,8 +35,9 @@ public final class DatabaseLease {
 	/**
 	 * Renews the lease if the server needs one. The participation is read under the
 	 * monitor, so that a renewal cannot follow {@link #end} and undo a release.
+	 * @param otherClocksMillis the latest system time that another instance has published
 	 */
-	synchronized void renew(Supplier<Participation> participation) {
+	synchronized void renew(Supplier<Participation> participation, long otherClocksMillis) {
 		// The database may execute the statement long before its response arrives.
 		Moment sent = this.clock.now();
 		Participation server = participation.get();
@@ -44,7 +45,8 @@ public final class DatabaseLease {
 			return;
 		}
 		if (this.registry.renew(server.dataSet(), this.random.nextLong(), this.settings.lease().toMillis(),
-				this.settings.lockTime().toMillis(), server.revision())) {
+				this.settings.lockTime().toMillis(), server.revision(),
+				Math.max(this.clock.wallMillis(), otherClocksMillis))) {
 			this.last = new Renewal(server.dataSet(), sent, false);
 		}
 		else {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param processId a random number that identifies the process
  * @param address the address at which other instances reach the instance
  * @param hostName the name of the machine or container, which appears in messages
- * @param heartbeat a counter that the instance increments while it is running
+ * @param heartbeat a number that the instance increases while it is running, and that is
+ * at least its system time in milliseconds
  * @param position the end of the log from which the instance could recover the cluster,
  * or {@link LogPosition#NONE} if the instance has no such log or knows a leader
  * @param expiry whether the instance read that position after the lease had expired

@@ -53,9 +53,17 @@ public interface Registry {
 	/**
 	 * Renews a lease if the cluster row names the given data set, and returns whether it
 	 * did. The update sets the version, clears the idle time and the release, and raises
-	 * the lease, the lock time and the revision to at least the given values.
+	 * the lease, the lock time, their {@linkplain RecentRenewals recent values}, the
+	 * revision and the renewal time to at least the given values.
 	 */
-	boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision);
+	boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision, long renewedMillis);
+
+	/**
+	 * Returns whether the database may have been restored since the last renewal, so that
+	 * the cluster row may lack later renewals. Also returns {@code true} if the row does
+	 * not have the given version, or if the database cannot tell.
+	 */
+	boolean mayBeRestored(long version);
 
 	List<InstanceRow> readInstances();
 
@@ -85,6 +93,12 @@ public interface Registry {
 	 * Deletes all chunks with a lower position than the given one.
 	 */
 	void deleteBackupsBefore(LogPosition backup);
+
+	/**
+	 * Deletes the backups that have a lower position than the given one and no last
+	 * chunk, except for the newest of them, which may still be being uploaded.
+	 */
+	void deleteAbandonedBackups(LogPosition before);
 
 	/**
 	 * A part of a backup, with at most {@link #MAX_BYTES} bytes. The last chunk may be

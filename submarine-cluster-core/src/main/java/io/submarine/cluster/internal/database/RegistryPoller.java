@@ -57,9 +57,13 @@ public final class RegistryPoller {
 
 	private final IdleTime idleTime;
 
+	private final WaitingTimes waitingTimes;
+
 	private final Admissions admissions = new Admissions();
 
 	private volatile Supplier<Participation> participation = () -> Participation.NONE;
+
+	private volatile Supplier<DatabaseHost.@Nullable Snapshot> leaderSnapshot = () -> null;
 
 	private volatile Runnable afterPoll = () -> {
 	};
@@ -105,6 +109,7 @@ public final class RegistryPoller {
 		this.registry = registry;
 		this.routes = routes;
 		this.idleTime = new IdleTime(registry, scheduler.clock());
+		this.waitingTimes = new WaitingTimes(this, scheduler.clock());
 		this.scheduler = scheduler;
 		this.random = random;
 		this.processId = random.nextLong(1, Long.MAX_VALUE);
@@ -158,9 +163,10 @@ public final class RegistryPoller {
 		}
 	}
 
-	void participate(Supplier<Participation> server, Runnable polled) {
+	void participate(Supplier<Participation> server, DatabaseHost host) {
 		this.participation = server;
-		this.afterPoll = polled;
+		this.leaderSnapshot = host::leaderSnapshot;
+		this.afterPoll = host::polled;
 	}
 
 	/**
@@ -179,11 +185,19 @@ public final class RegistryPoller {
 	 */
 	void renewNow() {
 		try {
-			this.lease.renew(this.participation);
+			renew();
 		}
 		catch (RegistryException ex) {
 			logger.debug("Failed to renew the lease. The next poll will retry.", ex);
 		}
+	}
+
+	/**
+	 * Reports the clocks of the standbys as well, because they run jobs but do not renew.
+	 */
+	private void renew() {
+		this.lease.renew(this.participation,
+				this.admissions.admitted().stream().mapToLong(InstanceRow::heartbeat).max().orElse(0));
 	}
 
 	/**
@@ -269,13 +283,14 @@ public final class RegistryPoller {
 		}
 		this.idleTime.step();
 		this.readNanos = null;
-		this.lease.renew(this.participation);
+		renew();
 		ServerAddress self = this.settings.self();
 		boolean waits = last == null || server.waits(last.row());
 		ServerAddress movedTo = this.routes.movedTo();
 		if (self != null) {
-			this.registry.writeInstance(new InstanceRow(this.processId, self, this.settings.hostName(),
-					++this.heartbeat, waits ? server.position() : LogPosition.NONE, server.expiry(), movedTo));
+			this.heartbeat = Math.max(this.heartbeat + 1, this.scheduler.clock().wallMillis());
+			this.registry.writeInstance(new InstanceRow(this.processId, self, this.settings.hostName(), this.heartbeat,
+					waits ? server.position() : LogPosition.NONE, server.expiry(), movedTo));
 		}
 		if (waits) {
 			this.idleTime.addToRow();
@@ -305,6 +320,7 @@ public final class RegistryPoller {
 		this.readNanos = now;
 		if (server.duty() == Participation.Duty.LEAD && this.lease.isHeld(row.dataSet())) {
 			this.admissions.abandoned().forEach((crashed) -> this.registry.deleteInstance(crashed.processId()));
+			this.waitingTimes.lowerIfUnused(row, this.leaderSnapshot);
 		}
 	}
 
@@ -369,10 +385,12 @@ public final class RegistryPoller {
 	private ClusterRow fence(ClusterRow known, ClusterRow restored) {
 		long leaseMillis = Math.max(known.leaseMillis(), restored.leaseMillis());
 		long lockMillis = Math.max(known.lockMillis(), restored.lockMillis());
+		long renewedMillis = Math.max(known.renewedMillis(), this.scheduler.clock().wallMillis());
 		return new ClusterRow(newDataSet(known.dataSet()), this.random.nextLong(),
 				Math.max(leaseMillis, this.settings.lease().toMillis()),
 				Math.max(lockMillis, this.settings.lockTime().toMillis()), 0, LogPosition.NONE,
-				Math.max(known.unreachedRevision(), restored.unreachedRevision()), known.secret());
+				Math.max(known.unreachedRevision(), restored.unreachedRevision()), known.secret(), renewedMillis,
+				RecentRenewals.NONE);
 	}
 
 	/**

@@ -108,7 +108,8 @@ final class Release {
 		long idleMillis = (state.leaseCount() == 0) ? row.lockMillis() : 0;
 		return this.poller.registry.replaceCluster(row.version(),
 				new ClusterRow(row.dataSet(), this.poller.random.nextLong(), row.leaseMillis(), row.lockMillis(),
-						idleMillis, position, Math.max(row.revision(), state.revision()), row.secret()));
+						idleMillis, position, Math.max(row.revision(), state.revision()), row.secret())
+					.withRenewalTime(row.renewedMillis()));
 	}
 
 	private void retryChunk(Runnable write) {

@@ -35,6 +35,12 @@ final class Takeover {
 	 */
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+	/**
+	 * A renewal time that is further ahead comes from a wrong clock. Jobs tolerate the
+	 * same difference.
+	 */
+	private static final long MAX_CLOCK_SKEW_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
 	private final RegistryPoller poller;
 
 	private final DatabaseHost host;
@@ -213,7 +219,8 @@ final class Takeover {
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
 		try {
-			stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now), unknown);
+			stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now, claim),
+					unknown);
 		}
 		catch (RuntimeException ex) {
 			logger.debug("Failed to write the files of the new data set", ex);
@@ -246,7 +253,7 @@ final class Takeover {
 					// read also shows commits that a failover would lose, so only a
 					// further write proves the success.
 					return (tables != null && tables.row().dataSet() == dataSet
-							&& this.poller.registry.renew(dataSet, this.poller.random.nextLong(), 0, 0, 0))
+							&& this.poller.registry.renew(dataSet, this.poller.random.nextLong(), 0, 0, 0, 0))
 									? sent.get(tables.row().revision()) : null;
 				}
 				ClusterRow row = tables.row();
@@ -257,9 +264,12 @@ final class Takeover {
 				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, usable(log)).equals(source.position())) {
 					return null;
 				}
-				Claim claim = new Claim(successor(row, dataSet, source.state()),
-						verdict == TakeoverRules.Verdict.COMPLETE && source.state().revision() >= row.revision());
-				sent.merge(claim.row.revision(), claim, (one, other) -> one.complete ? other : one);
+				boolean complete = verdict == TakeoverRules.Verdict.COMPLETE
+						&& source.state().revision() >= row.revision();
+				Claim claim = new Claim(successor(row, dataSet, source.state()), complete,
+						complete ? 0 : activeUntilMillis(row, source.state()));
+				sent.merge(claim.row.revision(), claim,
+						(one, other) -> (one.activeUntilMillis > other.activeUntilMillis) ? one : other);
 				boolean wasInDoubt = inDoubt;
 				inDoubt = true;
 				if (this.poller.registry.replaceCluster(row.version(), claim.row)) {
@@ -285,14 +295,40 @@ final class Takeover {
 		long revision = Math.max(state.restoredRevision(this.clock.wallMillis()), row.unreachedRevision());
 		DatabaseSettings settings = this.poller.settings();
 		return new ClusterRow(dataSet, this.poller.random.nextLong(), Math.max(settings.lease().toMillis(), remaining),
-				settings.lockTime().toMillis(), 0, LogPosition.NONE, revision, row.secret());
+				settings.lockTime().toMillis(), 0, LogPosition.NONE, revision, row.secret())
+			.withRenewalTime(Math.max(plausible(row.renewedMillis()), this.clock.wallMillis()));
+	}
+
+	/**
+	 * Returns the latest time that the clocks of the previous cluster can have shown when
+	 * it started a run. A run starts only after a write, which needs a lease, and only
+	 * while its lock is held. The time is in the future if those clocks were ahead.
+	 * <p>
+	 * If the row may lack later renewals, the cluster may have been active until now.
+	 */
+	private long activeUntilMillis(ClusterRow row, ClusterState source) {
+		long stateMillis = source.timeMillis() + source.wallOffsetMillis();
+		long renewedMillis = plausible(row.renewedMillis());
+		long expiredMillis = Math.max(renewedMillis, plausible(stateMillis)) + row.expiryMillis();
+		boolean doubtful = renewedMillis == 0 || stateMillis > renewedMillis + row.expiryMillis()
+				|| this.foreignDataSet != 0 || this.poller.registry.mayBeRestored(row.version());
+		return doubtful ? Math.max(expiredMillis, this.clock.wallMillis()) : renewedMillis + row.expiryMillis();
+	}
+
+	/**
+	 * Returns the given time of another clock, or 0 if waiting for it would stop the jobs
+	 * for too long.
+	 */
+	private long plausible(long millis) {
+		return (millis < this.clock.wallMillis() + MAX_CLOCK_SKEW_MILLIS) ? millis : 0;
 	}
 
 	/**
 	 * Reports that writes may be lost, and records that in the new state for the health
 	 * details and for the jobs, whose records may be outdated.
 	 */
-	private ClusterState reportLoss(ClusterState source, ClusterState state, boolean fromBackup, long now) {
+	private ClusterState reportLoss(ClusterState source, ClusterState state, boolean fromBackup, long now,
+			Claim claim) {
 		long stateMillis = source.timeMillis() + source.wallOffsetMillis();
 		String consequence = (stateMillis == 0) ? "No log and no backup is left, so all previous data is lost"
 				: "The cluster continues with the data as of %s from %s, and later writes may be lost"
@@ -304,10 +340,11 @@ final class Takeover {
 				+ "that the JVM receives SIGTERM and can use the database until it exits")
 			.formatted(consequence));
 		return state.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,
-				ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"stateMillis\":%s}".formatted(now, stateMillis)));
+				ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"stateMillis\":%s,\"activeUntilMillis\":%s}"
+					.formatted(now, stateMillis, claim.activeUntilMillis)));
 	}
 
-	private record Claim(ClusterRow row, boolean complete) {
+	private record Claim(ClusterRow row, boolean complete, long activeUntilMillis) {
 	}
 
 	private record Failure(String message, long nanos, boolean local) {

@@ -14,6 +14,8 @@
  * time is measured on the clock of the observer.</li>
  * <li>{@code TakeoverRules} decides whether an instance may create a new data set, and
  * {@code Takeover} does so with a compare-and-set.</li>
+ * <li>{@code WaitingTimes} shortens the wait of a takeover again after a process with
+ * longer timeouts is gone.</li>
  * <li>{@code DatabaseBackups} stores and loads backups, and {@code Release} lets the next
  * instance take over after a graceful shutdown without waiting for the lease.</li>
  * </ul>

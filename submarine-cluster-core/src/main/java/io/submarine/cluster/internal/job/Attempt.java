@@ -200,10 +200,10 @@ public final class Attempt {
 		return this.jobs.checksDataLoss
 				? this.store.readDataLoss()
 					.thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop)
-				: storeStart(stored, Instant.MIN, lock);
+				: storeStart(stored, LostRuns.NONE, lock);
 	}
 
-	private CompletableFuture<Stored> storeStart(Stored stored, Instant dataLoss, ClusterLock lock) {
+	private CompletableFuture<Stored> storeStart(Stored stored, LostRuns dataLoss, ClusterLock lock) {
 		if (stored.record() == null || !this.planner.isLeader()) {
 			return CompletableFuture.completedFuture(stored);
 		}

@@ -38,6 +38,14 @@ final class JobPlanner {
 	private static final String MAY_HAVE_RUN = "The cluster may have lost recent writes in a takeover, so the job may "
 			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
 
+	private static final String INTERRUPTED = "Job '{}' was interrupted during its run scheduled for {}. Instance {} "
+			+ "terminated or lost the job's lock before it recorded the end of the run. The run will not be retried, "
+			+ "so check whether its work was completed.";
+
+	private static final String END_UNKNOWN = "Job '{}' has no recorded end for its run scheduled for {} on instance "
+			+ "{}. The run was either interrupted, or its end was among the writes that a takeover has lost. The run "
+			+ "will not be retried, so check whether its work was completed.";
+
 	private final Jobs jobs;
 
 	private final Job job;
@@ -180,19 +188,20 @@ final class JobPlanner {
 	/**
 	 * Computes the record that should replace the one that was read while holding the
 	 * job's lock, and reports any runs that were missed or interrupted.
-	 * @param dataLoss the time of the last takeover that may have lost writes
+	 * @param lost the runs that a takeover may have removed from the record
 	 * @return the new record, which is {@linkplain JobRecord#isRunning() marked as
 	 * running} if the job is due
 	 */
-	JobRecord plan(Stored stored, Instant now, Instant dataLoss, String instance, long token) {
+	JobRecord plan(Stored stored, Instant now, LostRuns lost, String instance, long token) {
 		know(stored);
 		currentLeadership().followClock(now);
-		JobRecord record = settle(Objects.requireNonNull(stored.record()), now).withElection(this.jobs.electionName());
+		JobRecord record = settle(Objects.requireNonNull(stored.record()), now, lost)
+			.withElection(this.jobs.electionName());
 		// A time far in the future comes from a wrong clock, and would stop the job.
-		if (dataLoss.isBefore(now.plus(MAX_CLOCK_SKEW))) {
-			Instant until = Collections.min(List.of(dataLoss, now));
-			record = missUnrecorded(dropRequest(record, until), Objects.requireNonNull(stored.record()).control(),
-					until);
+		Instant limit = now.plus(MAX_CLOCK_SKEW);
+		if (lost.takeover().isBefore(limit)) {
+			record = missUnrecorded(dropRequest(record, Collections.max(List.of(lost.takeover(), lost.until()))),
+					Objects.requireNonNull(stored.record()).control(), lost, limit, token);
 		}
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
@@ -226,7 +235,7 @@ final class JobPlanner {
 	 * interrupted, a record that is too far ahead of the local clock, and a changed
 	 * schedule.
 	 */
-	private JobRecord settle(JobRecord found, Instant now) {
+	private JobRecord settle(JobRecord found, Instant now, LostRuns lost) {
 		JobRecord record = found;
 		JobRun run = record.run();
 		if (run != null && record.isRunning()) {
@@ -234,9 +243,8 @@ final class JobPlanner {
 			if (!this.interruptionReported) {
 				this.interruptionReported = true;
 				this.jobs.missed(record.name(), Cause.INTERRUPTED, 1);
-				logger.warn("Job '{}' was interrupted during its run scheduled for {}. Instance {} terminated or "
-						+ "lost the job's lock before it recorded the end of the run. The run will not be retried, "
-						+ "so check whether its work was completed.", record.name(), run.planned(), run.instance());
+				logger.warn(lost.follows(run) ? END_UNKNOWN : INTERRUPTED, record.name(), run.planned(),
+						run.instance());
 			}
 		}
 		if (isAhead(record, now)) {
@@ -277,11 +285,13 @@ final class JobPlanner {
 	}
 
 	/**
-	 * Counts the runs that were due before a possible data loss as missed. They may have
-	 * started although the restored record does not show them.
+	 * Counts the runs that were due while the previous cluster may have been active as
+	 * missed. They may have started although the restored record does not show them.
 	 * @param control the stored instructions, before they were settled
+	 * @param limit the latest time that the record may cover
 	 */
-	private JobRecord missUnrecorded(JobRecord record, Control control, Instant dataLoss) {
+	private JobRecord missUnrecorded(JobRecord record, Control control, LostRuns lost, Instant limit, long token) {
+		Instant dataLoss = Collections.min(List.of(lost.until(), limit));
 		Schedule schedule = this.job.schedule();
 		Instant due = schedule.next(record);
 		if (due == null || due.isAfter(dataLoss)) {
@@ -292,8 +302,9 @@ final class JobPlanner {
 				.covering(dataLoss);
 		}
 		Duration overdue = Duration.between(due, dataLoss);
-		if (control.isOff()
-				|| overdue.compareTo((record.scheduledRun() != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
+		JobRun previous = record.scheduledRun();
+		if (control.isOff() || (previous != null && !lost.follows(previous))
+				|| overdue.compareTo((previous != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
 			return record;
 		}
 		// An interval is measured from the last run, so record the latest run that may
@@ -303,7 +314,7 @@ final class JobPlanner {
 			last = due.plus(rate.interval().multipliedBy(overdue.dividedBy(rate.interval())));
 		}
 		return reportUnrecorded(record, due, dataLoss, 1)
-			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", 0, false))
+			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", token, false))
 			.with(record.control());
 	}
 

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The persistent state of a job, stored as JSON under {@code _cluster/jobs/} in the
  * key-value store. All timestamps come from the wall clock of the instance that wrote
- * them.
+ * them. A field that changes at every run must be listed in {@code JobSummary}.
  *
  * @param name the name of the job
  * @param schedule the string representation of the job's schedule

@@ -22,7 +22,6 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.job.JobRun;
@@ -83,17 +82,12 @@ final class JobStore {
 	}
 
 	/**
-	 * Reads the time of the last takeover that may have lost writes, which is
-	 * {@link Instant#MIN} if there was none.
+	 * Reads the record of the last takeover that may have lost writes.
 	 */
-	CompletableFuture<Instant> readDataLoss() {
+	CompletableFuture<LostRuns> readDataLoss() {
 		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(Keys.POSSIBLE_DATA_LOSS)).build();
 		return this.client.query("get '" + Keys.POSSIBLE_DATA_LOSS + "'", query, this.timeout)
-			.thenApplyAsync((reply) -> {
-				DatabaseView.DataLoss loss = DatabaseView.DataLoss
-					.parse(reply.getGet().getEntry().getValue().toStringUtf8());
-				return (loss != null) ? loss.takeover() : Instant.MIN;
-			}, this.loop);
+			.thenApplyAsync((reply) -> LostRuns.of(reply.getGet().getEntry()), this.loop);
 	}
 
 	/**

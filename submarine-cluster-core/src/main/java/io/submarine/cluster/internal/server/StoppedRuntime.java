@@ -5,7 +5,10 @@ import java.util.List;
 import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.storage.Archives;
+import io.submarine.cluster.internal.server.storage.Archives.Content;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredLog;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -43,8 +46,7 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 
 	@Override
 	public void install(ClusterState state, boolean keepArchive) {
-		this.directory.takeOver(state);
-		this.directory.pruneArchives(keepArchive);
+		archive(keepArchive, () -> this.directory.takeOver(state));
 	}
 
 	@Override
@@ -53,8 +55,22 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 	}
 
 	@Override
-	public void pruneArchives(boolean keepNewest) {
-		this.directory.pruneArchives(keepNewest);
+	public void archive(boolean onlyCopy, Runnable replacement) {
+		Content content = onlyCopy ? Content.ONLY_COPY : Content.APPLICATION_DATA;
+		Archives.add(this.directory.root(), mayHaveApplicationData() ? content : Content.NO_APPLICATION_DATA,
+				replacement);
+	}
+
+	private boolean mayHaveApplicationData() {
+		try {
+			// The state in memory is empty or behind if the Raft node has not caught up.
+			return Archives.hasApplicationData(this.server.replica.state())
+					|| Archives.hasApplicationData(this.directory.replay());
+		}
+		catch (ServerStartException ex) {
+			// Another release may be able to read the files.
+			return true;
+		}
 	}
 
 	@Override

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.state;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -206,21 +207,11 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Summarizes the entries that survive a restore. Within a data set, every write of
-	 * such an entry raises their highest revision, and deletions alone lower their
-	 * number.
-	 * @return a value that differs between two states if those entries differ
+	 * Returns the entries that survive a restore.
+	 * @return the entries that are neither transient nor attached to a lease
 	 */
-	public List<Long> persistentFingerprint() {
-		long count = 0;
-		long newest = 0;
-		for (Entry entry : this.entries.values()) {
-			if (entry.getLeaseId() == 0) {
-				count++;
-				newest = Math.max(newest, entry.getModRevision());
-			}
-		}
-		return List.of(count, newest);
+	public Stream<Entry> persistentEntries() {
+		return this.entries.values().stream().filter((entry) -> entry.getLeaseId() == 0);
 	}
 
 	/**
@@ -482,6 +473,19 @@ public final class ClusterState {
 	 */
 	public long leaseTtlMillis(long id) {
 		return lease(id).ttlMillis();
+	}
+
+	/**
+	 * Returns the longest time to live among the leases of locks and members.
+	 * @return the time to live in milliseconds, or 0 if there is no such lease
+	 */
+	public long longestInternalLeaseMillis() {
+		return this.leases.entrySet()
+			.stream()
+			.filter((lease) -> lease.getValue().reserved() && !isSession(lease.getKey()))
+			.mapToLong((lease) -> lease.getValue().ttlMillis())
+			.max()
+			.orElse(0);
 	}
 
 	private Lease lease(long id) {

@@ -24,8 +24,10 @@ public record DatabaseView(@Nullable String problem, Duration idle, @Nullable Da
 	 * @param takeover the time of the takeover
 	 * @param restoredState the time of the restored state, or {@code null} if no data was
 	 * left
+	 * @param activeUntil the latest time at which the previous cluster may have started a
+	 * job, by the clocks of that cluster
 	 */
-	public record DataLoss(Instant takeover, @Nullable Instant restoredState) {
+	public record DataLoss(Instant takeover, @Nullable Instant restoredState, Instant activeUntil) {
 
 		/**
 		 * Parses the entry that records the takeover. Returns {@code null} if the value
@@ -38,8 +40,9 @@ public record DatabaseView(@Nullable String problem, Duration idle, @Nullable Da
 			try {
 				JsonNode node = JsonMapper.shared().readTree(json);
 				long state = node.path("stateMillis").asLong(0);
-				return new DataLoss(Instant.ofEpochMilli(node.required("takeoverMillis").longValue()),
-						(state != 0) ? Instant.ofEpochMilli(state) : null);
+				long takeover = node.required("takeoverMillis").longValue();
+				return new DataLoss(Instant.ofEpochMilli(takeover), (state != 0) ? Instant.ofEpochMilli(state) : null,
+						Instant.ofEpochMilli(node.path("activeUntilMillis").asLong(takeover)));
 			}
 			catch (RuntimeException ex) {
 				return null;

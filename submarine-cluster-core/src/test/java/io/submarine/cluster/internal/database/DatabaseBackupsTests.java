@@ -2,13 +2,17 @@ package io.submarine.cluster.internal.database;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -17,6 +21,8 @@ import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,6 +97,81 @@ class DatabaseBackupsTests {
 		}
 		assertThat(this.tables.backups()).hasSize(2);
 		assertThat(this.backups.problem()).isEqualTo("Read timed out");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 2, 64 })
+	void jobAndShedLockTaskWriteAtMostAHundredMegabytesADay(int megabytes) {
+		ByteString value = ByteString.copyFrom(new byte[50_000]);
+		IntStream.range(0, 20 * megabytes).forEach((number) -> put("key" + number, value));
+		runJob(0, false);
+		assertThat(isStoredAfter(0)).isTrue();
+		long[] bytes = { 0 };
+		this.link = (operation, statement) -> {
+			if (operation.equals("deleteBackupsBefore")) {
+				LogPosition position = this.tables.newestBackup();
+				Stream.iterate(0, (number) -> number + 1)
+					.map((number) -> this.tables.readChunk(position, number))
+					.takeWhile(Objects::nonNull)
+					.forEach((chunk) -> bytes[0] += chunk.content().size());
+			}
+			return statement.apply(this.tables);
+		};
+		for (int seconds = 0; seconds < 86_400; seconds += 30) {
+			runJob(0, false);
+			put(Keys.SHEDLOCK + "task", ByteString.copyFromUtf8(Integer.toString(seconds)));
+			isStoredAfter(30);
+			assertThat(bytes[0]).isLessThan(100_000_000);
+		}
+		assertThat(bytes[0]).as("the progress is stored eventually").isPositive();
+	}
+
+	@Test
+	void newJobAndPauseAreStoredLikeData() {
+		fillOneMegabyte();
+		assertThat(isStoredAfter(0)).isTrue();
+		runJob(0, false);
+		assertThat(isStoredAfter(11)).isTrue();
+		runJob(0, false);
+		assertThat(isStoredAfter(11)).isFalse();
+		runJob(0, true);
+		assertThat(isStoredAfter(11)).isTrue();
+	}
+
+	@Test
+	void runOfAJobWhoseClockIsAheadIsStoredLikeData() {
+		fillOneMegabyte();
+		runJob(0, false);
+		assertThat(isStoredAfter(0)).isTrue();
+		runJob(60_000, false);
+		assertThat(isStoredAfter(11)).isTrue();
+	}
+
+	@Test
+	void incompleteBackupsOfCrashedLeadersDoNotAccumulate() {
+		assertThat(isStoredAfter(0)).isTrue();
+		fillOneMegabyte();
+		for (int term = 2; term < 7; term++) {
+			AtomicInteger chunks = new AtomicInteger();
+			new DatabaseBackups(this.tables, "test", this.clock).storeIfDue(
+					new DatabaseHost.Snapshot(new LogPosition(1, term, this.index), this.state), false,
+					() -> chunks.incrementAndGet() > 1);
+		}
+		assertThat(this.tables.backups()).extracting(LogPosition::term).containsExactly(1L, 5L, 6L);
+	}
+
+	private void runJob(long aheadMillis, boolean paused) {
+		String record = """
+				{"name":"job","schedule":"cron","election":"e","coveredUntil":%s,"runs":[],"missed":0,
+				"changes":%s,"paused":%s}""";
+		put(Keys.JOBS + "job", ByteString
+			.copyFromUtf8(record.formatted(this.clock.wallMillis() + aheadMillis, paused ? 1 : 0, paused)));
+	}
+
+	private void put(String key, ByteString value) {
+		apply(Command.newBuilder()
+			.setReservedKeys(Keys.isReserved(key))
+			.setPut(Put.newBuilder().setKey(key).setValue(value)));
 	}
 
 	private boolean isStoredAfter(int seconds) {

@@ -21,13 +21,18 @@ public final class InMemoryRegistry implements Registry {
 
 	private TreePMap<LogPosition, TreePMap<Integer, Chunk>> backups = TreePMap.empty();
 
+	private boolean restored;
+
+	/** Returns a copy, which can serve as a dump or as a replica. */
 	public synchronized InMemoryRegistry dump() {
 		InMemoryRegistry copy = new InMemoryRegistry();
 		copy.restore(this);
+		copy.restored = this.restored;
 		return copy;
 	}
 
 	public synchronized void restore(InMemoryRegistry dump) {
+		this.restored = true;
 		this.cluster = dump.cluster;
 		this.instances = dump.instances;
 		this.backups = dump.backups;
@@ -77,12 +82,23 @@ public final class InMemoryRegistry implements Registry {
 	}
 
 	@Override
-	public synchronized boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision) {
+	public synchronized boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision,
+			long renewedMillis) {
 		ClusterRow row = this.cluster;
-		return row != null && row.dataSet() == dataSet
-				&& set(new ClusterRow(dataSet, version, Math.max(row.leaseMillis(), leaseMillis),
-						Math.max(row.lockMillis(), lockMillis), 0, LogPosition.NONE, Math.max(row.revision(), revision),
-						row.secret()));
+		if (row == null || row.dataSet() != dataSet) {
+			return false;
+		}
+		this.restored = false;
+		RecentRenewals recent = row.recent();
+		return set(new ClusterRow(dataSet, version, Math.max(row.leaseMillis(), leaseMillis),
+				Math.max(row.lockMillis(), lockMillis), 0, LogPosition.NONE, Math.max(row.revision(), revision),
+				row.secret(), Math.max(row.renewedMillis(), renewedMillis), new RecentRenewals(recent.id(),
+						Math.max(recent.leaseMillis(), leaseMillis), Math.max(recent.lockMillis(), lockMillis))));
+	}
+
+	@Override
+	public synchronized boolean mayBeRestored(long version) {
+		return this.restored || this.cluster == null || this.cluster.version() != version;
 	}
 
 	private boolean set(ClusterRow row) {
@@ -122,6 +138,16 @@ public final class InMemoryRegistry implements Registry {
 		if (readChunk(backup, number) == null) {
 			this.backups = this.backups.plus(backup, chunks(backup).plus(number, chunk));
 		}
+	}
+
+	@Override
+	public synchronized void deleteAbandonedBackups(LogPosition before) {
+		this.backups = this.backups.minusAll(this.backups.headMap(before, false)
+			.descendingKeySet()
+			.stream()
+			.filter((position) -> !chunks(position).lastEntry().getValue().last())
+			.skip(1)
+			.toList());
 	}
 
 	private TreePMap<Integer, Chunk> chunks(LogPosition backup) {

@@ -113,7 +113,7 @@ class JobsAfterDataLossTests {
 	 */
 	private void recordDataLoss(ByteString value) {
 		QueryReply reply = QueryReply.newBuilder()
-			.setGet(GetResult.newBuilder().setEntry(Entry.newBuilder().setValue(value)))
+			.setGet(GetResult.newBuilder().setEntry(Entry.newBuilder().setValue(value).setModRevision(2)))
 			.build();
 		doReturn(CompletableFuture.completedFuture(reply)).when(this.client)
 			.query(any(), argThat((query) -> query.getGet().getKey().equals(Keys.POSSIBLE_DATA_LOSS)), any());

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,6 +18,8 @@ import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.transport.MovedServers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -223,21 +226,33 @@ class DatabaseModeTests {
 	}
 
 	@Test
-	void eachRestartWithAnEmptyDatabaseReportsDataLossAndArchivesTheLocalData() {
+	void restartsWithEmptyDatabasesKeepTheNewestArchiveAndTheNewestOneWithApplicationData() {
 		start("a", LONG_LEASE);
-		for (int restart = 0; restart < 2; restart++) {
-			this.cluster.put("before");
+		for (int restart = 0; restart < 4; restart++) {
+			if (restart < 2) {
+				this.cluster.put("key" + restart);
+			}
 			this.cluster.stop("a");
 			this.cluster.tables.restore(new InMemoryRegistry());
 			start("a", LONG_LEASE);
 			assertThat(this.cluster.server('a').dataLossReports()).isPositive();
+			assertThat(archives()).hasSize((restart < 2) ? 1 : 2);
 		}
-		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(2);
+		assertThat(archives()).filteredOn((archive) -> new File(archive, "only-copy").exists())
+			.singleElement()
+			.matches((archive) -> OldDirectory
+				.state(archive.toPath(), IdentityFile.read(archive.toPath()).cluster(), true)
+				.get("key1") != null);
+	}
+
+	private File[] archives() {
+		return this.cluster.directory('a').toFile().listFiles((parent, name) -> name.startsWith("before-"));
 	}
 
 	@Test
 	void serverReportsDataLossAndKeepsAnArchiveWhenANewClusterFormsOnAnEmptiedDatabase() {
 		start("a", LONG_LEASE);
+		this.cluster.put("unique");
 		this.cluster.disconnected = "a";
 		this.cluster.awaitWaiting('a', "Connection refused");
 		this.cluster.tables.restore(new InMemoryRegistry());

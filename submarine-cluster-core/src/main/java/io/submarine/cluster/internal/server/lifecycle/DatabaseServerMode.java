@@ -75,10 +75,7 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 						+ "after a restart of all instances. No data was lost, unless an instance has logged an error about the takeover.",
 						this.poller.settings().displayName(), reason);
 		}
-		return (files) -> {
-			files.switchDataSet(dataSet, reason != null);
-			files.pruneArchives(unknown);
-		};
+		return (files) -> files.archive(unknown, () -> files.switchDataSet(dataSet, reason != null));
 	}
 
 	@Override

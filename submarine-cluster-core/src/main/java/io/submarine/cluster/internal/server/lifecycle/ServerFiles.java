@@ -19,10 +19,11 @@ public interface ServerFiles extends DatabaseHost.StoppedServer, AutoCloseable {
 	void switchDataSet(long dataSet, boolean discardData);
 
 	/**
-	 * Deletes all archives except the newest.
-	 * @param keepNewest whether later calls must not delete that archive either
+	 * Replaces the files, and deletes the older archives that the new archive displaces.
+	 * @param onlyCopy whether the database does not know the data in the files
+	 * @param replacement replaces the files
 	 */
-	void pruneArchives(boolean keepNewest);
+	void archive(boolean onlyCopy, Runnable replacement);
 
 	/**
 	 * Makes the server the only voter of a new data set that starts with its own data.

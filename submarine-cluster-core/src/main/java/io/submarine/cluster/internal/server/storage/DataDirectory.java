@@ -6,11 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
@@ -53,8 +51,6 @@ public final class DataDirectory implements AutoCloseable {
 	private static final String DIVERGED = "diverged";
 
 	private static final String REPLACED = "replaced";
-
-	private static final String KEEP = "keep";
 
 	private final Path root;
 
@@ -305,35 +301,6 @@ public final class DataDirectory implements AutoCloseable {
 	public void takeOver(ClusterState state) {
 		this.hasData = hasLog();
 		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(state.dataSet()), state);
-	}
-
-	/**
-	 * Deletes all archives except the newest. In database mode, takeovers are routine,
-	 * and their archives would fill the disk.
-	 * @param keepNewest whether to mark the newest archive so that it is never deleted,
-	 * because it may be the only copy of its data
-	 */
-	public void pruneArchives(boolean keepNewest) {
-		try (Stream<Path> files = Files.list(this.root)) {
-			List<Path> archives = files.filter(
-					(file) -> file.getFileName().toString().matches(DataReplacement.OLD_PREFIX + "\\d{8}T\\d{6}Z-\\d+"))
-				.filter((file) -> !Files.exists(file.resolve(KEEP)))
-				.sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).reversed())
-				.toList();
-			for (Path archive : archives) {
-				if (!archive.equals(archives.get(0))) {
-					RetryingFiles.deleteRecursively(archive);
-				}
-				else if (keepNewest) {
-					DurableFile.write(archive.resolve(KEEP),
-							"This archive is not deleted automatically, because the database has no backup of its data.\n"
-								.getBytes(StandardCharsets.UTF_8));
-				}
-			}
-		}
-		catch (IOException ex) {
-			logger.warn("Failed to delete old archives (before-...) in {}. Cause: {}", this.root, ex.toString());
-		}
 	}
 
 	/**

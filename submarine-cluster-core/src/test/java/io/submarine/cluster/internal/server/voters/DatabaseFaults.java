@@ -11,6 +11,8 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 	static void run(DatabaseSimulation simulation) {
 		DatabaseFaults faults = new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4));
 		simulation.usesLocks = simulation.random.nextInt(4) > 0;
+		simulation.hasWrongClocks = simulation.random.nextInt(3) == 0;
+		simulation.lockTtl = Duration.ofSeconds(simulation.random.nextBoolean() ? 9 : 60);
 		simulation.setUnreliable(true);
 		simulation.faults = faults::inject;
 		simulation.runSeconds(300);
@@ -33,7 +35,7 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 	private void configure(DatabaseProcess process) {
 		process.lease = Duration.ofSeconds(List.of(10, 10, 30, 60).get(random(4)));
 		process.lockTime = Duration.ofSeconds(List.of(3, 6, 20).get(random(3)));
-		process.clockError = Duration.ofHours(random(3) - 1L);
+		process.clockError = Duration.ofMinutes((random(3) - 1L) * (this.simulation.hasWrongClocks ? 60 : 2));
 	}
 
 	private void inject() {

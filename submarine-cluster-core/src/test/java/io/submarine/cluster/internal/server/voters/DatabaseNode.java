@@ -73,6 +73,7 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 		if (this.process.serves() && this.process.tables == this.simulation.tables) {
 			ClusterRow row = this.process.poller.tables().row();
 			this.simulation.serves(state(), (row.dataSet() == this.driver.dataSet()) ? row.lockMillis() : 0);
+			this.simulation.runsJobs(this.process);
 			if (this.simulation.wallMillis() - this.writtenMillis >= 1_000) {
 				this.writtenMillis = this.simulation.wallMillis();
 				this.loop.add(() -> {

@@ -462,8 +462,9 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 
 		@Override
-		public void pruneArchives(boolean keepNewest) {
+		public void archive(boolean onlyCopy, Runnable replacement) {
 			// The model keeps no archives.
+			replacement.run();
 		}
 
 		@Override

@@ -19,9 +19,11 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.stats.DatabaseView.DataLoss;
 import io.submarine.cluster.testing.Seeds;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <li>Revisions, which are the fencing tokens, increase from one data set to the
  * next.</li>
  * <li>A takeover loses no acknowledged write unless it reports a possible loss.</li>
+ * <li>Such a report covers the latest time at which an instance could have started a job,
+ * by the clock of that instance.</li>
  * </ul>
  * A thread that blocks lets the rest of the simulation {@linkplain #run run} inside its
  * call, so anything can happen between two statements although there are no real threads.
@@ -54,7 +58,19 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	/** Whether a client that outlives all servers holds a lock. */
 	boolean usesLocks = true;
 
+	/**
+	 * The heartbeat timeout of that client. After a change, the client's earlier lease is
+	 * gone.
+	 */
+	Duration lockTtl = Duration.ofMinutes(1);
+
+	/** The latest time for which a job may have run according to the last loss report. */
+	long activeUntilMillis;
+
 	boolean databaseIsDown;
+
+	/** Whether the clocks of the instances can be hours apart. */
+	boolean hasWrongClocks;
 
 	/** The number of voters that the instances are configured with. */
 	int voters = 3;
@@ -93,6 +109,8 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	private final IdentityHashMap<Entry, String> keys = new IdentityHashMap<>();
 
+	private final IdentityHashMap<Entry, Long> lockTtls = new IdentityHashMap<>();
+
 	private final Set<String> acknowledged = new TreeSet<>();
 
 	private final List<InMemoryRegistry> history = new ArrayList<>();
@@ -102,6 +120,8 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	private @Nullable Object lossRecord;
 
 	private long locksTrustedUntil;
+
+	private long jobsRanUntil;
 
 	private long highestRevision;
 
@@ -314,14 +334,24 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	}
 
 	private ClusterState apply(ClusterState state, Entry entry) {
-		CommandBatch.Builder batch = CommandBatch.newBuilder().setTimeMillis(state.timeMillis());
+		CommandBatch.Builder batch = CommandBatch.newBuilder()
+			.setTimeMillis(state.timeMillis())
+			.setWallOffsetMillis(state.wallOffsetMillis());
 		if (entry.formatLevel > state.formatLevel()) {
 			batch.addCommandsBuilder().getConfigureBuilder().setFormatLevel(entry.formatLevel);
 		}
 		if (this.keys.containsKey(entry)) {
 			batch.addCommandsBuilder().getPutBuilder().setKey(this.keys.get(entry));
-			if (this.usesLocks && state.leaseCount() == 0) {
-				batch.addCommandsBuilder().getLeaseGrantBuilder().setTtlMillis(60_000);
+			long ttlMillis = this.lockTtls.get(entry);
+			if (ttlMillis != state.longestInternalLeaseMillis()) {
+				state.leaseIds().forEach((id) -> batch.addCommandsBuilder().getLeaseExpireBuilder().addLeaseIds(id));
+				if (ttlMillis > 0) {
+					batch.addCommandsBuilder()
+						.setReservedKeys(true)
+						.setOwner(1)
+						.getLeaseGrantBuilder()
+						.setTtlMillis(ttlMillis);
+				}
 			}
 		}
 		return ClusterStateMachine.apply(state, batch.build()).state();
@@ -329,6 +359,7 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	void accepted(Entry write) {
 		this.keys.put(write, "key" + this.keys.size());
+		this.lockTtls.put(write, this.usesLocks ? this.lockTtl.toMillis() : 0);
 	}
 
 	void acknowledged(Disk disk, Entry write) {
@@ -357,17 +388,30 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 			}
 			else {
 				this.lossRecord = state.get(Keys.POSSIBLE_DATA_LOSS);
+				checkJobs(DataLoss.parse(state.get(Keys.POSSIBLE_DATA_LOSS).getValue().toStringUtf8()));
 			}
+			this.jobsRanUntil = 0;
 			this.lostWrites += lost.size();
 			lost.forEach(this.acknowledged::remove);
 			this.served.add(state.dataSet());
 		}
-		if (state.leaseCount() > 0) {
-			this.locksTrustedUntil = Math.max(this.locksTrustedUntil, wallMillis() + lockMillis);
-		}
+		long trusted = LockTrust.of(Duration.ofMillis(state.longestInternalLeaseMillis())).toMillis();
+		this.locksTrustedUntil = Math.max(this.locksTrustedUntil, wallMillis() + Math.min(lockMillis, trusted));
 		this.longestPauseMillis = (this.servedMillis == 0) ? 0
 				: Math.max(this.longestPauseMillis, wallMillis() - this.servedMillis);
 		this.servedMillis = wallMillis();
+	}
+
+	/** Records that an instance can start the runs that are due by its clock. */
+	void runsJobs(DatabaseProcess process) {
+		this.jobsRanUntil = Math.max(this.jobsRanUntil, process.wallMillis());
+	}
+
+	private void checkJobs(DataLoss loss) {
+		this.activeUntilMillis = loss.activeUntil().toEpochMilli();
+		// Jobs do not tolerate clocks that are more than ten minutes apart.
+		require(this.activeUntilMillis >= this.jobsRanUntil || this.hasWrongClocks,
+				() -> "the runs of the last %s ms are repeated".formatted(this.jobsRanUntil - this.activeUntilMillis));
 	}
 
 	int acknowledgedWrites() {

@@ -270,6 +270,7 @@ class DatabaseSimulationTests {
 			cluster.leader().reachesDatabase = false;
 			cluster.runSeconds(10);
 			cluster.leader().crash();
+			cluster.hasWrongClocks = true;
 			cluster.add().clockError = Duration.ofDays(-1);
 			cluster.settle();
 			assertThat(cluster.served).hasSize(2);
@@ -794,6 +795,167 @@ class DatabaseSimulationTests {
 			cluster.await(() -> server.poller.tables().row().secret().equals("replaced"));
 			assertThat(server.database.isUnknownToDatabase(row.dataSet())).isFalse();
 		});
+	}
+
+	@Test
+	void runsThatWereDueAfterTheLeaseAndTheLocksHadExpiredCanBeCaughtUpWhateverTheClocksShow() {
+		for (int minutes = -4; minutes <= 4; minutes += 4) {
+			Duration error = Duration.ofMinutes(minutes);
+			scenario((cluster) -> {
+				DatabaseProcess old = cluster.add();
+				old.clockError = error;
+				cluster.settle();
+				old.crash();
+				long crashed = old.wallMillis();
+				cluster.runSeconds(50);
+				cluster.start(1);
+				assertThat(cluster.activeUntilMillis - crashed).isBetween(33_000L, 36_000L);
+			});
+		}
+	}
+
+	@Test
+	void runsThatAPartitionedPredecessorMayHaveStartedAreNotCaughtUp() {
+		scenario((cluster) -> {
+			DatabaseProcess old = cluster.start(1).get(0);
+			old.reachesDatabase = false;
+			long partitioned = old.wallMillis();
+			cluster.cutOff(List.of(old.address));
+			cluster.runSeconds(120);
+			cluster.await(cluster.add()::serves);
+			cluster.runSeconds(1);
+			assertThat(cluster.activeUntilMillis - partitioned).isBetween(33_000L, 36_000L);
+		});
+	}
+
+	@Test
+	void runsThatAStandbyWithAClockThatIsAheadMayHaveStartedAreNotCaughtUp() {
+		scenario((cluster) -> {
+			cluster.start(3);
+			DatabaseProcess standby = cluster.add();
+			standby.clockError = Duration.ofMinutes(4);
+			cluster.settle();
+			cluster.runsJobs(standby);
+			List.copyOf(cluster.processes).forEach(DatabaseProcess::crash);
+			cluster.start(1);
+			assertThat(cluster.reportedLosses).isOne();
+		});
+	}
+
+	@Test
+	void renewalTimeInARestoredDatabaseIsNotTrusted() {
+		scenario((cluster) -> {
+			DatabaseProcess old = cluster.start(1).get(0);
+			InMemoryRegistry dump = cluster.tables.dump();
+			cluster.runSeconds(120);
+			old.crash();
+			cluster.tables.restore(dump);
+			cluster.start(1);
+			assertThat(cluster.reportedLosses).isOne();
+		});
+	}
+
+	@Test
+	void clockThatWasADayAheadNeitherStopsJobsNorPreventsLaterCatchUps() {
+		scenario((cluster) -> {
+			cluster.hasWrongClocks = true;
+			cluster.add().clockError = Duration.ofDays(1);
+			cluster.start(0).get(0).crash();
+			DatabaseProcess next = cluster.start(1).get(0);
+			assertThat(next.wallMillis() - cluster.activeUntilMillis).isBetween(0L, 15_000L);
+			next.crash();
+			long crashed = next.wallMillis();
+			cluster.runSeconds(50);
+			cluster.start(1);
+			assertThat(cluster.activeUntilMillis - crashed).isBetween(33_000L, 36_000L);
+		});
+	}
+
+	@Test
+	void longTimeoutsOfAProcessThatIsGoneDoNotDelayATakeover() {
+		scenario((cluster) -> {
+			cluster.lockTtl = Duration.ofSeconds(9);
+			cluster.start(2);
+			DatabaseProcess visitor = addWithLongTimeouts(cluster);
+			cluster.runSeconds(100);
+			assertThat(cluster.tables.readCluster().expiryMillis()).isEqualTo(140_000);
+			visitor.stop();
+			cluster.runSeconds(75);
+			assertThat(cluster.tables.readCluster().expiryMillis()).isEqualTo(36_000);
+			cluster.leader().crash();
+			cluster.settle();
+			assertThat(cluster.longestPauseMillis).isLessThan(10_000);
+		});
+	}
+
+	@Test
+	void leaseIsNotShortenedWhileAPartitionedVoterHoldsALongerOne() {
+		scenario((cluster) -> {
+			cluster.start(2);
+			DatabaseProcess visitor = addWithLongTimeouts(cluster);
+			visitor.reachesDatabase = false;
+			cluster.cutOff(List.of(visitor.address));
+			cluster.await(() -> cluster.tables.readCluster().leaseMillis() == 30_000);
+			assertThat(visitor.poller.lease().isHeld(cluster.served.get(0))).isFalse();
+		});
+	}
+
+	@Test
+	void lockTimeIsNotShortenedWhileALockWithALongerTimeoutExists() {
+		scenario((cluster) -> {
+			cluster.lockTtl = Duration.ofMinutes(2);
+			cluster.start(2);
+			addWithLongTimeouts(cluster).crash();
+			cluster.await(() -> cluster.tables.readCluster().leaseMillis() == 30_000);
+			assertThat(cluster.tables.readCluster().lockMillis()).isEqualTo(80_000);
+			cluster.lockTtl = Duration.ofSeconds(9);
+			cluster.runSeconds(40);
+			assertThat(cluster.tables.readCluster().lockMillis()).isEqualTo(6_000);
+		});
+	}
+
+	@Test
+	void leaseIsNotShortenedBelowThatOfARemainingVoter() {
+		scenario((cluster) -> {
+			cluster.start(1);
+			cluster.add().lease = Duration.ofSeconds(45);
+			addWithLongTimeouts(cluster).crash();
+			cluster.await(() -> cluster.tables.readCluster().leaseMillis() < 60_000);
+			assertThat(cluster.tables.readCluster().leaseMillis()).isEqualTo(45_000);
+		});
+	}
+
+	@Test
+	void leaderStartsItsWaitAgainIfAnotherLeaderHasResetTheRecentRenewals() {
+		scenario((cluster) -> {
+			cluster.start(2);
+			addWithLongTimeouts(cluster).crash();
+			cluster.runSeconds(40);
+			// A longer lease may have been renewed just before that reset.
+			ClusterRow row = cluster.tables.readCluster();
+			cluster.tables.replaceCluster(row.version(), new ClusterRow(row.dataSet(), 1, row.leaseMillis(),
+					row.lockMillis(), 0, LogPosition.NONE, row.revision(), row.secret()));
+			cluster.runSeconds(59);
+			assertThat(cluster.tables.readCluster().leaseMillis()).isEqualTo(60_000);
+		});
+	}
+
+	@Test
+	void crashLoopLeavesNoInstanceRowsBehind() {
+		scenario((cluster) -> {
+			for (int crashes = 0; crashes < 3; crashes++) {
+				cluster.start(1).get(0).crash();
+			}
+			assertThat(cluster.tables.readInstances()).hasSize(1);
+		});
+	}
+
+	private static DatabaseProcess addWithLongTimeouts(DatabaseSimulation cluster) {
+		DatabaseProcess process = cluster.add();
+		process.lease = Duration.ofSeconds(60);
+		process.lockTime = Duration.ofSeconds(80);
+		cluster.settle();
+		return process;
 	}
 
 	private static Disk copyOfDisk(DatabaseProcess process) {
