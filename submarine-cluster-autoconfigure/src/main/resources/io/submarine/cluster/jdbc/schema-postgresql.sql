@@ -15,6 +15,7 @@ CREATE TABLE IF NOT EXISTS submarine_cluster (
 	recent_id BIGINT NOT NULL,
 	recent_lease_ms BIGINT NOT NULL,
 	recent_lock_ms BIGINT NOT NULL,
+	sessions_at VARCHAR(57),
 	origin VARCHAR(100),
 	PRIMARY KEY (name)
 );

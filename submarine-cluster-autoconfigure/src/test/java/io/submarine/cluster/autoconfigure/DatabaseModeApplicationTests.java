@@ -165,7 +165,7 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void httpSessionsAreRestoredAfterAGracefulShutdownButNotAfterACrash() {
+	void httpSessionsOfTheFinalBackupAreRestoredAfterACrashOnlyIfTheRowMarksThemAsUnchanged() {
 		withSessions((sessions) -> {
 			Session session = sessions.createSession();
 			session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ann");
@@ -173,6 +173,9 @@ class DatabaseModeApplicationTests {
 		});
 		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).hasSize(1));
 		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = lease_ms + lock_ms");
+		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).hasSize(1));
+		this.admin.update(
+				"UPDATE submarine_cluster SET released_at = NULL, idle_ms = lease_ms + lock_ms, sessions_at = NULL");
 		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).isEmpty());
 	}
 
@@ -212,7 +215,7 @@ class DatabaseModeApplicationTests {
 			instance().run((context) -> {
 				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
 				assertThat(health(context).get("possibleDataLoss")).asString()
-					.contains("restored the state of", "all HTTP sessions were deleted");
+					.contains("restored the state of", "the HTTP sessions in the cluster may have been lost");
 				assertThat(log).contains("users have to log in again");
 				runJob(context);
 				assertThat(log).contains("Job 'job' does not catch up");

@@ -219,20 +219,22 @@ public final class JdbcRegistry implements Registry {
 	}
 
 	private static ClusterRow clusterRow(ResultSet row) throws SQLException {
-		return new ClusterRow(row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"),
-				row.getLong("lock_ms"), row.getLong("idle_ms"), position(row.getString("released_at")),
-				row.getLong("revision"), row.getString("secret"), row.getLong("renewed_ms"), new RecentRenewals(
-						row.getLong("recent_id"), row.getLong("recent_lease_ms"), row.getLong("recent_lock_ms")));
+		return new ClusterRow(
+				row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"), row.getLong("lock_ms"),
+				row.getLong("idle_ms"), position(row.getString("released_at")), row.getLong("revision"),
+				row.getString("secret"), row.getLong("renewed_ms"), new RecentRenewals(row.getLong("recent_id"),
+						row.getLong("recent_lease_ms"), row.getLong("recent_lock_ms")),
+				position(row.getString("sessions_at")));
 	}
 
 	@Override
 	public boolean insertCluster(ClusterRow row) {
 		return this.vanishedRows.mayInsert(this.name) && call((open) -> open.polls.insert(
 				"INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS
-						+ ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, ?)",
+						+ ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, ?)",
 				Schema.CLUSTER_KEY, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(),
 				text(row.releasedAt()), row.revision(), row.secret(), row.renewedMillis(), row.recent().id(),
-				row.recent().leaseMillis(), row.recent().lockMillis(), this.name));
+				row.recent().leaseMillis(), row.recent().lockMillis(), text(row.sessionsAt()), this.name));
 	}
 
 	@Override
@@ -241,12 +243,12 @@ public final class JdbcRegistry implements Registry {
 				UPDATE submarine_cluster
 				SET data_set = ?, version = ?, lease_ms = ?, lock_ms = ?, idle_ms = ?, released_at = ?,
 					revision = ?, secret = ?, renewed_ms = ?, recent_id = ?, recent_lease_ms = ?, recent_lock_ms = ?,
-					origin = %s
+					sessions_at = ?, origin = %s
 				WHERE name = ? AND version = ?""";
 		return call((open) -> open.polls.update(sql.formatted(origin().preserved()), row.dataSet(), row.version(),
 				row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(),
 				row.secret(), row.renewedMillis(), row.recent().id(), row.recent().leaseMillis(),
-				row.recent().lockMillis(), this.name, expectedVersion) > 0);
+				row.recent().lockMillis(), text(row.sessionsAt()), this.name, expectedVersion) > 0);
 	}
 
 	@Override
@@ -360,9 +362,10 @@ public final class JdbcRegistry implements Registry {
 	}
 
 	@Override
-	public void deleteBackupsBefore(LogPosition backup) {
-		call((open) -> open.backups.update("DELETE FROM submarine_backup WHERE name = ? AND log_position < ?",
-				this.name, backup.toString()));
+	public void deleteBackupsBefore(LogPosition backup, LogPosition except) {
+		call((open) -> open.backups.update(
+				"DELETE FROM submarine_backup WHERE name = ? AND log_position < ? AND log_position <> ?", this.name,
+				backup.toString(), except.toString()));
 	}
 
 	@Override

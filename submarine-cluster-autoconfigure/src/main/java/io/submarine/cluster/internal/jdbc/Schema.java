@@ -23,7 +23,7 @@ import io.submarine.cluster.ClusterStartException;
 record Schema(String file, boolean inMemory) {
 
 	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, "
-			+ "renewed_ms, recent_id, recent_lease_ms, recent_lock_ms, origin, name";
+			+ "renewed_ms, recent_id, recent_lease_ms, recent_lock_ms, sessions_at, origin, name";
 
 	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, server_id, expired_renewal, moved_to, name, process_id";
 

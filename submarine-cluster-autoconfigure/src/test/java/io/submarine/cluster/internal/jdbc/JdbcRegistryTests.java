@@ -86,7 +86,7 @@ class JdbcRegistryTests {
 	private static final LogPosition LATE = new LogPosition(Long.MAX_VALUE, 10, 2);
 
 	private static final ClusterRow ROW = new ClusterRow(7, Long.MIN_VALUE, 30_000, 6_000, 5, EARLY, 100, "secret", 50,
-			new RecentRenewals(11, 12, 13));
+			new RecentRenewals(11, 12, 13), LATE);
 
 	private static final Deque<AutoCloseable> servers = new ArrayDeque<>();
 
@@ -150,7 +150,8 @@ class JdbcRegistryTests {
 	void clusterRowIsInsertedOnceAndReplacedOnlyIfTheVersionMatches() {
 		Registry registry = open("shop");
 		assertThat(registry.readCluster()).isNull();
-		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other", 5, new RecentRenewals(6, 7, 9));
+		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other", 5, new RecentRenewals(6, 7, 9),
+				LogPosition.NONE);
 		assertThat(registry.insertCluster(ROW)).isTrue();
 		assertThat(registry.insertCluster(next)).isFalse();
 		assertThat(registry.replaceCluster(1, next)).isFalse();
@@ -170,10 +171,10 @@ class JdbcRegistryTests {
 		assertThat(registry.readCluster()).isEqualTo(ROW);
 		assertThat(registry.renew(7, 2, 1, 1, 1, 1)).isTrue();
 		assertThat(registry.readCluster())
-			.isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret", 50, ROW.recent()));
+			.isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret", 50, ROW.recent(), LATE));
 		registry.renew(7, 3, 100_000, 10_000, Long.MAX_VALUE - 1, 60);
 		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE,
-				Long.MAX_VALUE - 1, "secret", 60, new RecentRenewals(11, 100_000, 10_000)));
+				Long.MAX_VALUE - 1, "secret", 60, new RecentRenewals(11, 100_000, 10_000), LATE));
 	}
 
 	@Test
@@ -239,8 +240,10 @@ class JdbcRegistryTests {
 		registry.writeChunk(LATE, 0, full);
 		registry.writeChunk(LATE, 0, last);
 		assertThat(registry.newestBackup()).isEqualTo(LATE);
-		registry.deleteBackupsBefore(EARLY);
-		registry.deleteBackupsBefore(LATE);
+		registry.deleteBackupsBefore(EARLY, LogPosition.NONE);
+		registry.deleteBackupsBefore(LATE, EARLY);
+		assertThat(registry.readChunk(EARLY, 0)).isNotNull();
+		registry.deleteBackupsBefore(LATE, LogPosition.NONE);
 		assertThat(registry.readChunk(EARLY, 0)).isNull();
 		assertThat(registry.readChunk(LATE, 0)).isEqualTo(full);
 		assertThat(registry.readChunk(LATE, 1)).isEqualTo(last);
@@ -260,7 +263,7 @@ class JdbcRegistryTests {
 		assertThat(other.renew(7, 1, 1, 1, 1, 1)).isFalse();
 		assertThat(other.replaceCluster(ROW.version(), ROW)).isFalse();
 		other.deleteInstance(1);
-		other.deleteBackupsBefore(LATE);
+		other.deleteBackupsBefore(LATE, LogPosition.NONE);
 		assertThat(registry.readInstances()).hasSize(1);
 		assertThat(registry.newestBackup()).isEqualTo(EARLY);
 	}
@@ -398,7 +401,8 @@ class JdbcRegistryTests {
 			blocker.setAutoCommit(false);
 			statement.execute("DELETE FROM submarine_backup");
 			statement.execute("DELETE FROM submarine_cluster");
-			CompletableFuture<Void> backup = CompletableFuture.runAsync(() -> registry.deleteBackupsBefore(LATE));
+			CompletableFuture<Void> backup = CompletableFuture
+				.runAsync(() -> registry.deleteBackupsBefore(LATE, LogPosition.NONE));
 			assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 1, 1, 1, 1, 1));
 			assertThat(registry.readCluster()).isEqualTo(ROW);
 			assertThat(backup).isNotDone();

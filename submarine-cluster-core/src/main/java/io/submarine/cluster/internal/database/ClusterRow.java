@@ -18,9 +18,12 @@ package io.submarine.cluster.internal.database;
  * unknown. It decides only which runs of jobs are caught up after a takeover, because
  * leases and locks must not depend on clocks that show the same time
  * @param recent what the recent renewals have asked for
+ * @param sessionsAt the position of the last final backup if no login has changed since
+ * then (see {@link SavedSessions}), and otherwise {@link LogPosition#NONE}
  */
 public record ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
-		LogPosition releasedAt, long revision, String secret, long renewedMillis, RecentRenewals recent) {
+		LogPosition releasedAt, long revision, String secret, long renewedMillis, RecentRenewals recent,
+		LogPosition sessionsAt) {
 
 	/**
 	 * Creates a row that knows nothing about earlier renewals.
@@ -28,7 +31,7 @@ public record ClusterRow(long dataSet, long version, long leaseMillis, long lock
 	public ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
 			LogPosition releasedAt, long revision, String secret) {
 		this(dataSet, version, leaseMillis, lockMillis, idleMillis, releasedAt, revision, secret, 0,
-				RecentRenewals.NONE);
+				RecentRenewals.NONE, LogPosition.NONE);
 	}
 
 	/**
@@ -50,12 +53,12 @@ public record ClusterRow(long dataSet, long version, long leaseMillis, long lock
 	ClusterRow withIdleTime(long addedMillis) {
 		return new ClusterRow(this.dataSet, this.version + addedMillis, this.leaseMillis, this.lockMillis,
 				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret, this.renewedMillis,
-				this.recent);
+				this.recent, this.sessionsAt);
 	}
 
 	ClusterRow withRenewalTime(long millis) {
 		return new ClusterRow(this.dataSet, this.version, this.leaseMillis, this.lockMillis, this.idleMillis,
-				this.releasedAt, this.revision, this.secret, millis, this.recent);
+				this.releasedAt, this.revision, this.secret, millis, this.recent, this.sessionsAt);
 	}
 
 	/**
@@ -64,7 +67,12 @@ public record ClusterRow(long dataSet, long version, long leaseMillis, long lock
 	 */
 	ClusterRow withWaitingTimes(long newVersion, long newLeaseMillis, long newLockMillis) {
 		return new ClusterRow(this.dataSet, newVersion, newLeaseMillis, newLockMillis, this.idleMillis, this.releasedAt,
-				this.revision, this.secret, this.renewedMillis, new RecentRenewals(newVersion, 0, 0));
+				this.revision, this.secret, this.renewedMillis, new RecentRenewals(newVersion, 0, 0), this.sessionsAt);
+	}
+
+	ClusterRow withSessionsAt(long newVersion, LogPosition position) {
+		return new ClusterRow(this.dataSet, newVersion, this.leaseMillis, this.lockMillis, this.idleMillis,
+				this.releasedAt, this.revision, this.secret, this.renewedMillis, this.recent, position);
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -58,6 +59,13 @@ final class DatabaseBackups {
 
 	private final Clock clock;
 
+	private final Supplier<LogPosition> marked;
+
+	/**
+	 * The final backup that the last deletion has spared.
+	 */
+	private volatile LogPosition spared = LogPosition.NONE;
+
 	private LogPosition stored = LogPosition.NONE;
 
 	private Fingerprint storedFingerprint = Fingerprint.NONE;
@@ -78,7 +86,13 @@ final class DatabaseBackups {
 
 	private volatile @Nullable String problem;
 
-	DatabaseBackups(Registry registry, String cluster, Clock clock) {
+	/**
+	 * Creates an instance for the lifetime of the process.
+	 * @param marked supplies the final backup whose logins are still needed, or
+	 * {@link LogPosition#NONE}
+	 */
+	DatabaseBackups(Registry registry, String cluster, Clock clock, Supplier<LogPosition> marked) {
+		this.marked = marked;
 		this.registry = registry;
 		this.cluster = cluster;
 		this.clock = clock;
@@ -122,6 +136,11 @@ final class DatabaseBackups {
 				this.intervalNanos = Math.max(MIN_INTERVAL_NANOS, bytes * NANOS_PER_BYTE);
 				this.verifiedNanos = this.clock.nanoTime();
 				this.problem = null;
+			}
+			else if (this.spared.exists() && !this.spared.equals(this.marked.get())) {
+				// Session IDs must not stay in the database after they have become
+				// useless there.
+				deleteBefore(this.stored);
 			}
 		}
 		catch (RegistryException ex) {
@@ -200,16 +219,23 @@ final class DatabaseBackups {
 			throw new UncheckedIOException(ex);
 		}
 		try {
-			// Keep the newest complete backup, in case a failover has lost one of the
-			// chunks.
-			LogPosition complete = this.registry.newestBackup();
-			this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position);
+			deleteBefore(position);
 		}
 		catch (RegistryException ex) {
 			logger.warn("Failed to delete the older backups from the database. The next backup will retry. Cause: {}",
 					ex.getMessage());
 		}
 		return bytes;
+	}
+
+	private void deleteBefore(LogPosition position) {
+		LogPosition kept = this.marked.get();
+		// A failed deletion is retried only with the next backup.
+		this.spared = LogPosition.NONE;
+		// Keep the newest complete backup, in case a failover has lost one of the chunks.
+		LogPosition complete = this.registry.newestBackup();
+		this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position, kept);
+		this.spared = kept;
 	}
 
 	/**

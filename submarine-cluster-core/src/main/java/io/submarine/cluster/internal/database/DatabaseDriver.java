@@ -48,7 +48,11 @@ public final class DatabaseDriver {
 	public DatabaseDriver(RegistryPoller poller, DatabaseHost host) {
 		this.poller = poller;
 		this.host = host;
-		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock());
+		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock(),
+				() -> {
+					Tables tables = poller.tables();
+					return (tables != null) ? tables.row().sessionsAt() : LogPosition.NONE;
+				});
 		this.takeover = new Takeover(poller, host, this.backups, this::whileStopped);
 		this.release = new Release(poller, host, this.backups, this::whileStopped);
 	}

@@ -23,6 +23,8 @@ public final class DatabaseLease {
 
 	private final RandomGenerator random;
 
+	final SavedSessions sessions;
+
 	private volatile @Nullable Renewal last;
 
 	DatabaseLease(DatabaseSettings settings, Registry registry, Clock clock, RandomGenerator random) {
@@ -30,6 +32,7 @@ public final class DatabaseLease {
 		this.registry = registry;
 		this.clock = clock;
 		this.random = random;
+		this.sessions = new SavedSessions(registry, random);
 	}
 
 	/**
@@ -37,7 +40,7 @@ public final class DatabaseLease {
 	 * monitor, so that a renewal cannot follow {@link #end} and undo a release.
 	 * @param otherClocksMillis the latest system time that another instance has published
 	 */
-	synchronized void renew(Supplier<Participation> participation, long otherClocksMillis) {
+	synchronized void renew(Supplier<Participation> participation, long otherClocksMillis, @Nullable ClusterRow known) {
 		// The database may execute the statement long before its response arrives.
 		Moment sent = this.clock.now();
 		Participation server = participation.get();
@@ -48,6 +51,7 @@ public final class DatabaseLease {
 				this.settings.lockTime().toMillis(), server.revision(),
 				Math.max(this.clock.wallMillis(), otherClocksMillis))) {
 			this.last = new Renewal(server.dataSet(), sent, false);
+			this.sessions.afterRenewal(server.dataSet(), known);
 		}
 		else {
 			end();
@@ -57,6 +61,7 @@ public final class DatabaseLease {
 	synchronized void end() {
 		Renewal renewal = this.last;
 		this.last = (renewal != null) ? new Renewal(renewal.dataSet, renewal.sent, true) : null;
+		this.sessions.reset();
 	}
 
 	/**

@@ -91,8 +91,9 @@ public interface Registry {
 
 	/**
 	 * Deletes all chunks with a lower position than the given one.
+	 * @param except a backup that is kept, or {@link LogPosition#NONE}
 	 */
-	void deleteBackupsBefore(LogPosition backup);
+	void deleteBackupsBefore(LogPosition backup, LogPosition except);
 
 	/**
 	 * Deletes the backups that have a lower position than the given one and no last

@@ -196,8 +196,10 @@ public final class RegistryPoller {
 	 * Reports the clocks of the standbys as well, because they run jobs but do not renew.
 	 */
 	private void renew() {
+		Tables last = this.tables;
 		this.lease.renew(this.participation,
-				this.admissions.admitted().stream().mapToLong(InstanceRow::heartbeat).max().orElse(0));
+				this.admissions.admitted().stream().mapToLong(InstanceRow::heartbeat).max().orElse(0),
+				(last != null) ? last.row() : null);
 	}
 
 	/**
@@ -243,6 +245,9 @@ public final class RegistryPoller {
 		// A waiting instance advances its heartbeat only once per short interval, so the
 		// fast polls must continue for longer than that.
 		if (!isClient && this.admissions.hasPending(2 * shortNanos)) {
+			return this.settings.admissionIntervalNanos();
+		}
+		if (server.renews() && this.lease.sessions.isChangePending(server.dataSet())) {
 			return this.settings.admissionIntervalNanos();
 		}
 		boolean urgent = server.waits(last.row()) || this.admissions.hasPending()
@@ -390,7 +395,7 @@ public final class RegistryPoller {
 				Math.max(leaseMillis, this.settings.lease().toMillis()),
 				Math.max(lockMillis, this.settings.lockTime().toMillis()), 0, LogPosition.NONE,
 				Math.max(known.unreachedRevision(), restored.unreachedRevision()), known.secret(), renewedMillis,
-				RecentRenewals.NONE);
+				RecentRenewals.NONE, LogPosition.NONE);
 	}
 
 	/**
@@ -428,6 +433,18 @@ public final class RegistryPoller {
 	private Tables complete(ClusterRow row, List<InstanceRow> others, boolean withBackup) {
 		return new Tables(row, others.stream().filter(this.admissions::mayBeRunning).toList(),
 				withBackup ? this.registry.newestBackup() : null);
+	}
+
+	/**
+	 * Returns whether the leader of the data set may change logins now. If it may not,
+	 * the poller makes that possible (see {@link SavedSessions}).
+	 */
+	public boolean requestChangeOfLogins(long dataSet) {
+		boolean allowed = this.lease.sessions.requestChange(dataSet);
+		if (!allowed) {
+			serverChanged();
+		}
+		return allowed;
 	}
 
 	public DatabaseSettings settings() {

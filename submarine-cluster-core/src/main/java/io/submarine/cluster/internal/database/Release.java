@@ -85,10 +85,11 @@ final class Release {
 		// Keep the lease, so that nobody takes over with older data during a long upload.
 		this.whileStopped
 			.accept(new Participation(position.dataSet(), Participation.Duty.RENEW, state.revision(), position));
-		this.backups.store(position, state.forFinalBackup(maxSessionBytes), this::retryChunk);
+		ClusterState saved = state.forFinalBackup(maxSessionBytes);
+		this.backups.store(position, saved, this::retryChunk);
 		this.whileStopped.accept(Participation.NONE);
 		this.poller.lease().end();
-		retry(() -> releaseRow(position, state));
+		retry(() -> releaseRow(position, saved));
 		logger.info("This instance was the last server of cluster '{}' and has stored a final backup in {} ms",
 				this.poller.settings().displayName(),
 				TimeUnit.NANOSECONDS.toMillis(this.poller.scheduler.clock().nanoTime() - begun));
@@ -106,10 +107,12 @@ final class Release {
 		}
 		// Without leases, no other process can be holding a lock.
 		long idleMillis = (state.leaseCount() == 0) ? row.lockMillis() : 0;
+		long version = this.poller.random.nextLong();
 		return this.poller.registry.replaceCluster(row.version(),
-				new ClusterRow(row.dataSet(), this.poller.random.nextLong(), row.leaseMillis(), row.lockMillis(),
-						idleMillis, position, Math.max(row.revision(), state.revision()), row.secret())
-					.withRenewalTime(row.renewedMillis()));
+				new ClusterRow(row.dataSet(), version, row.leaseMillis(), row.lockMillis(), idleMillis, position,
+						Math.max(row.revision(), state.revision()), row.secret())
+					.withRenewalTime(row.renewedMillis())
+					.withSessionsAt(version, (state.transientBytes() > 0) ? position : LogPosition.NONE));
 	}
 
 	private void retryChunk(Runnable write) {

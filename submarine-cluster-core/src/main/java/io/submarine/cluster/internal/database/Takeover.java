@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -202,7 +203,13 @@ final class Takeover {
 		this.whileStopped
 			.accept(new Participation(dataSet, Participation.Duty.RENEW, claim.row.revision(), log.position()));
 		long now = this.clock.wallMillis();
-		ClusterState state = source.state().restored(dataSet, now, claim.complete).startingAt(claim.row.revision());
+		ClusterState state = source.state().restored(dataSet, now, claim.complete()).startingAt(claim.row.revision());
+		if (!claim.complete() && claim.keepsLogins()) {
+			state = withLoginsOf(claim.row.sessionsAt(), state);
+		}
+		if (!claim.complete() || source.position().exists()) {
+			state = state.withIncident(claim.kind);
+		}
 		LogPosition archived = stopped.log().position();
 		boolean unknown = !this.poller.registry.isTemporary() && archived.exists()
 				&& !archived.equals(source.position())
@@ -213,13 +220,13 @@ final class Takeover {
 					+ "instances, delete the rows of this cluster from the database, and set "
 					+ "submarine.cluster.restore-from to a copy of the archive (before-...)");
 		}
-		if (claim.complete) {
+		if (claim.complete()) {
 			logger.info("This instance is {} cluster '{}'{}",
 					source.position().exists() ? "taking over" : "bootstrapping", this.poller.settings().displayName(),
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
 		try {
-			stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now, claim),
+			stopped.install(claim.complete() ? state : reportLoss(source.state(), state, backup != null, now, claim),
 					unknown);
 		}
 		catch (RuntimeException ex) {
@@ -266,10 +273,11 @@ final class Takeover {
 				}
 				boolean complete = verdict == TakeoverRules.Verdict.COMPLETE
 						&& source.state().revision() >= row.revision();
-				Claim claim = new Claim(successor(row, dataSet, source.state()), complete,
+				Claim claim = new Claim(successor(row, dataSet, source.state()),
+						!complete ? Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS
+								: row.releasedAt().exists() ? Incident.Kind.RESTART : Incident.Kind.TAKEOVER,
 						complete ? 0 : activeUntilMillis(row, source.state()));
-				sent.merge(claim.row.revision(), claim,
-						(one, other) -> (one.activeUntilMillis > other.activeUntilMillis) ? one : other);
+				sent.merge(claim.row.revision(), claim, Claim::cautious);
 				boolean wasInDoubt = inDoubt;
 				inDoubt = true;
 				if (this.poller.registry.replaceCluster(row.version(), claim.row)) {
@@ -294,9 +302,27 @@ final class Takeover {
 		long remaining = row.releasedAt().exists() ? 0 : row.expiryMillis() - row.idleMillis();
 		long revision = Math.max(state.restoredRevision(this.clock.wallMillis()), row.unreachedRevision());
 		DatabaseSettings settings = this.poller.settings();
-		return new ClusterRow(dataSet, this.poller.random.nextLong(), Math.max(settings.lease().toMillis(), remaining),
+		long version = this.poller.random.nextLong();
+		return new ClusterRow(dataSet, version, Math.max(settings.lease().toMillis(), remaining),
 				settings.lockTime().toMillis(), 0, LogPosition.NONE, revision, row.secret())
-			.withRenewalTime(Math.max(plausible(row.renewedMillis()), this.clock.wallMillis()));
+			.withRenewalTime(Math.max(plausible(row.renewedMillis()), this.clock.wallMillis()))
+			.withSessionsAt(version, row.sessionsAt());
+	}
+
+	/**
+	 * Adds the logins of a final backup. A failure costs only those logins, because the
+	 * other instances would have to wait for the new lease if this takeover gave up.
+	 */
+	private ClusterState withLoginsOf(LogPosition finalBackup, ClusterState state) {
+		try {
+			return state.withTransientEntriesOf(this.backups.load(finalBackup, this.host.formatLevel()));
+		}
+		catch (IOException | RegistryException ex) {
+			logger.warn(
+					"Cluster '{}' could not load the logins from its last final backup, so those users have to log in again. Cause: {}",
+					this.poller.settings().displayName(), ex.getMessage());
+			return state;
+		}
 	}
 
 	/**
@@ -333,18 +359,39 @@ final class Takeover {
 		String consequence = (stateMillis == 0) ? "No log and no backup is left, so all previous data is lost"
 				: "The cluster continues with the data as of %s from %s, and later writes may be lost"
 					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
+		String logins = (state.transientBytes() > 0)
+				? "The logins of the last final backup were kept, because none of them has changed since then"
+				: "All HTTP sessions and rate limits in the cluster were deleted, so users have to log in again if their sessions were stored there";
 		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
-				+ "without a final backup. %s. All HTTP sessions and rate limits in the cluster were deleted, "
-				+ "so users have to log in again. This happens if a majority of the servers has crashed, was paused "
+				+ "without a final backup. %s. %s. This happens if a majority of the servers has crashed, was paused "
 				+ "or was partitioned from the database, or if the database was restored. Otherwise, check "
 				+ "that the JVM receives SIGTERM and can use the database until it exits")
-			.formatted(consequence));
+			.formatted(consequence, logins));
 		return state.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,
 				ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"stateMillis\":%s,\"activeUntilMillis\":%s}"
 					.formatted(now, stateMillis, claim.activeUntilMillis)));
 	}
 
-	private record Claim(ClusterRow row, boolean complete, long activeUntilMillis) {
+	private record Claim(ClusterRow row, Incident.Kind kind, long activeUntilMillis) {
+
+		boolean complete() {
+			return this.kind != Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS;
+		}
+
+		boolean keepsLogins() {
+			return this.row.sessionsAt().exists();
+		}
+
+		/**
+		 * Returns a claim that is safe whichever of two updates the database has applied.
+		 */
+		Claim cautious(Claim other) {
+			Claim later = (this.activeUntilMillis > other.activeUntilMillis) ? this : other;
+			return (keepsLogins() && other.keepsLogins()) ? later
+					: new Claim(later.row.withSessionsAt(later.row.version(), LogPosition.NONE), later.kind,
+							later.activeUntilMillis);
+		}
+
 	}
 
 	private record Failure(String message, long nanos, boolean local) {

@@ -18,6 +18,8 @@
  * longer timeouts is gone.</li>
  * <li>{@code DatabaseBackups} stores and loads backups, and {@code Release} lets the next
  * instance take over after a graceful shutdown without waiting for the lease.</li>
+ * <li>{@code SavedSessions} keeps the logins of a final backup until one of them
+ * changes.</li>
  * </ul>
  * {@code DatabaseDriver} connects these classes to a server. The rules that choose the
  * voters are in the {@code voters} package. All access to the database goes through

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -202,6 +203,18 @@ public final class ClusterState {
 	}
 
 	/**
+	 * Returns this initial state of a data set with the transient entries of an earlier
+	 * state of the same cluster.
+	 * @param earlier a state whose transient entries are known to be current
+	 * @return the initial state
+	 */
+	public ClusterState withTransientEntriesOf(ClusterState earlier) {
+		Draft draft = new Draft(this);
+		draft.transients = earlier.transients.withEndedSessions(0);
+		return new ClusterState(draft);
+	}
+
+	/**
 	 * Returns this initial state of a data set with a record of the takeover that has
 	 * created the data set.
 	 * @param kind the kind of takeover
@@ -266,6 +279,16 @@ public final class ClusterState {
 				.forEach((expiry) -> draft.replace(expiry.key(), null, get(expiry.key())));
 		}
 		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns whether a command may create, change or delete the session of an
+	 * authenticated user in this state.
+	 * @param command the command
+	 * @return {@code false} if the command certainly leaves those sessions alone
+	 */
+	public boolean mayChangeLogins(Command command) {
+		return command.getReservedKeys() && TransientOperations.mayChangeLogins(this, command);
 	}
 
 	/**

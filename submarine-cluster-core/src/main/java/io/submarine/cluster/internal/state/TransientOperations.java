@@ -1,12 +1,16 @@
 package io.submarine.cluster.internal.state;
 
 import java.util.Objects;
+import java.util.function.Predicate;
 
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Quota;
@@ -39,6 +43,25 @@ final class TransientOperations {
 		if (!valid || put.getOwner().length() > MAX_OWNER_LENGTH || put.getOwner().contains("/")) {
 			throw RejectedException.invalid(Rule.TRANSIENT_ENTRY, put.getKey());
 		}
+	}
+
+	static boolean mayChangeLogins(ClusterState state, Command command) {
+		Predicate<Operation> changes = (operation) -> changesLogin(state, operation.getPut(), operation.getDelete());
+		return changesLogin(state, command.getPut(), command.getDelete())
+				|| command.getTransaction().getSuccessList().stream().anyMatch(changes)
+				|| command.getTransaction().getFailureList().stream().anyMatch(changes);
+	}
+
+	/**
+	 * Checks an operation, of which at least one of the two parts is a default instance.
+	 */
+	private static boolean changesLogin(ClusterState state, Put put, Delete delete) {
+		return put.getQuota() == Quota.SESSIONS || isLogin(state, put.getKey()) || isLogin(state, delete.getKey());
+	}
+
+	private static boolean isLogin(ClusterState state, String key) {
+		Entry entry = Keys.isTransient(key) ? state.get(key) : null;
+		return entry != null && entry.getQuota() == Quota.SESSIONS;
 	}
 
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {

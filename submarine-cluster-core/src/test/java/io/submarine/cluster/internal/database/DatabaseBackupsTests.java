@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.database;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -34,9 +35,11 @@ class DatabaseBackupsTests {
 
 	private InMemoryRegistry.Link link = (operation, statement) -> statement.apply(this.tables);
 
+	private LogPosition marked = LogPosition.NONE;
+
 	private final DatabaseBackups backups = new DatabaseBackups(
 			InMemoryRegistry.through((operation, statement) -> this.link.execute(operation, statement)), "test",
-			this.clock);
+			this.clock, () -> this.marked);
 
 	private ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).restored(1, 1_000);
 
@@ -66,6 +69,20 @@ class DatabaseBackupsTests {
 		assertThat(isStoredAfter(60)).isFalse();
 		apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("old")));
 		assertThat(isStoredAfter(5)).isTrue();
+	}
+
+	@Test
+	void markedFinalBackupIsKeptUntilTheMarkIsRemoved() {
+		assertThat(isStoredAfter(0)).isTrue();
+		this.marked = this.tables.newestBackup();
+		for (String key : List.of("a", "b")) {
+			put(key, 0);
+			assertThat(isStoredAfter(5)).isTrue();
+			assertThat(this.tables.backups()).containsExactly(this.marked, snapshot().position());
+		}
+		this.marked = LogPosition.NONE;
+		this.backups.storeIfDue(snapshot(), false, () -> false);
+		assertThat(this.tables.backups()).containsExactly(snapshot().position());
 	}
 
 	@Test
@@ -153,7 +170,7 @@ class DatabaseBackupsTests {
 		fillOneMegabyte();
 		for (int term = 2; term < 7; term++) {
 			AtomicInteger chunks = new AtomicInteger();
-			new DatabaseBackups(this.tables, "test", this.clock).storeIfDue(
+			new DatabaseBackups(this.tables, "test", this.clock, () -> LogPosition.NONE).storeIfDue(
 					new DatabaseHost.Snapshot(new LogPosition(1, term, this.index), this.state), false,
 					() -> chunks.incrementAndGet() > 1);
 		}

@@ -93,7 +93,8 @@ public final class InMemoryRegistry implements Registry {
 		return set(new ClusterRow(dataSet, version, Math.max(row.leaseMillis(), leaseMillis),
 				Math.max(row.lockMillis(), lockMillis), 0, LogPosition.NONE, Math.max(row.revision(), revision),
 				row.secret(), Math.max(row.renewedMillis(), renewedMillis), new RecentRenewals(recent.id(),
-						Math.max(recent.leaseMillis(), leaseMillis), Math.max(recent.lockMillis(), lockMillis))));
+						Math.max(recent.leaseMillis(), leaseMillis), Math.max(recent.lockMillis(), lockMillis)),
+				row.sessionsAt()));
 	}
 
 	@Override
@@ -160,8 +161,8 @@ public final class InMemoryRegistry implements Registry {
 	}
 
 	@Override
-	public synchronized void deleteBackupsBefore(LogPosition backup) {
-		this.backups = this.backups.tailMap(backup, true);
+	public synchronized void deleteBackupsBefore(LogPosition backup, LogPosition except) {
+		this.backups = this.backups.minusAll(this.backups.headMap(backup, false).minus(except).keySet());
 	}
 
 	/** A connection that can delay a statement, fail it, or run it on other tables. */

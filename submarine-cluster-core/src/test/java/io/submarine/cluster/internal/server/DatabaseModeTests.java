@@ -16,8 +16,12 @@ import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.transport.MovedServers;
@@ -41,6 +45,8 @@ class DatabaseModeTests {
 	private static final Duration LONG_LEASE = Duration.ofMinutes(10);
 
 	private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
+
+	private static final String LOGIN = Keys.HTTP_SESSIONS + "shop/ann";
 
 	@AutoClose
 	private final TestCluster cluster = new TestCluster();
@@ -329,6 +335,64 @@ class DatabaseModeTests {
 	private void launch(String instances, Duration lease) {
 		this.cluster.lease = lease;
 		this.cluster.startInstances(instances);
+	}
+
+	@Test
+	void loginsOfAFinalBackupSurviveReleasesThatCrashBeforeAnyLoginChanges() {
+		storeFinalBackupWithALogin();
+		start("b", SHORT_LEASE);
+		this.cluster.apply(sessionCommand(Command.newBuilder().setPut(session("guest", Quota.ANONYMOUS_SESSIONS))));
+		awaitBackup('b');
+		// A container restarts with its disk before the release is rolled back.
+		this.cluster.stop("b");
+		start("b", SHORT_LEASE);
+		this.cluster.wipe("b");
+		start("c", SHORT_LEASE);
+		awaitBackup('c');
+		this.cluster.wipe("c");
+		start("d", SHORT_LEASE);
+		assertThat(this.cluster.state('d').get(LOGIN)).isNotNull();
+		assertThat(this.cluster.state('d').incidents()).extracting(Incident::getKind)
+			.containsExactly(Incident.Kind.RESTART, Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS,
+					Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS);
+	}
+
+	@Test
+	void logoutAfterAFinalBackupIsAcknowledgedOnlyWhenACrashCannotUndoIt() {
+		storeFinalBackupWithALogin();
+		start("b", Duration.ofSeconds(6));
+		Command logout = sessionCommand(Command.newBuilder().setDelete(Delete.newBuilder().setKey(LOGIN)));
+		this.cluster.disconnected = "b";
+		assertThat(TestClient.await(TestClient.of(this.cluster.server('b')).submit(logout)).hasRefusal()).isTrue();
+		assertThat(this.cluster.state('b').get(LOGIN)).isNotNull();
+		this.cluster.disconnected = "";
+		applyWhenAccepted('b', logout);
+		this.cluster.wipe("b");
+		start("c", SHORT_LEASE);
+		assertThat(this.cluster.state('c').get(LOGIN)).isNull();
+	}
+
+	private void storeFinalBackupWithALogin() {
+		start("a", SHORT_LEASE);
+		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("ann", Quota.SESSIONS))));
+		this.cluster.handOver("a");
+	}
+
+	private void applyWhenAccepted(char server, Command command) {
+		eventually()
+			.until(() -> TestClient.await(TestClient.of(this.cluster.server(server)).submit(command)).hasCommand());
+	}
+
+	private void awaitBackup(char server) {
+		eventually().until(() -> this.cluster.tables.newestBackup().dataSet() == this.cluster.state(server).dataSet());
+	}
+
+	private static Put.Builder session(String id, Quota quota) {
+		return Put.newBuilder().setKey(Keys.HTTP_SESSIONS + "shop/" + id).setQuota(quota).setTtlMillis(3_600_000);
+	}
+
+	private static Command sessionCommand(Command.Builder command) {
+		return command.setReservedKeys(true).setOwner(1).build();
 	}
 
 }

@@ -101,7 +101,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		DatabaseView.DataLoss loss = database.dataLoss();
 		if (loss != null) {
 			builder.withDetail("possibleDataLoss", (loss.restoredState() != null)
-					? "The takeover at %s restored the state of %s. Writes between those times may have been lost, and all HTTP sessions were deleted."
+					? "The takeover at %s restored the state of %s. Writes between those times and the HTTP sessions in the cluster may have been lost."
 						.formatted(loss.takeover(), loss.restoredState())
 					: "The takeover at %s found no data. All earlier writes were lost.".formatted(loss.takeover()));
 		}

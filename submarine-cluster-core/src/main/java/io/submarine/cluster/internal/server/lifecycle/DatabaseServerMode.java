@@ -53,6 +53,11 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	}
 
 	@Override
+	public boolean requestChangeOfLogins(long dataSet) {
+		return this.poller.requestChangeOfLogins(dataSet);
+	}
+
+	@Override
 	public long pausedMillis() {
 		return this.poller.lease().lostMillis();
 	}

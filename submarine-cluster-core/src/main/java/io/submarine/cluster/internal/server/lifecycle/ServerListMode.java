@@ -22,6 +22,11 @@ public final class ServerListMode implements ServerMode {
 	}
 
 	@Override
+	public boolean requestChangeOfLogins(long dataSet) {
+		return true;
+	}
+
+	@Override
 	public long pausedMillis() {
 		return 0;
 	}

@@ -25,6 +25,12 @@ public sealed interface ServerMode permits ServerListMode, DatabaseServerMode {
 	boolean mayServe(long dataSet);
 
 	/**
+	 * Returns whether the leader of the data set may change logins now. If it may not,
+	 * the mode makes that possible soon. Never blocks.
+	 */
+	boolean requestChangeOfLogins(long dataSet);
+
+	/**
 	 * Returns for how many milliseconds the server has not been allowed to serve, or 0.
 	 */
 	long pausedMillis();

@@ -384,8 +384,9 @@ class DatabaseSimulationTests {
 			cluster.start(1);
 			stopAll(cluster);
 			cluster.add().link = (operation, statement) -> {
+				long dataSet = cluster.tables.readCluster().dataSet();
 				Object result = statement.apply(cluster.tables);
-				if (operation.equals("replaceCluster") && !cluster.tables.readCluster().releasedAt().exists()) {
+				if (cluster.tables.readCluster().dataSet() != dataSet) {
 					cluster.databaseIsDown = true;
 					cluster.after(Duration.ofSeconds(20), () -> cluster.databaseIsDown = false);
 					throw new RegistryException("Connection reset", null);
