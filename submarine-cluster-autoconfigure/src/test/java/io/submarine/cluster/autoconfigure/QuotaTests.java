@@ -56,6 +56,19 @@ class QuotaTests {
 	}
 
 	@Test
+	void loginCountsOnceAlthoughItHasAnIndexEntry() {
+		server("a").run((context) -> {
+			logIn(context);
+			Transaction index = Transaction.newBuilder()
+				.addSuccess(TransientEntries.put(Keys.PRINCIPALS + "shop/alice/1", ByteString.EMPTY, Quota.SESSIONS,
+						Duration.ofHours(1)))
+				.build();
+			node(context).transientEntries().commit("index", Quota.SESSIONS, index, TIMEOUT).get();
+			assertThat(replica(context).quotas()).extracting(QuotaUsage::entries).containsExactly(1, 0, 0);
+		});
+	}
+
+	@Test
 	void httpSessionsSurviveAServerAddressChangeButNotARestore() {
 		server("a").run(QuotaTests::logIn);
 		server("a").run((context) -> assertThat(sessions(context)).hasSize(1));

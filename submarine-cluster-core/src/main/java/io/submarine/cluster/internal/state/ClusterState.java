@@ -259,7 +259,7 @@ public final class ClusterState {
 	 */
 	public QuotaUsage quota(Quota quota) {
 		TransientStore.Usage usage = this.transients.usage(quota);
-		return new QuotaUsage(Quotas.label(quota), usage.expiries().size(), usage.bytes(),
+		return new QuotaUsage(Quotas.label(quota), this.transients.countWithoutIndex(quota), usage.bytes(),
 				Quotas.maxBytes(quota, this.limits), usage.evictions(), usage.rejections());
 	}
 

@@ -50,6 +50,16 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 		return this.quotas.getOrDefault(quota, Usage.UNUSED);
 	}
 
+	/**
+	 * Returns the number of sessions or rate limits in a quota. Each login also has an
+	 * entry in the index by user name, which operators would mistake for a second login.
+	 */
+	int countWithoutIndex(Quota quota) {
+		int index = (quota == Quota.SESSIONS)
+				? this.entries.subMap(Keys.PRINCIPALS, Keys.PRINCIPALS + Character.MAX_VALUE).size() : 0;
+		return Math.max(0, usage(quota).expiries().size() - index);
+	}
+
 	long bytes() {
 		return this.quotas.values().stream().mapToLong(Usage::bytes).sum();
 	}

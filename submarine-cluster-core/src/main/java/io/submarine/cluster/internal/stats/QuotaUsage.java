@@ -5,7 +5,7 @@ package io.submarine.cluster.internal.stats;
  * cover the whole cluster and survive restarts.
  *
  * @param name {@code sessions}, {@code anonymous-sessions} or {@code rate-limits}
- * @param entries the number of entries, including the index entries of sessions
+ * @param entries the number of sessions or rate limits, without index entries
  * @param bytes the size of the entries in bytes, measured in the same way as for the
  * limit
  * @param maxBytes the size of the quota in bytes
