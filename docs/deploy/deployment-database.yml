@@ -1,8 +1,8 @@
 # Runs a cluster as an ordinary Deployment in database mode. The instances find each other through the application's
 # database, which also stores backups. See docs/database.md in the Submarine Cluster project.
 #
-# The cluster needs only submarine.server.addr and a data source. It does not need a Service, a shared secret, a volume,
-# a probe or a longer grace period.
+# The cluster needs only submarine.server.addr and a data source. It does not need a Service, a shared secret, a persistent
+# volume, a probe or a longer grace period.
 #
 # To store the connection settings of your PostgreSQL database and start the cluster, run:
 #   kubectl create secret generic workbench-database --from-literal=url=jdbc:postgresql://HOST/DATABASE \
@@ -84,3 +84,9 @@ spec:
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5
+          volumeMounts:
+            # The image uses this path as submarine.cluster.data-dir.
+            - {name: data, mountPath: /data}
+      volumes:
+        # Lets a container that has crashed, or was killed for its memory, restart with its data.
+        - {name: data, emptyDir: {}}

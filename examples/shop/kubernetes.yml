@@ -41,6 +41,10 @@ spec:
           lifecycle:
             preStop:
               sleep: {seconds: 5}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+      volumes:
+        - {name: data, emptyDir: {}}
 ---
 apiVersion: v1
 kind: Service

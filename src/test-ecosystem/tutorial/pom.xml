@@ -21,7 +21,7 @@
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-session</artifactId>
+			<artifactId>spring-boot-starter-session-jdbc</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -134,7 +134,7 @@ class DeploymentFilesTests {
 		}
 		assertThat(at(template(deployment), "spec"))
 			.containsEntry("securityContext", at(template(stateful.get(3)), "spec").get("securityContext"))
-			.doesNotContainKeys("volumes", "terminationGracePeriodSeconds");
+			.doesNotContainKey("terminationGracePeriodSeconds");
 		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
 			.containsExactly("--submarine.server.addr=database:workbench");
 		assertThat(list(container(deployment), "env")).extracting((variable) -> {
@@ -152,6 +152,25 @@ class DeploymentFilesTests {
 				documents("../../examples/shop/kubernetes.yml").get(0)))
 			.allSatisfy((deployment) -> assertThat(container(deployment)).containsEntry("lifecycle",
 					Map.of("preStop", Map.of("sleep", Map.of("seconds", 5)))));
+	}
+
+	@Test
+	void databaseDeploymentsKeepTheDataDirectoryOfTheirImageInAnEmptyDir() throws IOException {
+		assertThatDataIsInAnEmptyDir(documents("deployment-database.yml").get(1), "Dockerfile");
+		assertThatDataIsInAnEmptyDir(documents("../../examples/shop/kubernetes.yml").get(0),
+				"../../examples/shop/Dockerfile");
+	}
+
+	private static void assertThatDataIsInAnEmptyDir(Map<String, Object> deployment, String image) throws IOException {
+		assertThat(list(at(template(deployment), "spec"), "volumes"))
+			.containsExactly(Map.of("name", "data", "emptyDir", Map.of()));
+		Map<String, Object> mount = list(container(deployment), "volumeMounts").get(0);
+		assertThat(mount).containsEntry("name", "data");
+		assertThat(Files.readString(FILES.resolve(image)))
+			.contains("\"--submarine.cluster.data-dir=" + mount.get("mountPath") + "\"");
+		// A command would replace the image's entry point, which sets the directory.
+		assertThat(container(deployment)).doesNotContainKey("command");
+		assertThat(arguments(deployment)).noneMatch((argument) -> argument.contains("data-dir"));
 	}
 
 	@Test

@@ -284,7 +284,9 @@ class DocumentationTests {
 	 * configuration metadata on the class path.
 	 */
 	private static Set<String> knownProperties() throws IOException {
-		Set<String> known = new TreeSet<>();
+		// Spring Session JDBC would change the other tests of this module. TutorialTests
+		// fails if this property has no effect.
+		Set<String> known = new TreeSet<>(Set.of("spring.session.jdbc.initialize-schema"));
 		for (URL metadata : DocumentationTests.class.getClassLoader()
 			.resources("META-INF/spring-configuration-metadata.json")
 			.toList()) {

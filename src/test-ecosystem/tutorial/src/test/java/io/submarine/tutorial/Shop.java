@@ -88,7 +88,7 @@ final class Shop implements AutoCloseable {
 	private String classPath() {
 		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> this.hasSessionDependency
-					|| !new File(entry).getName().matches("spring-(boot-)?session-.*"))
+					|| !new File(entry).getName().matches("spring-(boot-(starter-)?)?session-.*"))
 			.collect(Collectors.joining(File.pathSeparator, this.classes + File.pathSeparator, ""));
 	}
 

@@ -84,11 +84,14 @@ class TutorialTests {
 	private void assertThatStateIsLocal(List<Instance> instances) throws Exception {
 		List<String> findings = find("\\*\\*`\\[(.+?)]`", section(REPORT));
 		assertThat(findings).hasSize(3);
+		List<String> sessionSetup = find("(spring-boot-starter-session-jdbc|spring\\.session\\.[\\w.-]+)",
+				section(REPORT));
+		assertThat(sessionSetup).hasSizeGreaterThan(1);
 		for (Instance instance : instances) {
 			assertThat(this.alice.get(instance, "/index.html").statusCode()).as("redirect to the login").isEqualTo(302);
 			this.alice.logIn(instance);
 			await().untilAsserted(() -> {
-				assertThat(instance.log()).contains(WARNING, JOB).contains(findings);
+				assertThat(instance.log()).contains(WARNING, JOB).contains(findings).contains(sessionSetup);
 				assertThat(cluster(instance, "/submarine-server/local-state").findValuesAsString("id"))
 					.isEqualTo(findings);
 			});
@@ -151,7 +154,7 @@ class TutorialTests {
 			shop.replaceJob(method);
 		}
 		for (String artifact : find("<artifactId>(.*)</artifactId>", section)) {
-			assertThat(artifact).isEqualTo("spring-boot-session");
+			assertThat(artifact).isEqualTo("spring-boot-starter-session-jdbc");
 			shop.addSessionDependency();
 		}
 		shop.build();

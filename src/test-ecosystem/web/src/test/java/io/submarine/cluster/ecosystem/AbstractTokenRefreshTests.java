@@ -71,7 +71,7 @@ abstract class AbstractTokenRefreshTests {
 	/** The points at which a request or the provider waits for the test. */
 	private static final Map<String, Gate> gates = new ConcurrentHashMap<>();
 
-	private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+	final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -81,7 +81,7 @@ abstract class AbstractTokenRefreshTests {
 
 	final AtomicInteger refreshes = new AtomicInteger();
 
-	private volatile String cookie;
+	volatile String cookie;
 
 	abstract SpringApplicationBuilder application();
 
@@ -224,7 +224,7 @@ abstract class AbstractTokenRefreshTests {
 			.doesNotContain("error");
 	}
 
-	private String navigate(String path) {
+	String navigate(String path) {
 		HttpResponse<String> response = send(0, path).join();
 		this.cookie = response.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
 		return response.headers().firstValue("Location").orElse("");

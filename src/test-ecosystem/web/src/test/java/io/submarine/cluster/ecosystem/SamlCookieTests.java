@@ -33,6 +33,13 @@ class SamlCookieTests {
 		assertThat(log).contains("uses SAML", "SameSite=Lax", "server.servlet.session.cookie.same-site=none");
 	}
 
+	@Test
+	void warningIsAlsoLoggedWithSpringSessionJdbc(CapturedOutput log) {
+		run("saml=true", "spring.main.sources=" + JdbcTokenRefreshTests.Sessions.class.getName(),
+				"sessions.url=jdbc:h2:mem:");
+		assertThat(log).contains("uses SAML", "SameSite=Lax");
+	}
+
 	private void run(String... properties) {
 		new SpringApplicationBuilder(Application.class).properties(properties)
 			.properties("server.port=0", "server.address=127.0.0.1", "submarine.cluster.data-dir=" + this.directory)

@@ -12,12 +12,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.properties.ServerAddresses;
+
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
@@ -59,8 +62,7 @@ final class Checks {
 		checks.add(new Check("http-sessions", when(Checks::hasLocalSessions),
 				"HTTP sessions are stored in the memory of one instance. If the application uses sessions, "
 						+ "users lose them when a request reaches another instance.",
-				"Add the dependency org.springframework.boot:spring-boot-session, do not define an in-memory "
-						+ "session repository, and leave submarine.cluster.sessions.enabled set to true. With Apache Shiro, also use its ServletContainerSessionManager."));
+				Checks::sessionRemedy));
 		checks.add(new Check("stomp-broker", when(Checks::hasUnbridgedBroker),
 				"The simple STOMP broker delivers messages only to the browsers that are connected to the "
 						+ "same instance.",
@@ -111,11 +113,11 @@ final class Checks {
 						SECURITY + "core.session.InMemoryReactiveSessionRegistry")),
 				"Spring Security's session registry knows only the logins on one instance, so maximumSessions"
 						+ " is not enforced across instances.",
-				"Store the sessions in the cluster and remove your own session registry, so that the auto-configured registry is used."));
+				"Store the sessions with Spring Session JDBC or in the cluster, and remove your own session registry, so that the auto-configured registry is used."));
 		checks.add(new Check("oauth2-clients", when(Checks::hasLocalAuthorizedClients),
 				"The OAuth2 access and refresh tokens of a user exist only on the instance that obtained " + "them.",
-				"Store the sessions in the cluster and remove your own authorized client service and repository, "
-						+ "or define an authorized client service that uses a database."));
+				"Store the sessions with Spring Session JDBC or in the cluster, remove your own authorized client service and repository, and do not inject that service. "
+						+ "Alternatively, define an authorized client service that uses a database."));
 		checks.add(new Check("one-time-tokens",
 				when((components) -> components.has(SECURITY + "authentication.ott.InMemoryOneTimeTokenService",
 						SECURITY + "authentication.ott.reactive.InMemoryReactiveOneTimeTokenService")),
@@ -126,7 +128,7 @@ final class Checks {
 						SECURITY + "oauth2.client.oidc.server.session.InMemoryReactiveOidcSessionRegistry")),
 				"An OIDC back-channel logout ends only the sessions that were created on the instance that "
 						+ "receives it.",
-				"Store the sessions in the cluster, and define an OidcSessionRegistry or ReactiveOidcSessionRegistry bean that uses a database."));
+				"Store the sessions with Spring Session JDBC or in the cluster, and define an OidcSessionRegistry or ReactiveOidcSessionRegistry bean that uses a database."));
 		checks.add(new Check("oidc-logout-cookie", when(Checks::hasWrongLogoutCookie),
 				"An OIDC back-channel logout does not end any session, because Spring Security sends the session ID in a cookie that Spring Session does not recognize.",
 				"Set server.servlet.session.cookie.name to the name that the OidcBackChannelLogoutHandler uses (JSESSIONID by default), "
@@ -170,6 +172,19 @@ final class Checks {
 
 	private static Function<Components, Stream<String>> when(Predicate<Components> condition) {
 		return (components) -> condition.test(components) ? Stream.of("") : Stream.empty();
+	}
+
+	/** Spring Session JDBC does not support WebFlux. */
+	private static String sessionRemedy(Components components) {
+		boolean databaseMode = components.ofType(Environment.class)
+			.anyMatch((environment) -> ServerAddresses.hasPrefix(environment, "submarine.server.addr", "database:"));
+		String store = (components.has("jakarta.servlet.ServletContext") && databaseMode)
+				? "Add the dependency org.springframework.boot:spring-boot-starter-session-jdbc. To create its tables, set "
+						+ "spring.session.jdbc.initialize-schema to always, or add them to your migrations. "
+				: "Add the dependency org.springframework.boot:spring-boot-session, and leave "
+						+ "submarine.cluster.sessions.enabled set to true. ";
+		return store + "Do not define an in-memory session repository. With Apache Shiro, also use its "
+				+ "ServletContainerSessionManager.";
 	}
 
 	private static boolean hasLocalSessions(Components components) {
@@ -378,11 +393,16 @@ final class Checks {
 	 * the tokens are stored in the session.
 	 */
 	private static boolean hasLocalAuthorizedClients(Components components) {
-		return Stream
-			.of("AuthenticatedPrincipalOAuth2AuthorizedClientRepository",
-					"server.AuthenticatedPrincipalServerOAuth2AuthorizedClientRepository")
-			.flatMap((type) -> components.values(SECURITY + "oauth2.client.web." + type, "authorizedClientService"))
-			.anyMatch((service) -> isIn(service, SECURITY + "oauth2.client.InMemory"));
+		return components
+			.values("io.submarine.cluster.internal.integration.security.SessionAuthorizedClientRepository",
+					"isServiceRequired")
+			.anyMatch(Boolean.TRUE::equals)
+				|| Stream
+					.of("AuthenticatedPrincipalOAuth2AuthorizedClientRepository",
+							"server.AuthenticatedPrincipalServerOAuth2AuthorizedClientRepository")
+					.flatMap((type) -> components.values(SECURITY + "oauth2.client.web." + type,
+							"authorizedClientService"))
+					.anyMatch((service) -> isIn(service, SECURITY + "oauth2.client.InMemory"));
 	}
 
 	private static boolean isLocalCache(Object cache) {
@@ -403,13 +423,19 @@ final class Checks {
 	 * @param search returns the name of each occurrence, or one empty string if
 	 * occurrences have no names
 	 */
-	record Check(String id, Function<Components, Stream<String>> search, String problem, String remedy) {
+	record Check(String id, Function<Components, Stream<String>> search, String problem,
+			Function<Components, String> remedy) {
+
+		Check(String id, Function<Components, Stream<String>> search, String problem, String remedy) {
+			this(id, search, problem, (components) -> remedy);
+		}
 
 		List<Finding> run(Components components) {
 			return this.search.apply(components)
 				.distinct()
 				.sorted()
-				.map((name) -> new Finding(name.isEmpty() ? this.id : this.id + ":" + name, this.problem, this.remedy))
+				.map((name) -> new Finding(name.isEmpty() ? this.id : this.id + ":" + name, this.problem,
+						this.remedy.apply(components)))
 				.toList();
 		}
 

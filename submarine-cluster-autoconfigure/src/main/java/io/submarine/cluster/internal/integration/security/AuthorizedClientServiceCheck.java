@@ -7,6 +7,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
@@ -24,16 +25,32 @@ record AuthorizedClientServiceCheck(ConfigurableListableBeanFactory beans,
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		List<String> users = Stream.of(this.beans.getBeanNamesForType(this.service, false, false))
-			.flatMap((name) -> Stream.of(this.beans.getDependentBeans(name)))
-			.filter(this::isApplicationBean)
-			.toList();
+		List<String> users = dependents().filter(this::isApplicationBean).toList();
 		if (!users.isEmpty()) {
 			log.warn("The beans {} use the in-memory {}, which does not contain the tokens of logged-in users. "
 					+ "Those tokens are stored in the session, so that every instance can use them. To access them, use "
 					+ "@RegisteredOAuth2AuthorizedClient or the authorized client repository. To store them elsewhere, define your own {} bean.",
 					users, this.service.getSimpleName(), this.service.getSimpleName());
 		}
+	}
+
+	/**
+	 * Returns whether the application may use the service. This includes Spring's classes
+	 * if the application's configuration has created them, such as a manager.
+	 */
+	boolean isUsed() {
+		return dependents().anyMatch((name) -> isApplicationBean(name) || isDeclaredByApplication(name));
+	}
+
+	private Stream<String> dependents() {
+		return Stream.of(this.beans.getBeanNamesForType(this.service, false, false))
+			.flatMap((name) -> Stream.of(this.beans.getDependentBeans(name)));
+	}
+
+	private boolean isDeclaredByApplication(String name) {
+		return this.beans.containsBeanDefinition(name)
+				&& this.beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition definition
+				&& !definition.getMetadata().getClassName().startsWith("org.springframework.");
 	}
 
 	private boolean isApplicationBean(String name) {

@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.security.core.session.ReactiveSessionRegistry;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
@@ -22,16 +23,21 @@ import org.springframework.security.oauth2.client.registration.ClientRegistratio
 import org.springframework.security.oauth2.client.registration.ReactiveClientRegistrationRepository;
 import org.springframework.security.oauth2.client.web.OAuth2AuthorizedClientRepository;
 import org.springframework.security.oauth2.client.web.server.ServerOAuth2AuthorizedClientRepository;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
+import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
 import org.springframework.session.security.SpringSessionBackedReactiveSessionRegistry;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /**
- * Auto-configuration of Spring Security for sessions that are stored in the cluster. It
- * runs before Spring Boot defines its in-memory authorized client service, so that any
- * service that the conditions find belongs to the application.
+ * Auto-configuration of Spring Security for sessions that are stored in the cluster or
+ * with Spring Session JDBC. It runs before Spring Boot defines its in-memory authorized
+ * client service, so that any service that the conditions find belongs to the
+ * application.
  */
-@AutoConfiguration(afterName = "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
+@AutoConfiguration(
+		afterName = { "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
+				"io.submarine.cluster.internal.integration.session.JdbcSessionSupportAutoConfiguration" },
 		beforeName = { "org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
 				"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
 @ConditionalOnClass({ Session.class, SessionRegistry.class })
@@ -39,10 +45,11 @@ final class ClusterSessionSecurityAutoConfiguration {
 
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-	@ConditionalOnBean(ClusterSessionRepository.class)
+	@ConditionalOnBean(StoredAttributes.class)
 	static final class ServletConfiguration {
 
 		@Bean("submarine.sessionRegistry")
+		@ConditionalOnBean(ClusterSessionRepository.class)
 		@ConditionalOnMissingBean(SessionRegistry.class)
 		SpringSessionBackedSessionRegistry<Session> sessionRegistry(ClusterSessionRepository sessions) {
 			return new SpringSessionBackedSessionRegistry<>(sessions);
@@ -55,6 +62,20 @@ final class ClusterSessionSecurityAutoConfiguration {
 		}
 
 		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(JdbcIndexedSessionRepository.class)
+		@ConditionalOnBean(name = StoredAttributes.JDBC_BEAN)
+		static final class JdbcConfiguration {
+
+			@Bean("submarine.jdbcSessionRegistry")
+			@ConditionalOnMissingBean(SessionRegistry.class)
+			SpringSessionBackedSessionRegistry<?> sessionRegistry(JdbcIndexedSessionRepository sessions) {
+				FindByIndexNameSessionRepository<?> indexed = sessions;
+				return new SpringSessionBackedSessionRegistry<>(indexed);
+			}
+
+		}
+
+		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(OAuth2AuthorizedClient.class)
 		@ConditionalOnMissingBean({ OAuth2AuthorizedClientService.class, OAuth2AuthorizedClientRepository.class })
 		static final class OAuth2Configuration {
@@ -62,8 +83,16 @@ final class ClusterSessionSecurityAutoConfiguration {
 			@Bean("submarine.authorizedClientRepository")
 			OAuth2AuthorizedClientRepository authorizedClientRepository(
 					ObjectProvider<ClientRegistrationRepository> registrations,
-					ObjectProvider<OAuth2AuthorizedClientService> service, StoredAttributes cluster) {
-				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+					ObjectProvider<OAuth2AuthorizedClientService> service, StoredAttributes attributes,
+					ConfigurableListableBeanFactory beans, Environment environment) {
+				// An application that already uses Spring Session JDBC must keep working
+				// unchanged. If its beans are lazy, we cannot tell which of them use the
+				// service.
+				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject, attributes,
+						() -> beans.containsBean(StoredAttributes.JDBC_BEAN)
+								&& (environment.getProperty("spring.main.lazy-initialization", Boolean.class, false)
+										|| new AuthorizedClientServiceCheck(beans, OAuth2AuthorizedClientService.class)
+											.isUsed()));
 			}
 
 			@Bean("submarine.lockedRefreshPostProcessor")
@@ -72,6 +101,7 @@ final class ClusterSessionSecurityAutoConfiguration {
 			}
 
 			@Bean("submarine.authorizedClientServiceCheck")
+			@ConditionalOnBean(ClusterSessionRepository.class)
 			AuthorizedClientServiceCheck authorizedClientServiceCheck(ConfigurableListableBeanFactory beans) {
 				return new AuthorizedClientServiceCheck(beans, OAuth2AuthorizedClientService.class);
 			}

@@ -19,11 +19,11 @@ import org.springframework.session.Session;
 
 /**
  * One request's access to the tokens of one user and registration. This class is
- * thread-safe and never blocks.
+ * thread-safe, and blocks only if its {@link StoredAttributes} do.
  * <p>
  * Many providers accept a refresh token only once. Refreshed tokens are therefore written
- * to the cluster immediately, and never to the request's copy of the session, which would
- * overwrite newer tokens at the end of a slow request. Only the tokens of a new
+ * to the session store immediately, and never to the request's copy of the session, which
+ * would overwrite newer tokens at the end of a slow request. Only the tokens of a new
  * authorization are saved with that copy, because they belong to the login.
  */
 final class RequestTokens {
@@ -36,7 +36,7 @@ final class RequestTokens {
 	/** Exceeds the time after which the lock of a crashed instance expires by default. */
 	private static final Duration LOCK_WAIT = Duration.ofSeconds(30);
 
-	private final StoredAttributes cluster;
+	private final StoredAttributes attributes;
 
 	private final StoredAttributes.Key key;
 
@@ -56,9 +56,9 @@ final class RequestTokens {
 	/** Whether the tokens exist only in the request's copy of the session. */
 	private volatile boolean unsaved;
 
-	RequestTokens(StoredAttributes cluster, StoredAttributes.Key key, @Nullable Object attribute,
+	RequestTokens(StoredAttributes attributes, StoredAttributes.Key key, @Nullable Object attribute,
 			Consumer<Optional<String>> requestCopy) {
-		this.cluster = cluster;
+		this.attributes = attributes;
 		this.key = key;
 		this.requestCopy = requestCopy;
 		this.known = SessionTokens.ownedBy(key.user(), attribute);
@@ -121,7 +121,7 @@ final class RequestTokens {
 
 	private CompletableFuture<Optional<SessionTokens>> update(UnaryOperator<Optional<Object>> change) {
 		CompletableFuture<Optional<Session>> updated = this.unsaved
-				? CompletableFuture.completedFuture(Optional.empty()) : this.cluster.update(this.key, change);
+				? CompletableFuture.completedFuture(Optional.empty()) : this.attributes.update(this.key, change);
 		return updated.thenApply((session) -> {
 			Optional<SessionTokens> result = owned(
 					session.isPresent() ? Optional.ofNullable(session.get().getAttribute(this.key.name()))
@@ -171,7 +171,7 @@ final class RequestTokens {
 		}
 
 		CompletableFuture<Runnable> lock() {
-			return this.request.cluster.lock(this.request.key, LOCK_WAIT);
+			return this.request.attributes.lock(this.request.key, LOCK_WAIT);
 		}
 
 		CompletableFuture<Client> reload() {
@@ -190,7 +190,7 @@ final class RequestTokens {
 		OAuth2AuthorizationContext replaceIn(OAuth2AuthorizationContext context) {
 			return OAuth2AuthorizationContext.withAuthorizedClient(this)
 				.principal(context.getPrincipal())
-				.attributes((attributes) -> attributes.putAll(context.getAttributes()))
+				.attributes((copy) -> copy.putAll(context.getAttributes()))
 				.build();
 		}
 

@@ -29,16 +29,32 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 
 	private final Supplier<OAuth2AuthorizedClientRepository> otherGrants;
 
-	private final StoredAttributes cluster;
+	private final StoredAttributes attributes;
+
+	private final Supplier<Boolean> serviceRequired;
 
 	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(RequestTokens.class));
 
 	SessionAuthorizedClientRepository(Supplier<ClientRegistrationRepository> registrations,
-			Supplier<OAuth2AuthorizedClientService> service, StoredAttributes cluster) {
-		this.cluster = cluster;
+			Supplier<OAuth2AuthorizedClientService> service, StoredAttributes attributes,
+			Supplier<Boolean> serviceRequired) {
+		this.attributes = attributes;
+		this.serviceRequired = SingletonSupplier.of(serviceRequired)::obtain;
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
 		this.otherGrants = SingletonSupplier
 			.of(() -> new AuthenticatedPrincipalOAuth2AuthorizedClientRepository(service.get()))::obtain;
+	}
+
+	/**
+	 * Returns whether all tokens stay in the authorized client service, because the
+	 * application expects them there. The local-state report calls this method by name.
+	 */
+	boolean isServiceRequired() {
+		return this.serviceRequired.get();
+	}
+
+	private boolean isInSession(ClientRegistration registration) {
+		return SessionTokens.supports(registration) && !isServiceRequired();
 	}
 
 	@Override
@@ -49,7 +65,7 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 		if (registration == null) {
 			return null;
 		}
-		if (!SessionTokens.supports(registration)) {
+		if (!isInSession(registration)) {
 			return this.otherGrants.get().loadAuthorizedClient(registrationId, principal, request);
 		}
 		HttpSession session = request.getSession(false);
@@ -63,7 +79,7 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 	public void saveAuthorizedClient(OAuth2AuthorizedClient client, Authentication principal,
 			HttpServletRequest request, HttpServletResponse response) {
 		ClientRegistration registration = client.getClientRegistration();
-		if (SessionTokens.supports(registration)) {
+		if (isInSession(registration)) {
 			RequestTokens.await(tokens(registration.getRegistrationId(), principal, request, request.getSession())
 				.save(client, this.log));
 		}
@@ -76,7 +92,7 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 	public void removeAuthorizedClient(String registrationId, Authentication principal, HttpServletRequest request,
 			HttpServletResponse response) {
 		HttpSession session = request.getSession(false);
-		if (session != null) {
+		if (session != null && !isServiceRequired()) {
 			RequestTokens.await(tokens(registrationId, principal, request, session).remove());
 		}
 		this.otherGrants.get().removeAuthorizedClient(registrationId, principal, request, response);
@@ -91,8 +107,9 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 			if (request.getAttribute(key.toString()) instanceof RequestTokens existing) {
 				return existing;
 			}
-			RequestTokens tokens = new RequestTokens(this.cluster, key.inRequest(request::getAttribute),
-					session.getAttribute(key.name()), (value) -> session.setAttribute(key.name(), value.orElse(null)));
+			RequestTokens tokens = new RequestTokens(this.attributes, key.inRequest(request::getAttribute),
+					this.attributes.read(key, () -> session.getAttribute(key.name())),
+					(value) -> session.setAttribute(key.name(), value.orElse(null)));
 			request.setAttribute(key.toString(), tokens);
 			return tokens;
 		}

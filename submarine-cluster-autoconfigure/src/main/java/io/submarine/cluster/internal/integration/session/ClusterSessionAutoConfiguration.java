@@ -173,7 +173,7 @@ final class ClusterSessionAutoConfiguration {
 		@Bean("submarine.storedSessionAttributes")
 		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances,
 				Cluster cluster) {
-			return new StoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
+			return new ClusterStoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
 		}
 
 		@Bean("submarine.sessionEvents")
@@ -263,7 +263,7 @@ final class ClusterSessionAutoConfiguration {
 		@Bean("submarine.storedSessionAttributes")
 		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances,
 				Cluster cluster) {
-			return new StoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
+			return new ClusterStoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
 		}
 
 		@Bean("submarine.sessionEvents")

@@ -1,100 +1,49 @@
 package io.submarine.cluster.internal.integration.session;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.store.TransientEntries;
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.Session;
 
 /**
- * Accesses a session attribute directly in the cluster, bypassing the request's copy of
- * the session. This class is public only for the library's integration with Spring
- * Security, and is not part of the API.
- * <p>
- * This class is thread-safe and never blocks. If the cluster fails, the futures fail with
- * a {@code SessionUnavailableException}.
+ * Accesses a session attribute directly in the session store, bypassing the request's
+ * copy of the session. This interface is public only for the library's integration with
+ * Spring Security, and is not part of the API. Implementations are thread-safe, and block
+ * only in servlet applications.
  */
-public final class StoredAttributes {
+public interface StoredAttributes {
 
 	/** The prefix of the attributes that hold OAuth2 tokens. */
-	public static final String TOKENS = "submarine.authorizedClient.";
+	String TOKENS = "submarine.authorizedClient.";
 
-	private final SessionStore store;
-
-	private final TransientEntries entries;
-
-	private final TicketLocks locks;
-
-	StoredAttributes(SessionStore store, Services services) {
-		this.store = store;
-		this.entries = services.transientEntries();
-		this.locks = services.locks();
-	}
+	/** The name of the bean for Spring Session JDBC. */
+	String JDBC_BEAN = "submarine.storedJdbcSessionAttributes";
 
 	/**
-	 * Atomically reads an attribute and replaces its value.
+	 * Reads an attribute in such a way that the request does not save it again.
+	 * @param key the attribute
+	 * @param requestCopy reads the attribute from the request's copy of the session
+	 * @return the value, or {@code null} if there is none
+	 */
+	@Nullable Object read(Key key, Supplier<@Nullable Object> requestCopy);
+
+	/**
+	 * Reads an attribute and replaces its value.
 	 * @param key the attribute
 	 * @param change returns the new value, or its argument if nothing is to be written.
 	 * It is called again after a conflict
-	 * @return a copy of the session after the change, or an empty result if the cluster
+	 * @return a copy of the session after the change, or an empty result if the store
 	 * does not contain the session
 	 */
-	public CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change) {
-		return update(key, change, Clock.SYSTEM.nanoTime()).exceptionally((failure) -> {
-			throw this.store.translate(failure);
-		});
-	}
-
-	private CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change, long start) {
-		// The serializer, the index resolver and the caller's stages can all block.
-		return find(key).thenComposeAsync((found) -> {
-			ClusterSession session = found.flatMap(this.store::open).orElse(null);
-			CompletableFuture<Optional<Session>> result = CompletableFuture
-				.completedFuture(Optional.ofNullable(session));
-			if (session == null) {
-				return result;
-			}
-			Optional<Object> before = Optional.ofNullable(session.getAttribute(key.name()));
-			Optional<Object> after = change.apply(before);
-			if (after.equals(before)) {
-				return result;
-			}
-			session.setAttribute(key.name(), after.orElse(null));
-			return this.store.saveIfLatest(session)
-				.thenComposeAsync((saved) -> saved ? result : retry(key, change, start),
-						this.entries.sessionCallbacks());
-		}, this.entries.sessionCallbacks());
-	}
-
-	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {
-		Duration timeout = this.entries.operationTimeout();
-		if (Clock.SYSTEM.nanoTime() - start > timeout.toNanos()) {
-			throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
-					"Saving the session attribute '%s' failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
-						.formatted(key.name(), timeout.toMillis()),
-					null);
-		}
-		return update(key, change, start);
-	}
-
-	private CompletableFuture<Optional<StoredSession>> find(Key key) {
-		return this.store.findLatest(key.sessionId())
-			.thenCompose((found) -> found.isPresent() ? CompletableFuture.completedFuture(List.of(found.get()))
-					: this.store.findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), key.indexedName()))
-			.thenApply((candidates) -> candidates.stream()
-				.filter((stored) -> stored.record().created().toEpochMilli() == key.createdMillis())
-				.findFirst());
-	}
+	CompletableFuture<Optional<Session>> update(Key key, UnaryOperator<Optional<Object>> change);
 
 	/**
 	 * Acquires a cluster lock for an attribute. The lock is not bound to the calling
@@ -103,16 +52,7 @@ public final class StoredAttributes {
 	 * @param wait the maximum time to wait for other holders
 	 * @return the action that releases the lock, which the caller must run
 	 */
-	public CompletableFuture<Runnable> lock(Key key, Duration wait) {
-		CompletableFuture<Runnable> acquired = new CompletableFuture<>();
-		String name = key.name() + "/" + TransientEntries.hash(key.createdMillis() + "/" + key.user());
-		var unused = this.locks.withLock(name, wait, this.entries.steps(), (lock) -> {
-			CompletableFuture<Boolean> released = new CompletableFuture<>();
-			acquired.complete(() -> released.complete(true));
-			return released;
-		}).exceptionally((failure) -> acquired.completeExceptionally(this.store.translate(failure)));
-		return acquired;
-	}
+	CompletableFuture<Runnable> lock(Key key, Duration wait);
 
 	/**
 	 * Identifies an attribute. The user and the creation time still identify the session
@@ -124,7 +64,7 @@ public final class StoredAttributes {
 	 * @param createdMillis the creation time of the session
 	 * @param name the name of the attribute
 	 */
-	public record Key(String sessionId, String user, String indexedName, long createdMillis, String name) {
+	record Key(String sessionId, String user, String indexedName, long createdMillis, String name) {
 
 		/**
 		 * Adopts the indexed name of a request's session, which differs from the user's
@@ -138,6 +78,20 @@ public final class StoredAttributes {
 			String indexed = (own != null) ? own.stored().record().principal() : null;
 			return (indexed != null) ? new Key(this.sessionId, this.user, indexed, this.createdMillis, this.name)
 					: this;
+		}
+
+		/**
+		 * Acquires the attribute's cluster lock, and returns the action that releases it.
+		 */
+		CompletableFuture<Runnable> lock(Services services, Duration wait) {
+			CompletableFuture<Runnable> acquired = new CompletableFuture<>();
+			String lockName = this.name + "/" + TransientEntries.hash(this.createdMillis + "/" + this.user);
+			var unused = services.locks().withLock(lockName, wait, services.transientEntries().steps(), (lock) -> {
+				CompletableFuture<Boolean> released = new CompletableFuture<>();
+				acquired.complete(() -> released.complete(true));
+				return released;
+			}).exceptionally(acquired::completeExceptionally);
+			return acquired;
 		}
 
 		/** Omits the session ID, because it is confidential. */

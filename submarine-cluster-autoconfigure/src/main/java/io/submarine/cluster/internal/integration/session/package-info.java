@@ -11,6 +11,10 @@
  * A failure of the cluster is always reported as an exception, never as a missing
  * session. A filter converts that exception to status 503. Keys contain only hashes, and
  * no message contains a session ID or the value of an attribute.
+ * <p>
+ * If the application uses Spring Session JDBC, the repositories of this package are not
+ * used. {@code JdbcSessionSupportAutoConfiguration} then only adjusts that library's SQL
+ * for parallel requests, and provides its {@code StoredAttributes}.
  */
 @NullMarked
 package io.submarine.cluster.internal.integration.session;

@@ -32,6 +32,8 @@ import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.mock.web.MockServletContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -121,6 +123,22 @@ class LocalStateReportTests {
 			}
 		};
 		assertThat(inspect(broken, new DefaultWebSessionManager())).containsExactly("http-sessions", "cache");
+	}
+
+	@Test
+	void springSessionJdbcIsRecommendedOnlyForServletApplicationsInDatabaseMode() {
+		assertThat(sessionRemedy(new MockServletContext(), "database:shop"))
+			.contains("spring-boot-starter-session-jdbc", "spring.session.jdbc.initialize-schema");
+		assertThat(List.of(sessionRemedy(new MockServletContext(), "database:6060"),
+				sessionRemedy(new DefaultWebSessionManager(), "database:shop")))
+			.allSatisfy((remedy) -> assertThat(remedy).contains("spring-boot-session").doesNotContain("jdbc"));
+	}
+
+	private static String sessionRemedy(Object web, String address) {
+		DefaultListableBeanFactory factory = new DefaultListableBeanFactory();
+		factory.registerSingleton("web", web);
+		factory.registerSingleton("environment", new MockEnvironment().withProperty("submarine.server.addr", address));
+		return new LocalStateReport(factory, null, Set.of(), Set.of()).inspect().get(0).remedy();
 	}
 
 	@Test

@@ -285,7 +285,8 @@ class ClusterSessionRepositoryTests {
 		StoredAttributes.Key key = new StoredAttributes.Key(own.getId(), "alice", "alice", this.now.toEpochMilli(),
 				"thread")
 			.inRequest(Map.of(SessionRequest.ATTRIBUTE, request)::get);
-		new StoredAttributes(store(this.client, "shop"), ClusterParts.of(this.client, List.of(this.client)).services())
+		new ClusterStoredAttributes(store(this.client, "shop"),
+				ClusterParts.of(this.client, List.of(this.client)).services())
 			.update(key, (current) -> Optional.of(Thread.currentThread().getName()))
 			.join();
 		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-callback-session-");

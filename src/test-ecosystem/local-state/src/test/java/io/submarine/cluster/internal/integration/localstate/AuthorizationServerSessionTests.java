@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.submarine.cluster.testing.FreePorts;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -24,16 +25,19 @@ import org.springframework.security.web.SecurityFilterChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.springframework.security.config.Customizer.withDefaults;
 
-/** Runs Spring Authorization Server with its sessions in the cluster. */
+/** Runs Spring Authorization Server with each session store. */
 class AuthorizationServerSessionTests {
 
 	private static final String CLIENT = "client_id=shop&redirect_uri=https://shop.example/code";
 
 	private String url;
 
-	@Test
-	void eachSessionOfAUserCanLogOutWithItsOwnIdToken(@TempDir Path directory) throws Exception {
-		try (ConfigurableApplicationContext server = start(directory)) {
+	@ParameterizedTest
+	@EnumSource
+	void eachSessionOfAUserCanLogOutWithItsOwnIdToken(SessionStorage storage, @TempDir Path directory)
+			throws Exception {
+		try (ConfigurableApplicationContext server = start(storage, directory)) {
+			storage.assertIsUsedBy(server);
 			this.url = "http://127.0.0.1:" + server.getEnvironment().getProperty("local.server.port");
 			HttpClient laptop = logIn();
 			HttpClient phone = logIn();
@@ -44,8 +48,8 @@ class AuthorizationServerSessionTests {
 		}
 	}
 
-	private static ConfigurableApplicationContext start(Path directory) {
-		return new SpringApplicationBuilder(Provider.class)
+	private static ConfigurableApplicationContext start(SessionStorage storage, Path directory) {
+		return new SpringApplicationBuilder(Provider.class).properties(storage.property)
 			.properties("server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate",
 					"spring.application.name=provider", "submarine.server.addr=127.0.0.1:" + FreePorts.next(),
 					"submarine.cluster.role=server", "submarine.cluster.data-dir=" + directory,

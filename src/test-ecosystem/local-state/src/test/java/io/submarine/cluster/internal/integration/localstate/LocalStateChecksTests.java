@@ -71,7 +71,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class LocalStateChecksTests {
 
-	private static final String NO_QUARTZ = "spring.autoconfigure.exclude=org.springframework.boot.quartz.autoconfigure.QuartzAutoConfiguration";
+	private static final String NO_QUARTZ = SessionStorage.CLUSTER.property
+			+ ",org.springframework.boot.quartz.autoconfigure.QuartzAutoConfiguration";
 
 	@Test
 	void inMemoryDefaultsOfAServletApplicationAreReportedAsUnsharedState() {
@@ -182,7 +183,9 @@ class LocalStateChecksTests {
 	}
 
 	private static List<String> run(Class<?> application, String... properties) {
-		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(application).properties(properties)
+		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(application)
+			.properties(SessionStorage.CLUSTER.property)
+			.properties(properties)
 			.properties("server.port=0", "server.address=127.0.0.1", "submarine.cluster.enabled=false",
 					"spring.security.oauth2.client.registration.google.client-id=shop")
 			.run()) {

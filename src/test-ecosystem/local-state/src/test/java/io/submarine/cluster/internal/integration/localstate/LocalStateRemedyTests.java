@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -57,6 +58,7 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -65,6 +67,11 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.security.config.annotation.configuration.ObjectPostProcessorConfiguration;
 import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.oauth2.client.AuthorizedClientServiceOAuth2AuthorizedClientManager;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClientManager;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClientService;
+import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
 import org.springframework.security.web.authentication.rememberme.JdbcTokenRepositoryImpl;
 import org.springframework.web.util.UriComponentsBuilder;
 
@@ -113,6 +120,8 @@ class LocalStateRemedyTests {
 
 	private boolean remedied;
 
+	private List<String> roles = List.of("server", "client");
+
 	@TempDir
 	Path directory;
 
@@ -134,29 +143,47 @@ class LocalStateRemedyTests {
 
 	@Test
 	void unsharedSessionsBrokerAndOidcLogoutFailAcrossInstancesAndAreReported() throws Exception {
-		start("local", "submarine.cluster.sessions.enabled=false", "submarine.cluster.stomp.enabled=false");
+		start(SessionStorage.CLUSTER, "local", "submarine.cluster.sessions.enabled=false",
+				"submarine.cluster.stomp.enabled=false");
 		probe(this.basicProbes);
 		assertThat(findings()).containsAll(this.basicProbes.keySet());
 	}
 
-	@Test
-	void unsharedJobsCachesAndSecurityStateFailAcrossInstancesAndAreReported() throws Exception {
-		start("partial", "submarine.cluster.caches=" + Product.class.getName());
+	@ParameterizedTest
+	@EnumSource
+	void unsharedJobsCachesAndSecurityStateFailAcrossInstancesAndAreReported(SessionStorage storage) throws Exception {
+		start(storage, "partial", "submarine.cluster.caches=" + Product.class.getName());
+		this.instances.forEach(storage::assertIsUsedBy);
 		probe(this.furtherProbes);
 		assertThat(findings()).containsExactlyInAnyOrderElementsOf(this.furtherProbes.keySet());
 	}
 
-	@Test
-	void recommendedFixesResolveAllMultiInstanceProblemsAndClearTheReport() throws Exception {
+	@ParameterizedTest
+	@EnumSource
+	void recommendedFixesResolveAllMultiInstanceProblemsAndClearTheReport(SessionStorage storage) throws Exception {
 		this.remedied = true;
-		start("remedied", "scheduler=clusterScheduler", "submarine.cluster.caches=prices",
+		start(storage, "remedied", "scheduler=clusterScheduler", "submarine.cluster.caches=prices",
 				"spring.quartz.job-store-type=jdbc", "spring.quartz.properties.org.quartz.jobStore.isClustered=true",
 				"spring.quartz.properties.org.quartz.scheduler.instanceId=AUTO",
 				"server.servlet.session.cookie.name=JSESSIONID",
 				"submarine.cluster.local-state.ignore=remember-me-services");
+		this.instances.forEach(storage::assertIsUsedBy);
 		probe(this.basicProbes);
 		probe(this.furtherProbes);
 		assertThat(findings()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { ServiceUser.class, ServiceManager.class })
+	void applicationWithJdbcSessionsKeepsItsTokensInTheServiceThatItUses(Class<?> user) throws Exception {
+		this.roles = List.of("server");
+		start(SessionStorage.JDBC, "remedied", "spring.main.sources=" + user.getName());
+		String cookie = logInWithProvider("carol");
+		OAuth2AuthorizedClient client = bean(0, OAuth2AuthorizedClientService.class).loadAuthorizedClient("provider",
+				"carol");
+		assertThat(client).isNotNull();
+		assertThat(get(0, "/token", cookie).body()).isEqualTo("access");
+		assertThat(bean(0, LocalStateReport.class).inspect()).extracting(Finding::id).contains("oauth2-clients");
 	}
 
 	/**
@@ -183,7 +210,7 @@ class LocalStateRemedyTests {
 		assertThat(passwords).hasSize(password.isEmpty() ? 2 : 1);
 	}
 
-	private void start(String profile, String... properties) throws JOSEException {
+	private void start(SessionStorage storage, String profile, String... properties) throws JOSEException {
 		this.shared = new RemedyApplication.Shared();
 		String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 		DataSource database = new DriverManagerDataSource(url, "sa", "");
@@ -195,9 +222,10 @@ class LocalStateRemedyTests {
 			.forEach((script) -> new ResourceDatabasePopulator(new ClassPathResource(script)).execute(database));
 		new JdbcTemplate(database).execute(JdbcTokenRepositoryImpl.CREATE_TABLE_SQL);
 		String address = "127.0.0.1:" + FreePorts.next();
-		for (String role : List.of("server", "client")) {
+		for (String role : this.roles) {
 			this.instances.add(new SpringApplicationBuilder(RemedyApplication.class).profiles(profile)
 				.properties(properties)
+				.properties(storage.property)
 				.properties("server.port=" + FreePorts.next(), "server.address=127.0.0.1", "server.shutdown=immediate",
 						"spring.application.name=shop", "spring.datasource.url=" + url,
 						"spring.quartz.jdbc.initialize-schema=never", "submarine.server.addr=" + address,
@@ -444,6 +472,19 @@ class LocalStateRemedyTests {
 
 	private <T> T bean(int instance, Class<T> type) {
 		return this.instances.get(instance).getBean(type);
+	}
+
+	record ServiceUser(OAuth2AuthorizedClientService service) {
+	}
+
+	static class ServiceManager {
+
+		@Bean
+		OAuth2AuthorizedClientManager backgroundManager(ClientRegistrationRepository registrations,
+				OAuth2AuthorizedClientService service) {
+			return new AuthorizedClientServiceOAuth2AuthorizedClientManager(registrations, service);
+		}
+
 	}
 
 }
