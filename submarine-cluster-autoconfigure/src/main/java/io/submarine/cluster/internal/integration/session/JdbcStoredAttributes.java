@@ -66,7 +66,8 @@ final class JdbcStoredAttributes implements StoredAttributes {
 			Optional<Object> before = Optional.ofNullable(session.getAttribute(key.name()));
 			Optional<Object> after = change.apply(before);
 			if (!after.equals(before)) {
-				session.setAttribute(key.name(), after.orElse(null));
+				after.ifPresentOrElse((value) -> session.setAttribute(key.name(), value),
+						() -> session.removeAttribute(key.name()));
 				repository.save(session);
 			}
 			return session;
