@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.storage;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.server.storage.Archives.Content;
@@ -24,7 +25,7 @@ class ArchivesTests {
 		for (int i = 0; i < added.length(); i++) {
 			File archive = root.resolve("before-20300101T000000Z-" + i).toFile();
 			int content = "nao".indexOf(added.charAt(i));
-			Archives.add(root, (content < 0) ? Content.ONLY_COPY : Content.values()[content],
+			Archives.add(root, (content < 0) ? Content.ONLY_COPY : List.of(Content.values()).get(content),
 					() -> assertThat(content < 0 || archive.mkdir()).isTrue());
 			assertThat(content < 0 || archive.setLastModified(10_000L * (i + 1))).isTrue();
 		}
