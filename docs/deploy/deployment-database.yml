@@ -40,6 +40,8 @@ spec:
           labelSelector:
             matchLabels: {app: workbench}
           matchLabelKeys: [pod-template-hash]
+      # The default of 30 seconds, plus the preStop delay. The last server may need that time for its final backup.
+      terminationGracePeriodSeconds: 35
       securityContext:
         runAsNonRoot: true
         fsGroup: 10001

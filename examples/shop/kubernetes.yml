@@ -19,6 +19,7 @@ spec:
           labelSelector:
             matchLabels: {app: shop}
           matchLabelKeys: [pod-template-hash]
+      terminationGracePeriodSeconds: 35
       containers:
         - name: shop
           image: shop

@@ -134,7 +134,7 @@ class DeploymentFilesTests {
 		}
 		assertThat(at(template(deployment), "spec"))
 			.containsEntry("securityContext", at(template(stateful.get(3)), "spec").get("securityContext"))
-			.doesNotContainKeys("volumes", "terminationGracePeriodSeconds");
+			.doesNotContainKeys("volumes");
 		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
 			.containsExactly("--submarine.server.addr=database:workbench");
 		assertThat(list(container(deployment), "env")).extracting((variable) -> {
@@ -151,7 +151,9 @@ class DeploymentFilesTests {
 		assertThat(List.of(documents("deployment-database.yml").get(1),
 				documents("../../examples/shop/kubernetes.yml").get(0)))
 			.allSatisfy((deployment) -> assertThat(container(deployment)).containsEntry("lifecycle",
-					Map.of("preStop", Map.of("sleep", Map.of("seconds", 5)))));
+					Map.of("preStop", Map.of("sleep", Map.of("seconds", 5)))))
+			.allSatisfy((deployment) -> assertThat(at(template(deployment), "spec"))
+				.containsEntry("terminationGracePeriodSeconds", 5 + 30));
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -136,6 +139,46 @@ class DatabaseModeApplicationTests {
 			assertWritten(context);
 			assertThat(health(context)).doesNotContainKey("possibleDataLoss");
 		});
+	}
+
+	@Test
+	void successorOfTheOnlyServerIsReadyOnlyAsAServer() {
+		instance().run((old) -> instance().run((next) -> {
+			await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(node(next)::isReady);
+			assertThat(node(old).view().servers()).hasSize(2);
+		}));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void lastServerKeepsServingAnInstanceThatIsFinishingItsWork(boolean isClient, CapturedOutput log) {
+		instance().run((server) -> (isClient ? client() : instance()).run((busy) -> {
+			await().atMost(LIMIT).until(node(busy)::isReady);
+			CompletableFuture<Void> stopped;
+			try (ClusterLock lock = node(busy).locks().acquire("work")) {
+				node(busy).leave().join();
+				stopped = CompletableFuture.runAsync(server::close);
+				await().during(Duration.ofSeconds(4)).atMost(LIMIT).until(() -> !stopped.isDone());
+				write(busy);
+				assertThat(lock.isHeld()).isTrue();
+			}
+			busy.close();
+			stopped.join();
+		}));
+		assertThat(column("released_at", String.class)).isNotNull();
+		assertThat(log).doesNotContain("did not finish shutting down", "no time left");
+	}
+
+	@Test
+	void lastServerWaitsForAnotherInstanceOnlyForTheShutdownTimeout(CapturedOutput log) {
+		instance().withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=1s")
+			.run((server) -> client().run((streaming) -> {
+				write(streaming);
+				node(streaming).leave().join();
+				server.close();
+				assertThat(column("released_at", String.class)).isNotNull();
+			}));
+		assertThat(log).containsPattern("final backup \\d s after the start of its shutdown, although \\[1 client");
 	}
 
 	@Test

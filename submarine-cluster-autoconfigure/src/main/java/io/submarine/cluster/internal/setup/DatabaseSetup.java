@@ -112,8 +112,12 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
+		Duration shutdownTimeout = Binder.get(this.environment)
+			.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+			.orElse(PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT);
 		server.promotion(new PromotionSettings(this.properties.serverCount(),
-				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout()));
+				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout(),
+				shutdownTimeout));
 	}
 
 	@Override

@@ -107,6 +107,12 @@ public final class ClusterInstance implements EventSource {
 	private volatile boolean ready;
 
 	/**
+	 * Whether a check of the readiness has found this instance joined. A copy of the data
+	 * that starts later must not delay the readiness beyond the wait for a promotion.
+	 */
+	private volatile boolean joinedSinceReady;
+
+	/**
 	 * Whether the application has started and is not shutting down. Guarded by the
 	 * monitor of the {@code locks} field.
 	 */
@@ -407,11 +413,12 @@ public final class ClusterInstance implements EventSource {
 	 */
 	public void applicationReady() {
 		this.startupTimeout.end();
-		this.applicationReady = true;
-		checkReadiness();
+		// The server must know first, because only then does it await its promotion.
 		if (this.server != null) {
 			this.server.applicationReady();
 		}
+		this.applicationReady = true;
+		checkReadiness();
 	}
 
 	/**
@@ -430,9 +437,22 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	private void checkReadiness() {
-		if (!this.ready && (this.server == null || this.role.embedded() || hasJoined())) {
+		if (!this.ready && (this.server == null || this.role.embedded() || mayReplaceServer())) {
 			this.ready = true;
 		}
+	}
+
+	/**
+	 * Returns whether a rolling update may stop an old server in favor of this instance.
+	 * The startup must wait only for {@link #hasJoined}, because an instance is promoted
+	 * after its application has started.
+	 */
+	private boolean mayReplaceServer() {
+		if (hasJoined()) {
+			this.joinedSinceReady = true;
+		}
+		return this.joinedSinceReady && view().status() == ClusterStatus.AVAILABLE
+				&& (this.server == null || !this.server.awaitsPromotion());
 	}
 
 	private boolean hasJoined() {
@@ -464,6 +484,9 @@ public final class ClusterInstance implements EventSource {
 		this.startupTimeout.end();
 		if (this.server != null) {
 			this.server.applicationStopping();
+		}
+		else {
+			this.mode.clientStopping(this.client);
 		}
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {

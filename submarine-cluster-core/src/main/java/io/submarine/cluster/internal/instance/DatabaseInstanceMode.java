@@ -87,6 +87,11 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 	}
 
 	@Override
+	public void clientStopping(RoutedClusterClient client) {
+		ShutdownAnnouncement.publish(client);
+	}
+
+	@Override
 	public void afterStop() {
 		this.poller.stop();
 	}

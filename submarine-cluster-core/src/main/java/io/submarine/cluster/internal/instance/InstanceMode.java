@@ -62,6 +62,12 @@ public interface InstanceMode {
 	@Nullable Supplier<DatabaseView> databaseView(@Nullable JRaftClusterServer server);
 
 	/**
+	 * Signals that an instance without a server has started a graceful shutdown. Does not
+	 * block.
+	 */
+	void clientStopping(RoutedClusterClient client);
+
+	/**
 	 * Releases what the server and the client have shared, after both have stopped.
 	 */
 	void afterStop();

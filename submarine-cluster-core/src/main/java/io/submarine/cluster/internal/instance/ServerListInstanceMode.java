@@ -64,6 +64,11 @@ public final class ServerListInstanceMode implements InstanceMode {
 	}
 
 	@Override
+	public void clientStopping(RoutedClusterClient client) {
+		// Listed servers do not wait for other instances.
+	}
+
+	@Override
 	public void afterStop() {
 	}
 

@@ -34,7 +34,8 @@
  * leader elections and ends its registration, so that other members stop sending requests
  * to it. Spring waits for the listeners of those elections and for any running jobs. In
  * database mode, the instance also tells the Raft leader that it is shutting down, and it
- * remains a voter until it has been replaced.</li>
+ * remains a voter until it has been replaced. A client uses a
+ * {@code ShutdownAnnouncement} for that purpose.</li>
  * <li>The web server stops, followed by the cluster event listeners.</li>
  * <li>{@code prepareToClose} fails all calls that are waiting for a lock and stops
  * publishing member events. Reads and writes keep working while Spring destroys the
@@ -42,7 +43,8 @@
  * <li>After all beans have been destroyed, the components are closed in reverse order of
  * creation: the locks, the member directory, the client (which needs the server to close
  * its session), the client's connections, and the server. In database mode, the server
- * first waits until the Raft leader allows it to exit.</li>
+ * first waits until the Raft leader allows it to exit. The last server waits for the
+ * other instances that are shutting down.</li>
  * </ol>
  * If the application context is stopped but not closed, {@code stop} replaces the last
  * two steps. It stops the member directory, the locks, the client and the server, all of

@@ -34,6 +34,12 @@ public final class Keys {
 	public static final String JOBS = RESERVED + "/jobs/";
 
 	/**
+	 * The key prefix of the entries with which clients announce their graceful shutdown
+	 * in database mode. Each entry is attached to a lease that ends with its client.
+	 */
+	public static final String LEAVING_CLIENTS = RESERVED + "/leaving/";
+
+	/**
 	 * The key prefix of transient entries. They count toward a {@link Quota} instead of
 	 * the store size, and their changes take no revision and never enter the change feed.
 	 */

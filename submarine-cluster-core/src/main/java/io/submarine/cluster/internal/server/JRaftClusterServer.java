@@ -176,6 +176,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
+	 * Returns whether this instance must not report readiness yet, because the Raft
+	 * leader is about to promote it. Always {@code false} before
+	 * {@link #applicationReady}, which the promotion waits for.
+	 */
+	public boolean awaitsPromotion() {
+		ServerRuntime server = this.lifecycle.runtime();
+		return server != null && server.voters.awaitsPromotion();
+	}
+
+	/**
 	 * Signals that a graceful shutdown has started. In database mode, the cluster starts
 	 * replacing this instance as a voter, and {@link #stop} waits for that handover.
 	 */

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
@@ -59,9 +60,11 @@ final class RuntimeVoterHost implements VoterHost {
 		// can exceed the limit by using its reserve, but a heap as large as those of the
 		// other servers must always be sufficient.
 		Limits configured = this.server.settings.limits();
+		long bytes = state.storeBytes() + state.transientBytes();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
-				? Math.min(state.storeBytes() + state.transientBytes(), state.limits().getMaxStoreBytes()) : 0;
-		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision());
+				? Math.min(bytes, state.limits().getMaxStoreBytes()) : 0;
+		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision(), bytes,
+				state.sessionCount(), state.list(Keys.LEAVING_CLIENTS, "", 0).getEntriesCount());
 	}
 
 	@Override

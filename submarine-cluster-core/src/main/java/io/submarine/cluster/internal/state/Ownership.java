@@ -25,7 +25,8 @@ final class Ownership {
 	 * itself writes.
 	 */
 	static boolean isLibraryKey(String key) {
-		return key.startsWith(Keys.TICKETS) || MemberKeys.isMember(key) || isShared(key);
+		return key.startsWith(Keys.TICKETS) || key.startsWith(Keys.LEAVING_CLIENTS) || MemberKeys.isMember(key)
+				|| isShared(key);
 	}
 
 	/**

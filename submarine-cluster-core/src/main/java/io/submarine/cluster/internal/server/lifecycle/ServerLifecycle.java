@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.lifecycle;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -393,15 +394,19 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 
 		private boolean hasTimedOut(R runtime) {
 			long waited = ServerLifecycle.this.scheduler.clock().nanoTime() - this.begunNanos;
-			if (waited >= PromotionSettings.HANDOVER_TIMEOUT.toNanos()) {
+			long limit = Math.max(PromotionSettings.HANDOVER_TIMEOUT.toNanos(),
+					waited + runtime.voters().remainingHandoverExtension().toNanos());
+			if (waited >= limit) {
 				logger.warn("{} is shutting down although its handover did not complete within {} s.",
-						runtime.description(), PromotionSettings.HANDOVER_TIMEOUT.toSeconds());
+						runtime.description(), TimeUnit.NANOSECONDS.toSeconds(waited));
 				return true;
 			}
 			if (!this.logged && waited > QUIET_HANDOVER.toNanos()) {
 				this.logged = true;
-				logger.info("{} is delaying its shutdown until another instance has taken over, for at most {} s.",
-						runtime.description(), PromotionSettings.HANDOVER_TIMEOUT.toSeconds());
+				logger.info(
+						"{} is delaying its shutdown until the other instances have taken over or have finished "
+								+ "their work, for at most {} s.",
+						runtime.description(), TimeUnit.NANOSECONDS.toSeconds(limit));
 			}
 			return false;
 		}

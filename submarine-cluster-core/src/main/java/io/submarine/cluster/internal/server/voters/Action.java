@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -119,10 +120,22 @@ sealed interface Action {
 
 	/**
 	 * Cancels the copy of the data to new voters.
-	 *
-	 * @param endsHandover whether the last voter is about to exit without a replacement
 	 */
-	record CancelCopy(List<PeerId> newcomers, boolean endsHandover) implements Action {
+	record CancelCopy(List<PeerId> newcomers) implements Action {
+	}
+
+	/**
+	 * Warns that the last voter exits although the given instances should have replaced
+	 * it.
+	 */
+	record AbandonHandover(List<ServerAddress> successors) implements Action {
+	}
+
+	/**
+	 * Warns that the last voter exits although other instances are still finishing their
+	 * work.
+	 */
+	record AbandonWork(List<String> instances, Duration waited) implements Action {
 	}
 
 	/**

@@ -272,9 +272,9 @@ record DataSetRules(DatabaseStep step) {
 	/**
 	 * Returns whether this instance should exit although no leader has released it. That
 	 * is decided only after the application has stopped, because a standby may become
-	 * ready until then. The last voter waits only for a standby that is being promoted,
-	 * since the final backup preserves the data. A voter without a leader waits for an
-	 * election.
+	 * ready until then. The last voter waits only for a standby that is being promoted
+	 * and for instances that are finishing their work, since the final backup preserves
+	 * the data. A voter without a leader waits for an election.
 	 */
 	boolean mayStopWithoutHandover(Round round) {
 		if (this.step.lifecycle.application() != Application.STOPPED) {
@@ -297,7 +297,8 @@ record DataSetRules(DatabaseStep step) {
 							.toList(),
 						round.survey().down(), this.step.lastChangeOrStopNanos(round.survey()), this.step.now.nanos());
 			return this.step.voters().all().size() == 1
-					&& (round.own().getRenewsLease() || status(round).problem() != null) && !promotes && informed;
+					&& (round.own().getRenewsLease() || status(round).problem() != null) && !promotes && informed
+					&& !new LastVoterRules(this.step, round).awaitsWork();
 		}
 		return !round.led() && (!this.step.identity().isVoter()
 				|| Objects.requireNonNull(status(round).tables()).row().releasedAt().exists());

@@ -261,7 +261,7 @@ final class DatabaseRules {
 		return VoterRules.canHoldData(standby, this.store.formatLevel(), this.store.neededBytes());
 	}
 
-	private boolean lacksVoters() {
+	boolean lacksVoters() {
 		return this.staying.size() < this.settings.voters();
 	}
 

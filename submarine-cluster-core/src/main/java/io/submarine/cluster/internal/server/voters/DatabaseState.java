@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -26,8 +27,9 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 		Lifecycle lifecycle, @Nullable Long transferWantedNanos) implements VoterState.Mode {
 
 	static DatabaseState initial(PromotionSettings settings, long nanos) {
-		return new DatabaseState(settings, KnownInstances.NONE, new LeaderContact(List.of(), false, null, nanos),
-				new Progress(null, false), new Lifecycle(Application.STARTING, nanos, List.of()), null);
+		return new DatabaseState(settings, KnownInstances.NONE, new LeaderContact(List.of(), false, false, null, nanos),
+				new Progress(null, false, false), new Lifecycle(Application.STARTING, nanos, List.of(), Handover.NONE),
+				null);
 	}
 
 	@Override
@@ -44,26 +46,27 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 	 * What this instance knows about the Raft leader.
 	 *
 	 * @param reportedVoters the voters that a Raft leader most recently reported
+	 * @param lacksVoters whether that leader wanted to promote a standby
 	 * @param led whether this instance knew of a leader in its last decision
 	 * @param leaderNanos when this instance last knew of a leader, or {@code null} if it
 	 * has never known one
 	 * @param asksAllNanos since when this instance has been polling all instances, or
 	 * {@code null} while it contacts only the leader and the voters
 	 */
-	record LeaderContact(List<PeerId> reportedVoters, boolean led, @Nullable Long leaderNanos,
+	record LeaderContact(List<PeerId> reportedVoters, boolean lacksVoters, boolean led, @Nullable Long leaderNanos,
 			@Nullable Long asksAllNanos) {
 
-		LeaderContact withVoters(List<PeerId> reported) {
-			return new LeaderContact(reported, this.led, this.leaderNanos, this.asksAllNanos);
+		LeaderContact withVoters(List<PeerId> reported, boolean tooFew) {
+			return new LeaderContact(reported, tooFew, this.led, this.leaderNanos, this.asksAllNanos);
 		}
 
 		LeaderContact withLeader(boolean known, long nanos) {
-			return new LeaderContact(this.reportedVoters, known, known ? Long.valueOf(nanos) : this.leaderNanos,
-					this.asksAllNanos);
+			return new LeaderContact(this.reportedVoters, this.lacksVoters, known,
+					known ? Long.valueOf(nanos) : this.leaderNanos, this.asksAllNanos);
 		}
 
 		LeaderContact askingAllSince(@Nullable Long nanos) {
-			return new LeaderContact(this.reportedVoters, this.led, this.leaderNanos, nanos);
+			return new LeaderContact(this.reportedVoters, this.lacksVoters, this.led, this.leaderNanos, nanos);
 		}
 
 	}
@@ -75,15 +78,21 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 	 * restarted, if any
 	 * @param restarting whether the server is about to restart with different files in
 	 * its data directory
+	 * @param promotionAwaited whether the readiness of this instance no longer depends on
+	 * its promotion
 	 */
-	record Progress(@Nullable Wait refusal, boolean restarting) {
+	record Progress(@Nullable Wait refusal, boolean restarting, boolean promotionAwaited) {
 
 		Progress refusedFor(Wait reason) {
-			return new Progress(reason, this.restarting);
+			return new Progress(reason, this.restarting, this.promotionAwaited);
 		}
 
 		Progress restartBegun() {
-			return new Progress(this.refusal, true);
+			return new Progress(this.refusal, true, this.promotionAwaited);
+		}
+
+		Progress afterPromotionWait() {
+			return new Progress(this.refusal, this.restarting, true);
 		}
 
 	}
@@ -92,18 +101,44 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 	 * The startup and shutdown of the application.
 	 *
 	 * @param application how far the application has progressed
-	 * @param leavingNanos when the graceful shutdown started; meaningful only during a
-	 * shutdown
+	 * @param sinceNanos when the application became ready or, during a graceful shutdown,
+	 * when that shutdown started
 	 * @param leaving on the leader, the IDs of the instances that are shutting down
+	 * @param handover the handover of a leader that is shutting down
 	 */
-	record Lifecycle(Application application, long leavingNanos, List<Integer> leaving) {
+	record Lifecycle(Application application, long sinceNanos, List<Integer> leaving, Handover handover) {
 
-		Lifecycle progressedTo(Application next, long sinceNanos) {
-			return new Lifecycle(next, sinceNanos, this.leaving);
+		Lifecycle progressedTo(Application next, long nanos) {
+			return new Lifecycle(next, nanos, this.leaving, this.handover);
 		}
 
 		Lifecycle withLeaving(List<Integer> ids) {
-			return new Lifecycle(this.application, this.leavingNanos, ids);
+			return new Lifecycle(this.application, this.sinceNanos, ids, this.handover);
+		}
+
+		Lifecycle withHandover(Handover changed) {
+			return new Lifecycle(this.application, this.sinceNanos, this.leaving, changed);
+		}
+
+	}
+
+	/**
+	 * The handover of a leader that is shutting down.
+	 *
+	 * @param successors the instances whose copy of the data is running or has failed
+	 * @param limit how long after the start of the shutdown the handover must not time
+	 * out. It never decreases, because the steps that follow a wait also need time
+	 */
+	record Handover(List<ServerAddress> successors, Duration limit) {
+
+		static final Handover NONE = new Handover(List.of(), Duration.ZERO);
+
+		Handover withSuccessors(List<ServerAddress> changed) {
+			return new Handover(changed, this.limit);
+		}
+
+		Handover extendedTo(Duration needed) {
+			return (needed.compareTo(this.limit) > 0) ? new Handover(this.successors, needed) : this;
 		}
 
 	}

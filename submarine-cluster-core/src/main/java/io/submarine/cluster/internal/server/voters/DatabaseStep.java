@@ -51,11 +51,16 @@ final class DatabaseStep extends VoterStep {
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	/**
-	 * How long after the start of its shutdown the last voter cancels a copy of the data.
-	 * The copy may still complete, so enough time must remain to transfer the leadership
-	 * and to remove a voter.
+	 * How long the readiness of a new instance waits for its promotion if the cluster has
+	 * several voters. A copy that keeps failing under load must not block scaling up.
 	 */
-	private static final long LAST_COPY_NANOS = PromotionSettings.HANDOVER_TIMEOUT.minusSeconds(4).toNanos();
+	private static final long PROMOTION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	/**
+	 * The time within which a promotion usually completes, and therefore needs no
+	 * explanation.
+	 */
+	private static final long USUAL_PROMOTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	/**
 	 * The time that each known instance adds to the interval at which all instances are
@@ -171,17 +176,28 @@ final class DatabaseStep extends VoterStep {
 		}
 		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed() : dataSets.startNode(round);
 		if (leading()) {
-			waitingFor = Decision.all(List.of(lead(survey, reports.values()), dataSets.withLeader(round)));
+			waitingFor = Decision.all(List.of(lead(round), dataSets.withLeader(round)));
 		}
 		else if (survey.data().nodeStarted()) {
 			Decision following = (leader != null) ? follow(leader, survey.answers().own()) : Decision.proceed();
+			if (following.isRoutine() && awaitsPromotion()
+					&& this.now.nanos() - this.lifecycle.sinceNanos() >= USUAL_PROMOTION_NANOS) {
+				following = Reason.READY_AFTER_PROMOTION.with();
+			}
 			waitingFor = led ? Decision.all(List.of(following, dataSets.withLeader(round))) : withoutLeader(round);
 			this.actions.add(new Action.HoldElections(dataSets.holdsElections(round)
 					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
+		if (leader != null && role() != Role.JOINING && this.lifecycle.application() == Application.READY
+				&& !awaitsPromotion()) {
+			this.progress = this.progress.afterPromotionWait();
+		}
 		if (dataSets.mayStopWithoutHandover(round)
 				|| (this.lifecycle.application().isLeaving() && isDispensable(survey, leader))) {
-			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
+			if (leading() && !mayExit()) {
+				new LastVoterRules(this, round).reportExit(dataSets.unresponsive(round));
+			}
+			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.sinceNanos());
 		}
 		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
@@ -210,7 +226,7 @@ final class DatabaseStep extends VoterStep {
 			boolean led) {
 		long nanos = this.now.nanos();
 		if (leader != null) {
-			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()));
+			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()), leader.getLacksVoters());
 		}
 		List<PeerId> allVoters = Stream
 			.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all(), this.contact.reportedVoters())
@@ -348,6 +364,22 @@ final class DatabaseStep extends VoterStep {
 		return Decision.proceed();
 	}
 
+	/**
+	 * Returns whether the readiness of this instance must wait for its promotion. A
+	 * rolling update stops an old server as soon as this instance is ready, and the
+	 * shutdown may be too short to copy the data. The successor of an only voter waits
+	 * without a limit, because no other disk holds the data.
+	 * <p>
+	 * The leader decides whether a voter is missing, because its configuration may differ
+	 * from the local one. The result must not affect the {@code ready} field of the
+	 * report, on which the promotion depends.
+	 */
+	boolean awaitsPromotion() {
+		return this.lifecycle.application() == Application.READY && !this.progress.promotionAwaited()
+				&& role() != Role.VOTER && this.contact.lacksVoters() && (this.contact.reportedVoters().size() == 1
+						|| this.now.nanos() - this.lifecycle.sinceNanos() < PROMOTION_WAIT_NANOS);
+	}
+
 	private Decision withoutLeader(DataSetRules.Round round) {
 		Decision reason = new DataSetRules(this).withoutLeader(round);
 		if (role() == Role.CLIENT) {
@@ -368,16 +400,21 @@ final class DatabaseStep extends VoterStep {
 	 * Performs the leader's part of a decision by starting or canceling a membership
 	 * change where necessary. Returns what the leader is waiting for.
 	 */
-	private Decision lead(Survey survey, Collection<ServerReport> reports) {
+	private Decision lead(DataSetRules.Round round) {
+		Survey survey = round.survey();
+		Collection<ServerReport> reports = round.all();
 		PeerId self = identity().peer();
 		DatabaseRules rules = rules(survey, reports);
+		this.contact = this.contact.withVoters(this.contact.reportedVoters(), rules.lacksVoters());
+		LastVoterRules lastVoter = new LastVoterRules(this, round);
+		lastVoter.track();
 		this.lifecycle = this.lifecycle
 			.withLeaving(reports.stream().filter(ServerReport::getLeaving).map(ServerReport::getId).toList());
 		VoterState.Attempt attempt = this.leadership.attempt();
 		boolean failed = attempt != null && attempt.failure() != null;
 		// A last voter that is about to store its final backup must remain the only
 		// voter.
-		if (mayChangeVoters() && !mayExit() && !(failed && isFinalBackupDue())) {
+		if (mayChangeVoters() && !mayExit() && !lastVoter.isTooLateForCopy(failed)) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
 			// of all instances instead of only the voters. Otherwise the leader could
@@ -393,23 +430,13 @@ final class DatabaseStep extends VoterStep {
 				changeTo(next, rules.successor(self));
 			}
 		}
-		else if (!this.before.newcomers().isEmpty() && (rules.isRemovalUrgent() || isFinalBackupDue())
+		else if (!this.before.newcomers().isEmpty() && (rules.isRemovalUrgent() || lastVoter.isCopyOverdue())
 				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
-			this.actions.add(new Action.CancelCopy(this.before.newcomers(), isFinalBackupDue()));
+			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
 				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
 		return withAttempt(change);
-	}
-
-	/**
-	 * Returns whether the last voter has waited long enough for a replacement. That voter
-	 * cancels the copy and waits for the outcome before it exits. If the copy completed
-	 * during the exit, there would be two voters, and neither would store a final backup.
-	 */
-	private boolean isFinalBackupDue() {
-		return this.lifecycle.application() == Application.STOPPED && voters().all().size() == 1
-				&& this.now.nanos() - this.lifecycle.leavingNanos() >= LAST_COPY_NANOS;
 	}
 
 	/**
@@ -532,8 +559,9 @@ final class DatabaseStep extends VoterStep {
 			.setNodeRunning(data.nodeStarted())
 			.setReady(application == Application.READY)
 			.setLeaving(application.isLeaving())
-			.setLeavingMillis(application.isLeaving() ? millisSince(this.lifecycle.leavingNanos()) : 0)
+			.setLeavingMillis(application.isLeaving() ? millisSince(this.lifecycle.sinceNanos()) : 0)
 			.setCopying(!this.before.newcomers().isEmpty())
+			.setLacksVoters(leading() && this.contact.lacksVoters())
 			.setNeededStoreBytes(store.neededBytes())
 			.setFormatLevelInUse(store.formatLevel());
 	}

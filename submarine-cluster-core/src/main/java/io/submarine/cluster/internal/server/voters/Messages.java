@@ -53,6 +53,9 @@ final class Messages {
 			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
 			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new server. This instance "
 					+ "becomes ready when the copy is complete";
+			case READY_AFTER_PROMOTION -> "this instance has not received the data and become a server yet. It delays "
+					+ "its readiness, so that a rolling update does not stop a server that holds the data. If this "
+					+ "persists, check the health of the Raft leader, and give both instances more CPU time";
 			case NOT_REACHED_BY_LEADER -> "the Raft leader %s has not reached this instance at %s, so this instance "
 					+ "could not take over the data and does not become ready. Allow connections to that address, "
 					+ "or set submarine.cluster.self to an address that the other instances can reach. If this "

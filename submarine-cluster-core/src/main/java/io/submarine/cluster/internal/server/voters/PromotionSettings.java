@@ -11,14 +11,22 @@ import java.time.Duration;
  * is unknown
  * @param heartbeatTimeout how long an instance may be unresponsive before it is treated
  * as a lost voter and its locks are released
+ * @param shutdownTimeout how long a graceful shutdown waits for running requests and jobs
  */
-public record PromotionSettings(int voters, String zone, Duration heartbeatTimeout) {
+public record PromotionSettings(int voters, String zone, Duration heartbeatTimeout, Duration shutdownTimeout) {
 
 	/**
 	 * The longest time that a shutdown spends on a handover in database mode. The rest of
-	 * the platform's grace period is needed for the final backup.
+	 * the platform's grace period is needed for the final backup. Only the last voter may
+	 * wait longer (see {@link LastVoterLimits}).
 	 */
 	public static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
+
+	/**
+	 * Spring's default timeout for a phase of the shutdown, which is also the default
+	 * grace period of Kubernetes and Amazon ECS.
+	 */
+	public static final Duration DEFAULT_SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
 
 	/**
 	 * The upper limit for the number of voters. Every additional voter slows down all
@@ -42,6 +50,13 @@ public record PromotionSettings(int voters, String zone, Duration heartbeatTimeo
 			throw new IllegalArgumentException(
 					"zone is %s characters long, but the maximum is %s".formatted(zone.length(), MAX_ZONE_LENGTH));
 		}
+	}
+
+	/**
+	 * Creates the settings for an application with the default shutdown timeout.
+	 */
+	public PromotionSettings(int voters, String zone, Duration heartbeatTimeout) {
+		this(voters, zone, heartbeatTimeout, DEFAULT_SHUTDOWN_TIMEOUT);
 	}
 
 }

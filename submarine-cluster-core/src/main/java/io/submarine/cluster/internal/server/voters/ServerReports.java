@@ -329,7 +329,8 @@ public final class ServerReports {
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
 				report.getReady(), report.getLeaving(), report.getReleasedList(), report.getReplacesList(),
 				report.getRenewsLease(), report.getDiskProblem().isEmpty(), report.getDiskStalled(),
-				report.getCopying(), report.getOverview().getServersList().stream().map(ServerSummary::getId).toList());
+				report.getCopying(), report.getLacksVoters(),
+				report.getOverview().getServersList().stream().map(ServerSummary::getId).toList());
 	}
 
 	/**

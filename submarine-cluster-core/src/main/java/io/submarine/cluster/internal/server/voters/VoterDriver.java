@@ -122,8 +122,6 @@ public final class VoterDriver {
 	 */
 	private volatile boolean undecided;
 
-	private volatile boolean warnedAboutHandover;
-
 	/**
 	 * The end of the Raft log when it could last be read.
 	 */
@@ -347,6 +345,26 @@ public final class VoterDriver {
 	}
 
 	/**
+	 * Returns for how much longer the last voter must be allowed to wait for other
+	 * instances, even if the usual timeout of a handover has elapsed. The result is
+	 * negative or zero if there is no such need.
+	 */
+	public Duration remainingHandoverExtension() {
+		return (this.state.mode() instanceof DatabaseState instance) ? instance.lifecycle()
+			.handover()
+			.limit()
+			.minusNanos(this.clock.nanoTime() - instance.lifecycle().sinceNanos()) : Duration.ZERO;
+	}
+
+	/**
+	 * Returns whether this instance must not report readiness yet, because the Raft
+	 * leader is about to promote it. Always {@code false} with a server list.
+	 */
+	public boolean awaitsPromotion() {
+		return rules() instanceof DatabaseStep instance && instance.awaitsPromotion();
+	}
+
+	/**
 	 * Returns the highest format level that all instances support, including the
 	 * standbys, because a standby that runs an older release must remain able to take
 	 * over. Returns the given current level if an instance is not responding or is not
@@ -556,7 +574,21 @@ public final class VoterDriver {
 			this.host.locate(locate.addresses());
 		}
 		else if (action instanceof Action.CancelCopy cancel) {
-			cancelCopy(cancel);
+			this.host.cancelCopy(cancel.newcomers());
+		}
+		else if (action instanceof Action.AbandonHandover handover) {
+			logger
+				.warn("The last server of cluster '{}' is shutting down, and has no time left to copy its data to {}. "
+						+ "The server stores a final backup instead, so the remaining instances lose their locks and must "
+						+ "wait for a takeover. Check that those instances respond, and that they have enough CPU time, "
+						+ "heap and disk space.", this.host.displayName(), handover.successors());
+		}
+		else if (action instanceof Action.AbandonWork work) {
+			logger.warn("The last server of cluster '{}' stores its final backup {} s after the start of its shutdown, "
+					+ "although {} did not finish shutting down. Their remaining calls to the cluster fail, and "
+					+ "they lose their locks. To allow more time, increase both the grace period of your platform and "
+					+ "spring.lifecycle.timeout-per-shutdown-phase.", this.host.displayName(),
+					work.waited().toSeconds(), work.instances());
 		}
 		else if (action instanceof Action.ReportDataLoss report) {
 			this.host.reportDataLoss(Messages.of(report.loss()));
@@ -565,18 +597,6 @@ public final class VoterDriver {
 			this.host.switchDataSet(other.dataSet(), other.reason());
 			step(new Observation.RestartBegun());
 		}
-	}
-
-	private void cancelCopy(Action.CancelCopy cancel) {
-		if (cancel.endsHandover() && !this.warnedAboutHandover) {
-			this.warnedAboutHandover = true;
-			logger.warn(
-					"The last server of cluster '{}' is shutting down, and has no time left to copy its data to {}. "
-							+ "Unless the copy completes now, the server stores a final backup instead, "
-							+ "and the remaining instances lose their locks and must wait for a takeover.",
-					this.host.displayName(), this.state.addresses(cancel.newcomers()));
-		}
-		this.host.cancelCopy(cancel.newcomers());
 	}
 
 	private void performPlain(Action.Plain action) {

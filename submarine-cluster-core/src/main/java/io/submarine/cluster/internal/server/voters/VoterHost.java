@@ -258,8 +258,14 @@ public interface VoterHost {
 	 * @param bootstrapped whether the cluster has started to accept writes
 	 * @param neededBytes the size in bytes of the key-value store that a new voter must
 	 * be able to hold
+	 * @param bytes the size of all entries, including the transient entries
+	 * @param sessions the number of client sessions, of which each instance that writes
+	 * has one
+	 * @param leavingClients the number of instances without a server that are shutting
+	 * down and still use the cluster
 	 */
-	record Store(boolean bootstrapped, int formatLevel, long neededBytes, long revision) {
+	record Store(boolean bootstrapped, int formatLevel, long neededBytes, long revision, long bytes, int sessions,
+			int leavingClients) {
 	}
 
 }

@@ -34,6 +34,8 @@
  * <ul>
  * <li>{@code DatabaseRules} decides how the leader promotes standbys and removes voters
  * that are unresponsive or are shutting down.</li>
+ * <li>{@code LastVoterRules} decides how long the last voter keeps serving other
+ * instances before it stores its final backup.</li>
  * <li>{@code DataSetRules} decides whether an instance starts its Raft node, joins
  * another data set, or requests a takeover. These rules follow the cluster row in the
  * database, which names the only data set that may serve. {@code VoterDriver} passes a

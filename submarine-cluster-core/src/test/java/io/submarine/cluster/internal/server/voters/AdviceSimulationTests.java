@@ -80,7 +80,7 @@ class AdviceSimulationTests {
 				DatabaseProcess copy = cluster.addAtNewAddress(follower.disk);
 				yield () -> restartEmpty(cluster, copy);
 			}
-			case READY_AFTER_COPY, COPYING_DATA -> {
+			case READY_AFTER_COPY, READY_AFTER_PROMOTION, COPYING_DATA -> {
 				cluster.copyTime = Duration.ofSeconds(30);
 				cluster.add();
 				cluster.awaitCopy();

@@ -53,7 +53,7 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	/** Returns what a readiness probe that includes the cluster's health reports. */
 	boolean isReady() {
 		return !this.paused && status().leader() != null && (this.driver.hasVote() || isClient())
-				&& this.driver.report().getReady();
+				&& this.driver.report().getReady() && !this.driver.awaitsPromotion();
 	}
 
 	private boolean isCopying() {
@@ -126,7 +126,8 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	@Override
 	public Store store() {
 		return (appliedIndex() == 0) ? super.store()
-				: new Store(true, state().formatLevel(), this.simulation.storeBytes, state().revision());
+				: new Store(true, state().formatLevel(), this.simulation.storeBytes, state().revision(),
+						this.simulation.dataBytes, this.simulation.clients, this.simulation.leavingClients);
 	}
 
 	@Override

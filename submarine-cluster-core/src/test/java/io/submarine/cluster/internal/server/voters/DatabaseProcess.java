@@ -236,6 +236,17 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 	}
 
+	/** Starts a graceful shutdown that has to wait for a request or a job. */
+	void stopAfterWork(Duration work) {
+		stop();
+		this.applicationStopMillis = this.simulation.wallMillis() + work.toMillis();
+	}
+
+	/** Returns whether the application is finishing its work during a shutdown. */
+	boolean isFinishingWork() {
+		return isRunning() && this.leaving && this.simulation.wallMillis() < this.applicationStopMillis;
+	}
+
 	void crash() {
 		if (this.simulation.processes.remove(this)) {
 			note("crashes");
@@ -340,8 +351,8 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 			note("cannot restart its server");
 			throw new ServerStartException(Problem.PORT_UNAVAILABLE, "the port is in use", null);
 		}
-		this.node = new DatabaseNode(this.simulation, this,
-				new PromotionSettings(this.simulation.voters, this.zone, this.lockTime.multipliedBy(3).dividedBy(2)));
+		this.node = new DatabaseNode(this.simulation, this, new PromotionSettings(this.simulation.voters, this.zone,
+				this.lockTime.multipliedBy(3).dividedBy(2), this.simulation.shutdownTimeout));
 		this.simulation.servers.put(this.address, this.node);
 		this.node.start();
 		return this.node;

@@ -62,6 +62,20 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	/** How long a copy of the data to a new voter takes. */
 	Duration copyTime = Duration.ZERO;
 
+	/**
+	 * The size of the data, from which the last voter estimates how much time it needs.
+	 */
+	long dataBytes;
+
+	/** The number of instances without a server that have a session. */
+	int clients;
+
+	/** The number of those clients that have announced their shutdown. */
+	int leavingClients;
+
+	/** Spring's timeout for running requests and jobs. */
+	Duration shutdownTimeout = PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT;
+
 	/** Tests whether the log entries of a leader reach a follower. */
 	BiPredicate<VoterNode, VoterNode> delivers = (leader, follower) -> true;
 

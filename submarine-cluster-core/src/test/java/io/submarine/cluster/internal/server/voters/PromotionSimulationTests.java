@@ -67,6 +67,47 @@ class PromotionSimulationTests {
 	}
 
 	@Test
+	void successorOfTheOnlyVoterStaysUnreadyUntilItHasBeenPromoted() {
+		keepsDataSet((cluster) -> {
+			cluster.start(1);
+			cluster.copyTime = Duration.ofSeconds(90);
+			DatabaseProcess successor = cluster.add();
+			cluster.await(() -> successor.node != null && successor.node.isReady());
+			assertThat(successor.node.driver.hasVote()).isTrue();
+		});
+	}
+
+	@Test
+	void copyThatNeverCompletesDelaysTheReadinessOnlyBrieflyIfThereAreTwoVoters() {
+		keepsDataSet((cluster) -> {
+			cluster.start(2);
+			DatabaseProcess third = cluster.add();
+			third.lags = true;
+			cluster.runSeconds(25);
+			assertThat(third.node.isReady()).isFalse();
+			cluster.runSeconds(15);
+			assertThat(third.node.driver.awaitsPromotion()).isFalse();
+			assertThat(third.node.driver.hasVote()).isFalse();
+			third.lags = false;
+		});
+	}
+
+	@Test
+	void standbyIsReadyIfTheLeaderIsConfiguredWithOneVoter() {
+		DatabaseSimulation.simulate(SEEDS, (cluster) -> {
+			cluster.voters = 1;
+			cluster.start(1);
+			// A rolling update that raises the server count must not wait for the old
+			// leader to apply the new value.
+			cluster.voters = cluster.random.nextBoolean() ? 1 : 3;
+			DatabaseProcess standby = cluster.add();
+			cluster.runSeconds(10);
+			assertThat(standby.node.isReady()).isTrue();
+			assertThat(standby.node.driver.hasVote()).isFalse();
+		});
+	}
+
+	@Test
 	void applicationThatNeverBecomesReadyStillGetsThreeVoters() {
 		keepsDataSet((cluster) -> {
 			for (int i = 0; i < 3; i++) {

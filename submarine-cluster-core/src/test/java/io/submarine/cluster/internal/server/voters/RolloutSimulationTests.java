@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,6 +60,24 @@ class RolloutSimulationTests {
 		});
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "3, 1, 1, 40", "3, 2, 1, 25", "3, 2, 2, 25", "3, 3, 3, 12", "1, 1, 1, 12", "1, 2, 1, 12" })
+	void rollingUpdateWithMuchDataPausesForAtMostTwoSeconds(int voters, int replicas, int maxSurge, int copySeconds) {
+		DatabaseSimulation.simulate(SEEDS / 5, (cluster) -> {
+			cluster.voters = voters;
+			cluster.dataBytes = 64_000_000;
+			SimulatedDeployment deployment = new SimulatedDeployment(cluster, replicas);
+			deployment.settle();
+			cluster.copyTime = Duration.ofSeconds(copySeconds);
+			deployment.maxSurge = maxSurge;
+			deployment.roll();
+			deployment.settle();
+			assertThat(cluster.served).as("data sets").hasSize(1);
+			assertThat(cluster.longestPauseMillis).isLessThanOrEqualTo(2_000);
+			assertNothingWasLost(cluster);
+		});
+	}
+
 	@Test
 	void rollingUpdateThatReusesPodAddressesNeedsNoRecovery() {
 		keepsDataSet(1, 4, (cluster, deployment) -> {
@@ -99,6 +118,7 @@ class RolloutSimulationTests {
 	@Test
 	void rolloutLosesNoWritesIfANewPodNeedsLongerToCatchUpThanTheOldPodWaits() {
 		losesNothing(1, 3, (cluster, deployment) -> {
+			deployment.hasReadinessProbe = cluster.random.nextBoolean();
 			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(35, 45));
 			deployment.roll();
 		});
@@ -107,7 +127,8 @@ class RolloutSimulationTests {
 	@Test
 	void rolloutKeepsTheDataOnAtLeastTwoDisksEvenIfNewPodsCatchUpSlowly() {
 		keepsDataSet(3, 3, (cluster, deployment) -> {
-			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(10, 30));
+			// The copy outlasts the time for which a new pod waits for its own promotion.
+			cluster.copyTime = Duration.ofSeconds(cluster.random.nextInt(60, 80));
 			// A pod that joins just before a copy starts does not wait for that copy.
 			deployment.startTime = Duration.ofSeconds(10);
 			deployment.roll();
@@ -140,6 +161,8 @@ class RolloutSimulationTests {
 	@MethodSource("copyTimesNearTheEndOfTheHandover")
 	void evictingAllPodsLosesNoWritesIfTheNewPodCatchesUpAtTheLastMoment(Duration copyTime) {
 		DatabaseSimulation.simulate(SEEDS / 7, (cluster) -> {
+			// With one voter, the old pod is stopped before the copy starts.
+			cluster.voters = cluster.random.nextBoolean() ? 1 : 3;
 			SimulatedDeployment deployment = new SimulatedDeployment(cluster, 1);
 			deployment.settle();
 			cluster.copyTime = copyTime;

@@ -547,7 +547,7 @@ abstract class VoterNode implements VoterHost {
 	@Override
 	public Store store() {
 		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
-				(this.appliedWrite != null) ? this.network.storeBytes : 0, 0);
+				(this.appliedWrite != null) ? this.network.storeBytes : 0, 0, 0, 0, 0);
 	}
 
 	@Override
