@@ -144,7 +144,10 @@ class DatabaseModeApplicationTests {
 	@Test
 	void successorOfTheOnlyServerIsReadyOnlyAsAServer() {
 		instance().run((old) -> instance().run((next) -> {
-			await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(node(next)::isReady);
+			await().atMost(LIMIT)
+				.pollDelay(Duration.ZERO)
+				.pollInterval(Duration.ofMillis(1))
+				.until(node(next)::isReady);
 			assertThat(node(old).view().servers()).hasSize(2);
 		}));
 	}

@@ -18,7 +18,7 @@ public record PromotionSettings(int voters, String zone, Duration heartbeatTimeo
 	/**
 	 * The longest time that a shutdown spends on a handover in database mode. The rest of
 	 * the platform's grace period is needed for the final backup. Only the last voter may
-	 * wait longer (see {@link LastVoterLimits}).
+	 * wait longer (see {@code LastVoterLimits}).
 	 */
 	public static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
 
