@@ -506,6 +506,9 @@ final class ServerRuntime implements ManagedRuntime {
 				this.instrumentation::logFsynced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
 				this.settings.writes().maxBatchBytes(), firstVoter, this.directory, this.stateMachine, storage);
+		if (this.databaseMode) {
+			options.setCatchupMargin(RaftSettings.PROMOTION_MARGIN);
+		}
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
 		this.raft.replicateToAllVoters(this.node::isLeaderWithoutLocking);

@@ -147,6 +147,30 @@ class DatabaseMembershipTests {
 	}
 
 	@Test
+	void writesContinueWhileTheSuccessorOfTheOnlyVoterReceivesTheLog() {
+		InjectedFaults faults = new InjectedFaults();
+		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
+			.stallTimeout(Duration.ofMinutes(1));
+		bootstrap("a");
+		for (int i = 0; i < 100; i++) {
+			this.cluster.put("key" + i);
+		}
+		JRaftClusterServer successor = this.cluster.startInstance('b');
+		faults.hang(successor, "appendEntries");
+		successor.applicationReady();
+		try {
+			// The successor has loaded the snapshot, but lacks the log that follows it.
+			TestCluster.eventually().until(() -> this.cluster.state('b').revision() > 0);
+			TestCluster.eventually().during(Duration.ofSeconds(2)).until(() -> this.cluster.put("meanwhile") > 0);
+			assertThat(successor.awaitsPromotion()).isTrue();
+		}
+		finally {
+			faults.heal();
+		}
+		this.cluster.awaitVoters("ab");
+	}
+
+	@Test
 	void lastVoterCancelsASlowCopyAndStoresTheFinalBackup() {
 		InjectedFaults faults = new InjectedFaults();
 		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
