@@ -210,7 +210,7 @@ class DatabaseModeApplicationTests {
 			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)",
 					"127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
 			instance().run((context) -> {
-				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
+				await().atMost(LIMIT).until(() -> node(context).status() == ClusterStatus.AVAILABLE);
 				assertThat(health(context).get("possibleDataLoss")).asString()
 					.contains("restored the state of", "all HTTP sessions were deleted");
 				assertThat(log).contains("users have to log in again");

@@ -5,6 +5,7 @@
  * <li>{@code locking}: {@code @ClusterLocked} methods</li>
  * <li>{@code scheduling}: {@code @Scheduled} methods that run as cluster jobs</li>
  * <li>{@code session} and {@code security}: Spring Session and Spring Security</li>
+ * <li>{@code web}: status 503 for requests that need an unavailable cluster</li>
  * <li>{@code ratelimit}: Bucket4j</li>
  * <li>{@code stomp}: Spring's simple STOMP broker</li>
  * <li>{@code cache}: evictions from local Spring caches</li>

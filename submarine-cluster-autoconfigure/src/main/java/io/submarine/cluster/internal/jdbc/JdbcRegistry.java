@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,14 @@ import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.instance.QuorumWait;
+import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * The {@link Registry} for PostgreSQL, MySQL, MariaDB and H2. Backups use a second
@@ -44,6 +49,8 @@ public final class JdbcRegistry implements Registry {
 
 	private static final int BACKUP_TIMEOUT_SECONDS = 30;
 
+	private static final Duration CONNECTION_RETRY_DELAY = Duration.ofMillis(500);
+
 	private final String name;
 
 	private final Access access;
@@ -53,6 +60,10 @@ public final class JdbcRegistry implements Registry {
 	private final Runnable migrations;
 
 	private final AtomicReference<@Nullable Connections> connections = new AtomicReference<>();
+
+	private final Duration connectionWait;
+
+	private final RateLimitedLog fallbackLog = new RateLimitedLog(logger);
 
 	private final Clock clock;
 
@@ -72,12 +83,21 @@ public final class JdbcRegistry implements Registry {
 	 * @param dataSource called each time the registry is opened
 	 * @param migrations runs the application's database migrations before the tables are
 	 * checked. A migration may open this registry again
+	 * @param connectionWait how long {@link #open} waits while the database has reached a
+	 * connection limit
 	 */
-	public JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations) {
-		this(name, access, dataSource, migrations, Clock.SYSTEM);
+	public JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations,
+			Duration connectionWait) {
+		this(name, access, dataSource, migrations, connectionWait, Clock.SYSTEM);
 	}
 
 	JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations, Clock clock) {
+		this(name, access, dataSource, migrations, Duration.ZERO, clock);
+	}
+
+	private JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations,
+			Duration connectionWait, Clock clock) {
+		this.connectionWait = connectionWait;
 		this.clock = clock;
 		this.vanishedRows = new VanishedRows(clock);
 		this.name = name;
@@ -98,7 +118,33 @@ public final class JdbcRegistry implements Registry {
 		if (this.connections.get() != null) {
 			return;
 		}
-		Connections opened = connect(this.dataSource.get());
+		DataSource source = this.dataSource.get();
+		long begun = this.clock.nanoTime();
+		for (int attempt = 1;; attempt++) {
+			try {
+				open(connect(source, attempt > 1));
+				return;
+			}
+			catch (SQLException ex) {
+				SqlFailure failure = SqlFailure.of(ex);
+				if (failure != SqlFailure.CONNECTION_LIMIT
+						|| (attempt > 1 && this.clock.nanoTime() - begun >= this.connectionWait.toNanos())) {
+					throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s".formatted(
+							displayName(this.name), failure.describe(ex)), failure.remedy(this.schemaFile, false), ex);
+				}
+				if (attempt == 2) {
+					logger.warn(
+							"The startup of cluster '{}' waits for a database connection for up to {} s "
+									+ "(submarine.cluster.startup-timeout). {}",
+							displayName(this.name), this.connectionWait.toSeconds(), explain(ex));
+				}
+				QuorumWait.pauseStartup("for a database connection");
+				Scheduler.SYSTEM.park(CONNECTION_RETRY_DELAY);
+			}
+		}
+	}
+
+	private void open(Connections opened) throws SQLException {
 		boolean kept = false;
 		try {
 			Schema schema = prepare(opened);
@@ -109,11 +155,6 @@ public final class JdbcRegistry implements Registry {
 				this.droppedTables = dropped;
 			}
 		}
-		catch (SQLException ex) {
-			SqlFailure failure = SqlFailure.of(ex);
-			throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s"
-				.formatted(displayName(this.name), failure.describe(ex)), failure.remedy(this.schemaFile, false), ex);
-		}
 		finally {
 			if (!kept) {
 				opened.close();
@@ -121,17 +162,26 @@ public final class JdbcRegistry implements Registry {
 		}
 	}
 
-	private Connections connect(DataSource source) {
+	/**
+	 * Creates the sources of the connections.
+	 * @param limited whether an earlier attempt has failed because of a connection limit
+	 */
+	private Connections connect(DataSource source, boolean limited) {
 		if (isHikari(source)) {
-			return new Connections(new PrivatePool(source, "submarine-cluster-lease", this.clock),
-					new PrivatePool(source, "submarine-cluster-backup", this.clock), this.clock);
+			return new Connections(privateSource(source, "submarine-cluster-lease", limited),
+					privateSource(source, "submarine-cluster-backup", limited), this.clock);
 		}
-		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
-				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
-				+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
-				+ "dedicated DataSource bean with @ClusterDataSource.", displayName(this.name),
-				source.getClass().getName());
+		logger.atLevel(limited ? Level.DEBUG : Level.WARN)
+			.log("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
+					+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
+					+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
+					+ "dedicated DataSource bean with @ClusterDataSource.", displayName(this.name),
+					source.getClass().getName());
 		return new Connections(source::getConnection, source::getConnection, this.clock);
+	}
+
+	private ConnectionSource privateSource(DataSource source, String pool, boolean limited) {
+		return new FallbackSource(new PrivatePool(source, pool, this.clock), limited, this.fallbackLog, this.clock);
 	}
 
 	private static boolean isHikari(DataSource source) {

@@ -118,6 +118,16 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	/**
+	 * Returns a connection of the application's own pool. If that pool is running, the
+	 * wait is shorter than its timeout, which can be as long as the lease.
+	 */
+	Connection borrowFromApplication() throws SQLException {
+		HikariDataSource source = this.application.unwrap(HikariDataSource.class);
+		return (source.getHikariPoolMXBean() instanceof HikariPool running) ? running.getConnection(VALIDATION_MILLIS)
+				: source.getConnection();
+	}
+
+	/**
 	 * Keeps the old connection if no new one can be opened, because the password may no
 	 * longer be valid or the database may have reached its connection limit.
 	 */

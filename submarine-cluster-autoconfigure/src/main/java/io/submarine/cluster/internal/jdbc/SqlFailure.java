@@ -21,6 +21,10 @@ enum SqlFailure {
 		return new SQLException(detail, "40003");
 	}
 
+	static SQLException connectionLimit(String detail, SQLException cause) {
+		return new SQLException(detail, "53300", cause);
+	}
+
 	static SQLException noPrimaryKey(String detail) {
 		return new SQLException(detail, "42P10");
 	}
@@ -55,6 +59,10 @@ enum SqlFailure {
 				case "28000", "28P01" -> LOGIN;
 				case "3D000", "3F000", "90079" -> NO_SCHEMA;
 				case "53300" -> CONNECTION_LIMIT;
+				// PgBouncer reports all of its errors with this state.
+				case "08P01" -> String.valueOf(ex.getMessage())
+					.matches("(?s).*(no more connections allowed|connections exceeded).*") ? CONNECTION_LIMIT
+							: UNREACHABLE;
 				case "57P01", "57P02", "57P03", "90067" -> UNREACHABLE;
 				default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE : OTHER;
 			};

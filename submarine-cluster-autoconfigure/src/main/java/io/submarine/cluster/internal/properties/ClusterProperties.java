@@ -56,13 +56,13 @@ import org.springframework.util.unit.DataSize;
  * server. Below half of this value, the server rejects writes.
  * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
  * leader after this time, the application fails to start. Set to 0 to start without
- * waiting. In database mode, a server or standby always waits for up to twice the
- * heartbeat timeout plus the duration of a takeover, but that wait does not cause startup
- * to fail.
+ * waiting. In database mode, a server or standby also waits to join a running cluster
+ * without this property, but that wait does not cause startup to fail.
  * @param startupTimeout Maximum time for which calls wait for the cluster while the
  * application is starting, for example in a PostConstruct method or an application
  * runner. The time is measured from the first such call. In database mode, the time that
- * a takeover can take is added. Set to 0 to use only the operation timeout.
+ * a takeover can take is added, and the property also limits the wait for a free database
+ * connection. Set to 0 to use only the operation timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
  * rejected.

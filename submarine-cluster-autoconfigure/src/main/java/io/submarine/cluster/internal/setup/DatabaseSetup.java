@@ -177,7 +177,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 				new DatabaseSettings(this.name.cluster(), displayName(), role.self(), LocalAddresses.hostName(), lease,
 						LockTrust.of(this.properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
-						database::runInitializers),
+						database::runInitializers, this.properties.startupTimeout()),
 				new MachineRoutes(detected ? role.self() : null,
 						resolver().hostDetector(detected ? databaseHost(this.environment) : null)));
 	}

@@ -233,7 +233,7 @@ class JdbcRegistryTests {
 		List<Future<?>> starts = IntStream.range(0, 20).<Future<?>>mapToObj((id) -> threads.submit(() -> {
 			try {
 				Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
-						together::arriveAndAwaitAdvance);
+						together::arriveAndAwaitAdvance, this.clock);
 				this.resources.push(registry::close);
 				registry.open();
 				together.arriveAndAwaitAdvance();
@@ -389,17 +389,68 @@ class JdbcRegistryTests {
 	}
 
 	@Test
-	void startupFailsWithAdviceWhenTheConnectionLimitIsReached() {
+	void startupFailsWithAdviceWhenNoConnectionBecomesAvailable() throws SQLException {
+		String capped = createUser("capped", 1);
+		this.resources.push(DriverManager.getConnection(capped));
+		assertStartFails(Access.CREATE, capped, "reached a connection limit", "maximum-pool-size");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void startupWaitsForAConnectionAndLeavesTheOnlyOneToTheApplication(CapturedOutput log) throws Exception {
+		String patient = createUser("patient", 1);
+		Connection other = DriverManager.getConnection(patient);
+		HikariDataSource application = poolOfOne(patient);
+		Registry registry = new JdbcRegistry("shop", Access.WRITE, () -> application, () -> {
+		}, Duration.ofMinutes(1));
+		this.resources.push(registry::close);
+		CompletableFuture<Void> opened = CompletableFuture.runAsync(registry::open);
+		await().atMost(Duration.ofMinutes(1)).until(() -> log.toString().contains("waits for a database connection"));
+		other.close();
+		opened.get();
+		assertThat(registry.insertCluster(ROW)).isTrue();
+		application.getConnection().close();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void connectionsAreBorrowedWhileTheApplicationsPoolHoldsAllThatTheDatabaseAllows(CapturedOutput log)
+			throws SQLException {
+		HikariDataSource application = poolOfOne(createUser("greedy", 1));
+		application.getConnection().close();
+		Registry registry = open("shop", Access.WRITE, application);
+		assertThat(registry.insertCluster(ROW)).isTrue();
+		assertThat(this.admin.queryForList("SELECT * FROM submarine_cluster")).hasSize(1);
+		assertThat(log).containsOnlyOnce("borrows connections from the application's pool");
+
+		this.admin.execute(this.product.equals("postgresql") ? "ALTER USER greedy CONNECTION LIMIT 3"
+				: "ALTER USER greedy WITH MAX_USER_CONNECTIONS 3");
+		this.clock.advance(FallbackSource.RETRY_INTERVAL);
+		this.resources.push(application.getConnection());
+		assertThat(registry.readCluster()).as("with a private connection").isEqualTo(ROW);
+	}
+
+	/** Creates the tables and a user with a connection limit, and returns its URL. */
+	private String createUser(String name, int connections) {
 		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "The test needs a server with several users");
+		open("shop");
 		if (this.product.equals("postgresql")) {
-			this.admin.execute("CREATE USER capped PASSWORD 'capped' CONNECTION LIMIT 1");
+			this.admin.execute("CREATE USER %1$s PASSWORD '%1$s' CONNECTION LIMIT %2$s".formatted(name, connections));
+			this.admin.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO " + name);
 		}
 		else {
-			this.admin.execute("CREATE USER capped IDENTIFIED BY 'capped' WITH MAX_USER_CONNECTIONS 1");
-			this.admin.execute("GRANT SELECT ON * TO capped");
+			this.admin.execute("CREATE USER %1$s IDENTIFIED BY '%1$s' WITH MAX_USER_CONNECTIONS %2$s".formatted(name,
+					connections));
+			this.admin.execute("GRANT SELECT, INSERT, UPDATE, DELETE ON * TO " + name);
 		}
-		assertStartFails(Access.CREATE, this.url.replaceFirst("user=.*", "user=capped&password=capped"),
-				"reached a connection limit", "maximum-pool-size");
+		return this.url.replaceFirst("user=.*", "user=%1$s&password=%1$s".formatted(name));
+	}
+
+	private HikariDataSource poolOfOne(String location) {
+		HikariDataSource pool = pool(location);
+		pool.setMaximumPoolSize(1);
+		this.resources.push(pool);
+		return pool;
 	}
 
 	@Test
@@ -492,7 +543,8 @@ class JdbcRegistryTests {
 	void applicationMigrationsRunBeforeTheClusterTablesAreChecked() {
 		open("shop");
 		Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
-				() -> this.admin.batchUpdate("DROP TABLE submarine_cluster", "CREATE TABLE orders (id INT)"));
+				() -> this.admin.batchUpdate("DROP TABLE submarine_cluster", "CREATE TABLE orders (id INT)"),
+				this.clock);
 		this.resources.push(registry::close);
 		registry.open();
 		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();

@@ -104,7 +104,8 @@ public interface ClusterClient extends AutoCloseable {
 	void startIfNew();
 
 	/**
-	 * Returns the wait that applies to the application's calls during its startup.
+	 * Returns the wait that applies to the calling thread during the application's
+	 * startup.
 	 * @return the wait, which has no effect after the application has started
 	 */
 	default StartupWait startupWait() {

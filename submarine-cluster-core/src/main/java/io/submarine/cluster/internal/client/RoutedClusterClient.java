@@ -95,7 +95,7 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private volatile boolean stopped;
 
-	private volatile StartupWait startupWait = StartupWait.NONE;
+	private volatile Supplier<StartupWait> startupWait = () -> StartupWait.NONE;
 
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
 
@@ -229,10 +229,10 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public StartupWait startupWait() {
-		return this.startupWait;
+		return this.startupWait.get();
 	}
 
-	public void setStartupWait(StartupWait startupWait) {
+	public void setStartupWait(Supplier<StartupWait> startupWait) {
 		this.startupWait = startupWait;
 	}
 
@@ -324,6 +324,10 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
+		String rejection = startupWait().rejection();
+		if (rejection != null) {
+			return CompletableFuture.failedFuture(ExceptionTranslator.noQuorum(what, rejection));
+		}
 		RunningClient running = begun();
 		return (running != null) ? running.called(running.retryQueue.direct(what, command, timeout))
 				: CompletableFuture.failedFuture(notApplied(what));
@@ -365,6 +369,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	private CompletableFuture<QueryReply> read(String what, Query query, boolean leaderFirst, Duration timeout) {
+		String rejection = startupWait().rejection();
+		if (rejection != null) {
+			return CompletableFuture
+				.failedFuture(new ReadFailedException("%s failed: %s".formatted(what, rejection), null));
+		}
 		RunningClient running = begun();
 		return (running != null) ? running.called(running.reads.submit(what, query, leaderFirst, timeout))
 				: CompletableFuture

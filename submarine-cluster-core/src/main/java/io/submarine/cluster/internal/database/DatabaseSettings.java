@@ -27,7 +27,11 @@ public record DatabaseSettings(String cluster, String displayName, @Nullable Ser
 	 * is very short.
 	 */
 	public long intervalNanos() {
-		return Math.min(MAX_INTERVAL_NANOS, this.lease.toNanos() / 5);
+		return intervalNanos(this.lease);
+	}
+
+	static long intervalNanos(Duration lease) {
+		return Math.min(MAX_INTERVAL_NANOS, lease.toNanos() / 5);
 	}
 
 	/**

@@ -480,4 +480,18 @@ public final class RegistryPoller {
 		return !seesRenewals() && this.scheduler.clock().nanoTime() - this.idlingSeenNanos < RECENT_NANOS;
 	}
 
+	/**
+	 * Returns whether the servers of the previous cluster are gone, and no instance may
+	 * take over yet. The result decides only whether a starting application waits, so
+	 * safety does not depend on it.
+	 */
+	public boolean areServersGone() {
+		Tables last = this.tables;
+		if (last == null || last.row().dataSet() == 0 || this.problem != null || seesRenewals()) {
+			return false;
+		}
+		// A client adds no idle time, so it cannot recognize a crash by the row alone.
+		return (this.settings.self() == null && last.running().isEmpty()) || TakeoverRules.waitsWithoutServers(last);
+	}
+
 }

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.database;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether an instance that knows no leader may take over the cluster with a new
@@ -90,6 +92,21 @@ public final class TakeoverRules {
 					&& !source(tables, log).isAfter(other.position())
 					&& other.position().dataSet() <= tables.row().dataSet())
 			.toList();
+	}
+
+	/**
+	 * Returns whether a takeover has to wait although no server is left. That is the case
+	 * after a release, or if two renewals in a row are missing. A server that is running
+	 * without a quorum does not renew, but it publishes the position of its log. The rows
+	 * of crashed servers and of instances without data contain no position.
+	 */
+	static boolean waitsWithoutServers(Tables tables) {
+		ClusterRow row = tables.row();
+		long twoRenewalsMillis = 2
+				* TimeUnit.NANOSECONDS.toMillis(DatabaseSettings.intervalNanos(Duration.ofMillis(row.leaseMillis())));
+		boolean waits = row.releasedAt().exists() ? row.idleMillis() < row.lockMillis()
+				: row.idleMillis() >= twoRenewalsMillis && row.idleMillis() < row.expiryMillis();
+		return waits && tables.running().stream().noneMatch((other) -> other.position().exists());
 	}
 
 	public enum Verdict {

@@ -41,6 +41,7 @@ import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.topic.Topics;
@@ -65,6 +66,8 @@ public final class ClusterInstance implements EventSource {
 
 	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
 
+	private static final Duration SHUTDOWN_CHECK = Duration.ofMillis(200);
+
 	private final InstanceMode mode;
 
 	private final Application application;
@@ -74,6 +77,8 @@ public final class ClusterInstance implements EventSource {
 	private final QuorumWait quorumWait;
 
 	private final StartupTimeout startupTimeout;
+
+	private final EarlyStart earlyStart;
 
 	private final @Nullable JRaftClusterServer server;
 
@@ -98,6 +103,16 @@ public final class ClusterInstance implements EventSource {
 	private final ClusterJobs jobControl;
 
 	private boolean publishing;
+
+	/**
+	 * The watches that beans have requested before {@link #start}, by description.
+	 */
+	private volatile Map<String, CompletableFuture<?>> watches = Map.of();
+
+	/**
+	 * Whether {@link #join} has ever been called. From then on, Spring handles SIGTERM.
+	 */
+	private volatile boolean started;
 
 	private volatile boolean applicationReady;
 
@@ -137,12 +152,15 @@ public final class ClusterInstance implements EventSource {
 		this.topics = application.topics(this.client);
 		this.client.addTopics(this.topics);
 		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
-				() -> !this.client.isRefused() && QuorumWait.pause());
-		this.client.setStartupWait(this.startupTimeout);
+				() -> !this.client.isRefused() && QuorumWait.pause(), this::abortOnShutdown);
+		this.earlyStart = new EarlyStart(this.client, this.startupTimeout, () -> mode.areServersGone(raftServer()),
+				() -> areWatchesOpen() && application.listenersPositioned().isDone(), Clock.SYSTEM, QuorumWait::pause);
+		this.client.setStartupWait(this.earlyStart::forCaller);
 		// The registration and the readiness also depend on status changes, and must not
 		// wait for a listener of the application.
 		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
 		publishViews(this.server, this.client, (before, now) -> {
+			this.earlyStart.update();
 			if (this.applicationReady) {
 				// Check now, because the quorum may be lost again before the next probe.
 				checkReadiness();
@@ -173,6 +191,33 @@ public final class ClusterInstance implements EventSource {
 
 	private WaitLog newWaitLog() {
 		return new WaitLog(this.client.displayName(), this.client::view, this.client::unreached);
+	}
+
+	/**
+	 * Checks periodically whether the JVM is shutting down while the application context
+	 * is starting. Spring cannot close such a context, so startup code that waits for a
+	 * lock or for the future of an asynchronous call would otherwise outlast SIGTERM.
+	 */
+	private void abortOnShutdown() {
+		this.client.scheduler().schedule(() -> {
+			if (this.started || this.client.isStopped()) {
+				return;
+			}
+			if (QuorumWait.isJvmShuttingDown()) {
+				DaemonThreads.create("submarine-cluster-abort", this::failWaitingCalls).start();
+			}
+			else {
+				abortOnShutdown();
+			}
+		}, SHUTDOWN_CHECK, Runnable::run);
+	}
+
+	private void failWaitingCalls() {
+		this.locks.endWaits();
+		// A working client is still needed to release locks and to close the session.
+		if (!StartupTimeout.isUsable(view(), false)) {
+			this.client.stop();
+		}
 	}
 
 	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
@@ -315,7 +360,7 @@ public final class ClusterInstance implements EventSource {
 	/**
 	 * Starts the server, the client and the member directory.
 	 * @throws ClusterStartException if startup is configured to wait for a quorum and the
-	 * cluster does not become available
+	 * cluster does not become available, or if the application is stopped during a wait
 	 */
 	public void start() {
 		if (this.server != null) {
@@ -330,10 +375,10 @@ public final class ClusterInstance implements EventSource {
 			log.warn(warning);
 		}
 		this.locks.start();
-		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
+		this.watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
-		this.mode.awaitJoin(this.role, this::hasJoined, this::view);
-		awaitWatches(watches);
+		this.mode.awaitJoin(this.role, () -> hasJoined() || this.earlyStart.begin(), this::view);
+		awaitWatches();
 		this.members.start();
 		if (!this.publishing) {
 			this.publishing = true;
@@ -350,23 +395,25 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	/**
-	 * Waits up to {@link #WATCH_LIMIT} for the given watches to open. If the cluster
-	 * responds in time, beans that cache entries have therefore loaded them before the
-	 * application receives its first request.
+	 * Waits up to {@link #WATCH_LIMIT} for the watches to open. If the cluster responds
+	 * in time, beans that cache entries have therefore loaded them before the application
+	 * receives its first request.
 	 */
-	private static void awaitWatches(Map<String, CompletableFuture<?>> watches) {
+	private void awaitWatches() {
 		long begun = Clock.SYSTEM.nanoTime();
-		while (!watches.values().stream().allMatch(CompletableFuture::isDone)) {
+		while (!areWatchesOpen() && !this.earlyStart.begin()) {
 			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
 				log.warn("The watches {} are not open yet, because no server responded within {} s. The "
 						+ "application continues to start without them. The watches will open as soon as a server "
-						+ "responds.", watches.keySet(), WATCH_LIMIT.toSeconds());
+						+ "responds.", this.watches.keySet(), WATCH_LIMIT.toSeconds());
 				return;
 			}
-			if (!QuorumWait.pause()) {
-				return;
-			}
+			QuorumWait.pauseStartup("for its watches to open");
 		}
+	}
+
+	private boolean areWatchesOpen() {
+		return this.watches.values().stream().allMatch(CompletableFuture::isDone);
 	}
 
 	/**
@@ -406,7 +453,7 @@ public final class ClusterInstance implements EventSource {
 	 * the instance eligible for promotion to server.
 	 */
 	public void applicationReady() {
-		this.startupTimeout.end();
+		this.earlyStart.applicationReady();
 		this.applicationReady = true;
 		checkReadiness();
 		if (this.server != null) {
@@ -419,7 +466,8 @@ public final class ClusterInstance implements EventSource {
 	 * standby must first join the cluster, because a rolling update stops the next server
 	 * as soon as this instance is ready. From then on, the result is always {@code true},
 	 * so that a lost quorum does not take the whole application offline. Clients and
-	 * single-instance clusters are always ready.
+	 * single-instance clusters are always ready. If no server is left to protect, an
+	 * {@link EarlyStart} makes the instance ready before it has joined.
 	 * <p>
 	 * Do not call this method before the application itself is ready. An instance that
 	 * joined early during a long startup may have lost contact again in the meantime.
@@ -431,6 +479,9 @@ public final class ClusterInstance implements EventSource {
 
 	private void checkReadiness() {
 		if (!this.ready && (this.server == null || this.role.embedded() || hasJoined())) {
+			this.ready = true;
+		}
+		if (!this.ready && this.earlyStart.begin()) {
 			this.ready = true;
 		}
 	}
@@ -445,6 +496,7 @@ public final class ClusterInstance implements EventSource {
 	 * in its leader elections.
 	 */
 	public synchronized void join() {
+		this.started = true;
 		this.registration.start();
 		synchronized (this.locks) {
 			this.joined = true;

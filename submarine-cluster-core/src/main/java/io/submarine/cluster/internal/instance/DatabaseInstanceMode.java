@@ -78,6 +78,13 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 	}
 
 	@Override
+	public boolean areServersGone(@Nullable JRaftClusterServer server) {
+		Tables tables = this.poller.tables();
+		return tables != null && this.poller.areServersGone()
+				&& (server == null || !server.isOnlyVoterOf(tables.row().dataSet()));
+	}
+
+	@Override
 	public Supplier<DatabaseView> databaseView(@Nullable JRaftClusterServer server) {
 		return () -> {
 			Tables tables = this.poller.tables();

@@ -51,9 +51,15 @@ public interface InstanceMode {
 
 	/**
 	 * Gives this instance time to join the cluster during startup. Returns normally even
-	 * if it has not joined.
+	 * if it has not joined, unless the application is stopped during the wait.
 	 */
 	void awaitJoin(ProcessRole role, BooleanSupplier joined, Supplier<ClusterView> view);
+
+	/**
+	 * Returns whether there is no cluster to join until a takeover, for which the
+	 * instances still have to wait. Never blocks.
+	 */
+	boolean areServersGone(@Nullable JRaftClusterServer server);
 
 	/**
 	 * Returns the source of the state of the database, or {@code null} if the cluster

@@ -74,12 +74,31 @@ public final class QuorumWait {
 		long begun = Clock.SYSTEM.nanoTime();
 		Duration waited = Duration.ZERO;
 		Duration exempt = Duration.ZERO;
-		while (waited.minus(exempt).compareTo(limit) < 0 && !joined.getAsBoolean() && pause()) {
+		while (waited.minus(exempt).compareTo(limit) < 0 && !joined.getAsBoolean()) {
+			pauseStartup("to join its cluster");
 			if (takeoverPending.getAsBoolean()) {
 				exempt = waited;
 			}
 			waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
 			log.waited(waited);
+		}
+	}
+
+	/**
+	 * Blocks the startup until the next check is due. If the application is being
+	 * stopped, the startup must not continue, because it would start the web server and
+	 * call the runners first.
+	 * @param purpose completes the words "it was waiting" in the message
+	 * @throws ClusterStartException if the JVM is shutting down or the thread has been
+	 * interrupted
+	 */
+	public static void pauseStartup(String purpose) {
+		if (!pause()) {
+			String message = "Startup was aborted because this instance was stopped while it was waiting %s."
+				.formatted(purpose);
+			// The JVM may exit before Spring Boot has reported the exception.
+			logger.info(message);
+			throw new ClusterStartException(message, "Start the application again.");
 		}
 	}
 

@@ -59,6 +59,11 @@ public final class ServerListInstanceMode implements InstanceMode {
 	}
 
 	@Override
+	public boolean areServersGone(@Nullable JRaftClusterServer server) {
+		return false;
+	}
+
+	@Override
 	public @Nullable Supplier<DatabaseView> databaseView(@Nullable JRaftClusterServer server) {
 		return null;
 	}

@@ -32,6 +32,12 @@ final class StartupTimeout implements StartupWait {
 
 	private final Pause pause;
 
+	/**
+	 * Runs when the application first uses the cluster during its startup. Must not
+	 * block.
+	 */
+	private final Runnable firstCall;
+
 	private final AtomicBoolean over = new AtomicBoolean();
 
 	/**
@@ -39,7 +45,8 @@ final class StartupTimeout implements StartupWait {
 	 */
 	private @Nullable Long firstCallNanos;
 
-	StartupTimeout(Duration limit, ClusterClient client, WaitLog log, Clock clock, Pause pause) {
+	StartupTimeout(Duration limit, ClusterClient client, WaitLog log, Clock clock, Pause pause, Runnable firstCall) {
+		this.firstCall = firstCall;
 		this.limit = limit;
 		this.client = client;
 		this.log = log;
@@ -54,6 +61,10 @@ final class StartupTimeout implements StartupWait {
 	 */
 	void end() {
 		this.over.set(true);
+	}
+
+	boolean isOver() {
+		return this.over.get();
 	}
 
 	@Override
@@ -102,7 +113,7 @@ final class StartupTimeout implements StartupWait {
 	 * read-only although it has a leader is low on disk space, and waiting does not help
 	 * in that case.
 	 */
-	private static boolean isUsable(ClusterView view, boolean localRead) {
+	static boolean isUsable(ClusterView view, boolean localRead) {
 		return view.status() == ClusterStatus.AVAILABLE
 				|| (view.status() == ClusterStatus.READ_ONLY && (localRead || view.leader() != null));
 	}
@@ -111,6 +122,7 @@ final class StartupTimeout implements StartupWait {
 		long now = this.clock.nanoTime();
 		if (this.firstCallNanos == null) {
 			this.firstCallNanos = now;
+			this.firstCall.run();
 		}
 		return Duration.ofNanos(now - this.firstCallNanos);
 	}

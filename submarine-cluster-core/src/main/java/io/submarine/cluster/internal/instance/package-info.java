@@ -17,7 +17,8 @@
  * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. In database
  * mode, it also waits for this instance to join without that property. Watches that beans
  * have already requested are given ten seconds to open. The member directory then starts
- * to read the members.</li>
+ * to read the members. If a takeover is pending and no server is left, {@code EarlyStart}
+ * ends the waits for the join and for the watches, and allows readiness.</li>
  * <li>The cluster event listeners start (see {@code internal.event}), followed by the web
  * server.</li>
  * <li>{@code join} makes the instance a candidate in its leader elections and registers

@@ -191,6 +191,7 @@ public final class TicketLocks implements ClusterLocks {
 		long begun = this.lockCalls.nanoTime();
 		Outcome outcome = Outcome.FAILED;
 		try {
+			checkNotRejected(waiter, this.lockCalls.client.startupWait());
 			HeldLock lock = await(enqueue(waiter), begun + nanos);
 			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
 			return lock;
@@ -229,8 +230,9 @@ public final class TicketLocks implements ClusterLocks {
 			StartupWait startup, Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-			return new LockedWork<T>(this, this.lockCalls, executor, newWaiter(name, nanos, ""),
-					Duration.ofNanos(nanos), work)
+			Waiter waiter = newWaiter(name, nanos, "");
+			checkNotRejected(waiter, startup);
+			return new LockedWork<T>(this, this.lockCalls, executor, waiter, Duration.ofNanos(nanos), work)
 				.start(startup);
 		}
 		catch (NotAppliedException ex) {
@@ -256,6 +258,17 @@ public final class TicketLocks implements ClusterLocks {
 							+ "ClusterLocks.withLock, or use @ClusterLocked on a method that returns a Mono or on a "
 							+ "suspending function.")
 						.formatted(name, Thread.currentThread().getName()));
+		}
+	}
+
+	/**
+	 * The client cannot make this check, because it depends on the calling thread, and
+	 * the requests for a lock are sent by another thread.
+	 */
+	private static void checkNotRejected(Waiter waiter, StartupWait startup) {
+		String rejection = startup.rejection();
+		if (rejection != null) {
+			throw notAcquired(waiter, new NotAppliedException(Reason.NO_QUORUM, rejection, null));
 		}
 	}
 

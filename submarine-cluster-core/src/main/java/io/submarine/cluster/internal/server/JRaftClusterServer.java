@@ -176,6 +176,15 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
+	 * Returns, in database mode, whether this server is the only voter of the given data
+	 * set. Such a server needs neither another server nor a takeover to resume.
+	 */
+	public boolean isOnlyVoterOf(long dataSet) {
+		ServerRuntime server = this.lifecycle.runtime();
+		return server != null && server.voters.dataSet() == dataSet && server.voters.serverState().log().onlyVoter();
+	}
+
+	/**
 	 * Signals that a graceful shutdown has started. In database mode, the cluster starts
 	 * replacing this instance as a voter, and {@link #stop} waits for that handover.
 	 */

@@ -77,15 +77,16 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 	}
 
 	private ClusterView viewWithoutRuntime(ClusterStatus status, long term) {
+		boolean restarts = status == ClusterStatus.STARTING && this.lifecycle.isRestarting();
 		return new ClusterView(this.settings.cluster(), this.settings.self().toString(), RaftRole.FOLLOWER, status,
-				null, term, 0, 0, this.settings.peers(), Duration.ZERO, null);
+				null, term, 0, 0, this.settings.peers(), Duration.ZERO, restarts ? StatusTracker.RESTARTING : null);
 	}
 
 	/**
-	 * Records the Raft term that the server reports while it is stopped.
+	 * Records the Raft term that the server reports while it is stopped or restarting.
 	 */
-	void stoppedIn(long term) {
-		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STOPPED, term);
+	void stoppedIn(long term, boolean restarts) {
+		this.viewWithoutRuntime = viewWithoutRuntime(restarts ? ClusterStatus.STARTING : ClusterStatus.STOPPED, term);
 	}
 
 	@Override
@@ -98,10 +99,11 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 		long term = DataDirectory.term(this.settings.dataDirectory());
 		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STARTING, term);
 		try {
-			return start(this.settings.bind(), viewWithoutRuntime(ClusterStatus.STOPPED, term), null);
+			return start(this.settings.bind(), this.lifecycle.isRestarting() ? this.viewWithoutRuntime
+					: viewWithoutRuntime(ClusterStatus.STOPPED, term), null);
 		}
 		catch (RuntimeException | Error ex) {
-			stoppedIn(term);
+			stoppedIn(term, false);
 			throw ex;
 		}
 	}

@@ -669,13 +669,14 @@ final class ServerRuntime implements ManagedRuntime {
 	 */
 	@Override
 	public void stop() {
+		boolean restarts = this.factory.lifecycle.isRestarting();
 		Thread thread = close(() -> {
 			this.commits.close(RequestRefusals.unavailable("this server is stopping"));
 			if (this.status.now().leading() && canBeReplaced()) {
 				transferLeadership();
 			}
 			this.raft.announceStop();
-			this.status.stopping();
+			this.status.stopping(restarts);
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
 			this.relay.close();
 			snapshotBeforeStop();
@@ -690,8 +691,8 @@ final class ServerRuntime implements ManagedRuntime {
 					this.settings.displayName(), this.address, limit.toMillis(), this.settings.dataDirectory());
 			this.port.close();
 		}
-		this.status.stopping();
-		this.factory.stoppedIn(this.status.now().term());
+		this.status.stopping(restarts);
+		this.factory.stoppedIn(this.status.now().term(), restarts);
 	}
 
 	@Override

@@ -56,7 +56,6 @@ final class StatusLog {
 			case AVAILABLE -> Level.INFO;
 			// If all servers are stopped together, the slowest one loses its quorum.
 			case READ_ONLY, UNAVAILABLE -> shuttingDown ? Level.INFO : Level.WARN;
-			// In database mode, an ordinary startup stops the server for the takeover.
 			case STOPPED -> (before == ClusterStatus.STARTING) ? Level.DEBUG : Level.INFO;
 		};
 	}

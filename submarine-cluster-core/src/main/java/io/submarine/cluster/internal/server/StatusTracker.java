@@ -32,6 +32,8 @@ final class StatusTracker {
 
 	private static final Logger logger = Loggers.get(StatusTracker.class);
 
+	static final String RESTARTING = "this server is restarting with a new data set";
+
 	private static final String PAUSED = " is paused because it has no lease in the database (submarine.cluster.database.lease)";
 
 	private final ServerSettings settings;
@@ -72,6 +74,8 @@ final class StatusTracker {
 	private volatile long term;
 
 	private boolean stopping;
+
+	private boolean restarting;
 
 	private boolean quorumLost;
 
@@ -315,8 +319,16 @@ final class StatusTracker {
 		return (this.failure != null) ? this.failure : this.recovering;
 	}
 
-	void stopping() {
-		update(() -> this.stopping = true);
+	/**
+	 * Records that this runtime is stopping.
+	 * @param restarts whether a new runtime follows, so that the instance must not appear
+	 * to be shutting down
+	 */
+	void stopping(boolean restarts) {
+		update(() -> {
+			this.stopping = true;
+			this.restarting = restarts;
+		});
 	}
 
 	/**
@@ -349,6 +361,9 @@ final class StatusTracker {
 	}
 
 	private ServerStatus evaluate() {
+		if (this.restarting) {
+			return refusingAll(ClusterStatus.STARTING, RESTARTING, RequestRefusals.unavailable(RESTARTING));
+		}
 		if (this.stopping) {
 			return refusingAll(ClusterStatus.STOPPED, null, RequestRefusals.unavailable("this server is stopping"));
 		}

@@ -97,6 +97,7 @@ class StartupTimeoutTests {
 		return new StartupTimeout(limit, client, this.log, this.time, () -> {
 			this.time.advance(Duration.ofSeconds(1));
 			return !this.interrupted;
+		}, () -> {
 		});
 	}
 

@@ -3,12 +3,21 @@ package io.submarine.cluster.integration.boot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,6 +43,41 @@ class StopWhileStartingTests {
 		finally {
 			server.kill();
 		}
+	}
+
+	@Test
+	void beanThatIsWaitingForAnAsynchronousCallExitsOnSigterm(@TempDir Path folder) {
+		Path log = folder.resolve("log");
+		OwnedProcess client = OwnedProcess
+			.start(Jvm.command(WaitingApplication.class, "--submarine.server.addr=127.0.0.1:" + FreePorts.next(),
+					"--submarine.cluster.role=client", "--submarine.cluster.startup-timeout=10m"), folder, log);
+		try {
+			await().atMost(LIMIT).until(() -> Files.readString(log).contains(WaitingApplication.WAITING));
+			assertThat(client.terminate(LIMIT)).isTrue();
+			assertThat(log).content().contains("the cluster client was stopped");
+		}
+		finally {
+			client.kill();
+		}
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration(ClusterAutoConfiguration.class)
+	public static class WaitingApplication {
+
+		static final String WAITING = "the bean is waiting";
+
+		public static void main(String[] arguments) {
+			new SpringApplicationBuilder(WaitingApplication.class).web(WebApplicationType.NONE).run(arguments);
+		}
+
+		@Bean
+		Object firstEntry(Cluster cluster) {
+			CompletableFuture<?> written = cluster.metadata().async().put("first", 1);
+			System.out.println(WAITING);
+			return written.join();
+		}
+
 	}
 
 }

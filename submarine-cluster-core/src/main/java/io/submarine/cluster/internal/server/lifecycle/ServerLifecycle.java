@@ -78,6 +78,11 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 	private volatile boolean started;
 
 	/**
+	 * Written only during a transition.
+	 */
+	private volatile boolean restarting;
+
+	/**
 	 * Accessed only during a transition.
 	 */
 	private @Nullable Supervisor<R> supervisor;
@@ -192,6 +197,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 			if (runtime != healthyRuntime()) {
 				return false;
 			}
+			this.restarting = true;
 			stopRuntime();
 			this.predecessor = runtime;
 			try (ServerFiles files = runtime.openFiles(false)) {
@@ -213,6 +219,9 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 			repeatInBackground(() -> tryTransition(this::startAgain), START_RETRY_DELAY);
 			logger.error("{} failed to restart and will keep retrying", this.host.description(), ex);
 			throw ex;
+		}
+		finally {
+			this.restarting = false;
 		}
 	}
 
@@ -277,6 +286,13 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 		long nanos = this.scheduler.clock().nanoTime();
 		updateApplication(
 				(now) -> (now.leavingNanos == null && this.started) ? new Application(now.ready, nanos, false) : now);
+	}
+
+	/**
+	 * Returns whether the server has been stopped only to change its files.
+	 */
+	public boolean isRestarting() {
+		return this.restarting;
 	}
 
 	public boolean isShuttingDown() {
@@ -348,6 +364,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 	private void completeShutdown(boolean saveData) {
 		try {
 			this.started = false;
+			this.restarting = false;
 			ManagedRuntime runtime = (this.predecessor != null) ? this.predecessor : runtime();
 			this.predecessor = null;
 			Runnable release = (runtime != null && saveData) ? this.mode.prepareRelease(runtime) : null;

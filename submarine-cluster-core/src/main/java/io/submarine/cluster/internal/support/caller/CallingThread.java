@@ -28,6 +28,8 @@ public final class CallingThread {
 	 */
 	private static final ThreadLocal<@Nullable AutoCloseable> LOCK = new ThreadLocal<>();
 
+	private static final ThreadLocal<Boolean> REQUEST = new ThreadLocal<>();
+
 	private static final Set<AutoCloseable> HANDED_OVER = Collections
 		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -55,6 +57,28 @@ public final class CallingThread {
 	public static boolean isInTransaction() {
 		return TRANSACTIONS && TransactionSynchronizationManager.isSynchronizationActive()
 				&& TransactionSynchronizationManager.isActualTransactionActive();
+	}
+
+	/**
+	 * Returns whether the current thread is known to be handling an HTTP request.
+	 */
+	public static boolean handlesRequest() {
+		return REQUEST.get() != null;
+	}
+
+	/**
+	 * Sets the result of {@link #handlesRequest()} on the current thread. Returns the
+	 * previous value, which the caller must restore afterward.
+	 */
+	public static boolean setHandlesRequest(boolean handles) {
+		boolean before = handlesRequest();
+		if (handles) {
+			REQUEST.set(true);
+		}
+		else {
+			REQUEST.remove();
+		}
+		return before;
 	}
 
 	/**
