@@ -259,7 +259,7 @@ class DatabaseModeApplicationTests {
 			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)",
 					"127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
 			instance().run((context) -> {
-				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
+				await().atMost(LIMIT).until(() -> node(context).status() == ClusterStatus.AVAILABLE);
 				assertThat(health(context).get("possibleDataLoss")).asString()
 					.contains("restored the state of", "the HTTP sessions in the cluster may have been lost");
 				assertThat(log).contains("users have to log in again");
