@@ -131,7 +131,7 @@ class RequestsBeforeTakeoverTests {
 		}
 
 		@GetMapping("/locked")
-		@ClusterLocked
+		@ClusterLocked(name = "locked")
 		String locked() {
 			return "locked";
 		}
@@ -161,7 +161,7 @@ class RequestsBeforeTakeoverTests {
 		}
 
 		@GetMapping("/locked")
-		@ClusterLocked
+		@ClusterLocked(name = "locked")
 		Mono<String> locked() {
 			return Mono.just("locked");
 		}

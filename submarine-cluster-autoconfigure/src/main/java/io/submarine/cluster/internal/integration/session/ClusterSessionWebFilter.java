@@ -53,8 +53,11 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 		// tried.
 		response.getCookies().clear();
 		response.beforeCommit(() -> Mono.fromRunnable(() -> response.getCookies().clear()));
-		return response.writeWith(
+		Mono<Void> written = response.writeWith(
 				Mono.just(response.bufferFactory().wrap(UnavailableResponse.TEXT.getBytes(StandardCharsets.UTF_8))));
+		// A servlet container rejects a second body even if the first one was never sent.
+		// The response then consists of the status and the headers.
+		return written.onErrorComplete((ex) -> ex instanceof IllegalStateException && response.isCommitted());
 	}
 
 }
