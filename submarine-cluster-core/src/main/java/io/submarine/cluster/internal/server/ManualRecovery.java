@@ -63,7 +63,7 @@ final class ManualRecovery {
 				+ "servers could form a second cluster.")
 			.formatted(server.address, VoterRules.names(lost));
 		logger.warn("Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
-				+ "so users have to log in again.", server.settings.displayName(), advice);
+				+ "so users have to log in again if their sessions were stored there.", server.settings.displayName(), advice);
 		return advice;
 	}
 
