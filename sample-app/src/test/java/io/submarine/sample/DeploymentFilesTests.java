@@ -132,8 +132,8 @@ class DeploymentFilesTests {
 		for (String key : List.of("name", "image", "ports", "readinessProbe", "securityContext")) {
 			assertThat(container(deployment)).containsEntry(key, container(stateful.get(3)).get(key));
 		}
-		assertThat(at(template(deployment), "spec"))
-			.containsEntry("securityContext", at(template(stateful.get(3)), "spec").get("securityContext"));
+		assertThat(at(template(deployment), "spec")).containsEntry("securityContext",
+				at(template(stateful.get(3)), "spec").get("securityContext"));
 		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
 			.containsExactly("--submarine.server.addr=database:workbench");
 		assertThat(list(container(deployment), "env")).extracting((variable) -> {

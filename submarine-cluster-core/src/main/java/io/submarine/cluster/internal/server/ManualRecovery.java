@@ -62,8 +62,10 @@ final class ManualRecovery {
 				+ "servers with empty data directories. Never start %s with the old data, because the lost "
 				+ "servers could form a second cluster.")
 			.formatted(server.address, VoterRules.names(lost));
-		logger.warn("Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
-				+ "so users have to log in again if their sessions were stored there.", server.settings.displayName(), advice);
+		logger.warn(
+				"Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
+						+ "so users have to log in again if their sessions were stored there.",
+				server.settings.displayName(), advice);
 		return advice;
 	}
 
