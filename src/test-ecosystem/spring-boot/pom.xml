@@ -44,6 +44,12 @@
 			<artifactId>spring-boot-session</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For the linkage test of the support for Spring Session JDBC. -->
+		<dependency>
+			<groupId>org.springframework.session</groupId>
+			<artifactId>spring-session-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- For the linkage test of the STOMP bridge. -->
 		<dependency>
 			<groupId>org.springframework</groupId>

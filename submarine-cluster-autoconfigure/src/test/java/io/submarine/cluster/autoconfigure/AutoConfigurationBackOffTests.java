@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
+import io.submarine.cluster.internal.integration.session.StoredAttributes;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.setup.ClusterCloser;
@@ -33,6 +34,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.type.MethodMetadata;
+import org.springframework.session.config.SessionRepositoryCustomizer;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,11 +51,12 @@ class AutoConfigurationBackOffTests {
 
 	/** Bean types of which a context can contain any number. */
 	private static final Set<Class<?>> ONE_OF_MANY = Set.of(ApplicationListener.class,
-			LazyInitializationExcludeFilter.class);
+			LazyInitializationExcludeFilter.class, SessionRepositoryCustomizer.class);
 
 	/** Internal bean types that are public only because several packages use them. */
 	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class,
-			WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class);
+			WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class,
+			StoredAttributes.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")
