@@ -2,7 +2,7 @@
 # database, which also stores backups. See docs/database.md in the Submarine Cluster project.
 #
 # The cluster needs only submarine.server.addr and a data source. It does not need a Service, a shared secret, a persistent
-# volume, a probe or a longer grace period.
+# volume or a probe.
 #
 # To store the connection settings of your PostgreSQL database and start the cluster, run:
 #   kubectl create secret generic workbench-database --from-literal=url=jdbc:postgresql://HOST/DATABASE \
