@@ -88,11 +88,12 @@ final class ClusterSessionSecurityAutoConfiguration {
 				// An application that already uses Spring Session JDBC must keep working
 				// unchanged. If its beans are lazy, we cannot tell which of them use the
 				// service.
+				boolean jdbc = beans.containsBean(StoredAttributes.JDBC_BEAN);
 				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject, attributes,
-						() -> beans.containsBean(StoredAttributes.JDBC_BEAN)
-								&& (environment.getProperty("spring.main.lazy-initialization", Boolean.class, false)
-										|| new AuthorizedClientServiceCheck(beans, OAuth2AuthorizedClientService.class)
-											.isUsed()));
+						() -> jdbc && (environment.getProperty("spring.main.lazy-initialization", Boolean.class, false)
+								|| new AuthorizedClientServiceCheck(beans, OAuth2AuthorizedClientService.class)
+									.isUsed()),
+						jdbc);
 			}
 
 			@Bean("submarine.lockedRefreshPostProcessor")

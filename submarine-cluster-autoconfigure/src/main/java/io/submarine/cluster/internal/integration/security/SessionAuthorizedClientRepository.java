@@ -10,6 +10,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.security.authentication.AuthenticationTrustResolver;
+import org.springframework.security.authentication.AuthenticationTrustResolverImpl;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClientService;
@@ -25,6 +27,8 @@ import org.springframework.util.function.SingletonSupplier;
  */
 class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientRepository {
 
+	private static final AuthenticationTrustResolver TRUST = new AuthenticationTrustResolverImpl();
+
 	private final Supplier<ClientRegistrationRepository> registrations;
 
 	private final Supplier<OAuth2AuthorizedClientRepository> otherGrants;
@@ -33,11 +37,19 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 
 	private final Supplier<Boolean> serviceRequired;
 
+	/**
+	 * Whether the authorized client service also receives the tokens of logged-in users,
+	 * as it does without this library. The application may look up that service in ways
+	 * that cannot be detected.
+	 */
+	private final boolean copiesToService;
+
 	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(RequestTokens.class));
 
 	SessionAuthorizedClientRepository(Supplier<ClientRegistrationRepository> registrations,
 			Supplier<OAuth2AuthorizedClientService> service, StoredAttributes attributes,
-			Supplier<Boolean> serviceRequired) {
+			Supplier<Boolean> serviceRequired, boolean copiesToService) {
+		this.copiesToService = copiesToService;
 		this.attributes = attributes;
 		this.serviceRequired = SingletonSupplier.of(serviceRequired)::obtain;
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
@@ -82,6 +94,9 @@ class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientReposit
 		if (isInSession(registration)) {
 			RequestTokens.await(tokens(registration.getRegistrationId(), principal, request, request.getSession())
 				.save(client, this.log));
+			if (this.copiesToService && TRUST.isAuthenticated(principal)) {
+				this.otherGrants.get().saveAuthorizedClient(client, principal, request, response);
+			}
 		}
 		else {
 			this.otherGrants.get().saveAuthorizedClient(client, principal, request, response);

@@ -186,6 +186,16 @@ class LocalStateRemedyTests {
 		assertThat(bean(0, LocalStateReport.class).inspect()).extracting(Finding::id).contains("oauth2-clients");
 	}
 
+	@Test
+	void applicationWithJdbcSessionsFindsItsTokensInAServiceThatItLooksUpAtRunTime() throws Exception {
+		this.roles = List.of("server");
+		start(SessionStorage.JDBC, "remedied");
+		logInWithProvider("carol");
+		OAuth2AuthorizedClient client = bean(0, OAuth2AuthorizedClientService.class).loadAuthorizedClient("provider",
+				"carol");
+		assertThat(client.getAccessToken().getTokenValue()).isEqualTo("access");
+	}
+
 	/**
 	 * Needs a separate application, because the default user exists only without other
 	 * users.
