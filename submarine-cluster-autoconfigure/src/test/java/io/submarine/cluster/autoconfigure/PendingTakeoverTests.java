@@ -212,16 +212,19 @@ class PendingTakeoverTests {
 		return future.join();
 	}
 
-	/** Returns an application with an empty data directory. */
 	private SpringApplicationBuilder application(int port) {
+		return application(this.database, port, this.directory);
+	}
+
+	/** Returns an application with an empty data directory. */
+	static SpringApplicationBuilder application(DataSource database, int port, Path directory) {
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.registerShutdownHook(false)
-			.initializers(
-					(GenericApplicationContext context) -> context.registerBean(DataSource.class, () -> this.database))
+			.initializers((GenericApplicationContext context) -> context.registerBean(DataSource.class, () -> database))
 			.properties("submarine.server.addr=database:shop", "submarine.cluster.self=127.0.0.1:" + port,
 					"submarine.cluster.operation-timeout=30s",
-					"submarine.cluster.data-dir=" + this.directory.resolve(UUID.randomUUID().toString()));
+					"submarine.cluster.data-dir=" + directory.resolve(UUID.randomUUID().toString()));
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -18,8 +18,8 @@ package io.submarine.cluster.internal.database;
  * unknown. It decides only which runs of jobs are caught up after a takeover, because
  * leases and locks must not depend on clocks that show the same time
  * @param recent what the recent renewals have asked for
- * @param sessionsAt the position of the last final backup if no login has changed since
- * then (see {@link SavedSessions}), and otherwise {@link LogPosition#NONE}
+ * @param sessionsAt the position of the last backup with logins if no login has changed
+ * since then (see {@link SavedSessions}), and otherwise {@link LogPosition#NONE}
  */
 public record ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
 		LogPosition releasedAt, long revision, String secret, long renewedMillis, RecentRenewals recent,

@@ -123,12 +123,7 @@ final class DatabaseBackups {
 				this.unfinished = next;
 				this.checkedNanos = this.clock.nanoTime();
 				deleteLeftovers(next.position());
-				long bytes = store(next.position(), next.state().forBackup(), (write) -> {
-					if (canceled.getAsBoolean()) {
-						throw new RegistryException("the backup was canceled because the server is stopping", null);
-					}
-					write.run();
-				});
+				long bytes = store(next.position(), next.state().forBackup(), unless(canceled));
 				this.unfinished = null;
 				this.stored = next.position();
 				this.storedFingerprint = Fingerprint.of(next.state());
@@ -149,6 +144,18 @@ final class DatabaseBackups {
 			logger.debug("Failed to store or verify a backup of cluster '{}'", this.cluster, ex);
 			this.problem = (this.unfinished != null) ? String.valueOf(ex.getMessage()) : null;
 		}
+	}
+
+	/**
+	 * Returns a writer for {@link #store} that fails as soon as the backup is canceled.
+	 */
+	static Consumer<Runnable> unless(BooleanSupplier canceled) {
+		return (write) -> {
+			if (canceled.getAsBoolean()) {
+				throw new RegistryException("the backup was canceled because the server is stopping", null);
+			}
+			write.run();
+		};
 	}
 
 	private boolean isDue(DatabaseHost.Snapshot current, boolean leaving) {

@@ -32,6 +32,10 @@ public final class DatabaseDriver {
 
 	private final Release release;
 
+	private final LoginBackup logins;
+
+	private final long maxSessionBytes;
+
 	private volatile @Nullable Loop loop;
 
 	/**
@@ -45,16 +49,31 @@ public final class DatabaseDriver {
 
 	private volatile boolean stopping;
 
-	public DatabaseDriver(RegistryPoller poller, DatabaseHost host) {
+	/**
+	 * Creates a driver that has not been started.
+	 * @param maxSessionBytes the size above which a shutdown does not save all HTTP
+	 * sessions
+	 */
+	public DatabaseDriver(RegistryPoller poller, DatabaseHost host, long maxSessionBytes) {
 		this.poller = poller;
 		this.host = host;
+		this.maxSessionBytes = maxSessionBytes;
+		this.logins = new LoginBackup(poller.lease().sessions, host::settledSnapshot, maxSessionBytes,
+				poller.scheduler.clock());
 		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock(),
-				() -> {
-					Tables tables = poller.tables();
-					return (tables != null) ? tables.row().sessionsAt() : LogPosition.NONE;
-				});
+				this::savedLogins);
 		this.takeover = new Takeover(poller, host, this.backups, this::whileStopped);
 		this.release = new Release(poller, host, this.backups, this::whileStopped);
+	}
+
+	/**
+	 * Returns the backup whose logins are still needed. The last poll may not show yet
+	 * what this process has marked.
+	 */
+	private LogPosition savedLogins() {
+		LogPosition own = this.logins.position();
+		Tables tables = this.poller.tables();
+		return (own.exists() || tables == null) ? own : tables.row().sessionsAt();
 	}
 
 	public RegistryPoller poller() {
@@ -121,7 +140,10 @@ public final class DatabaseDriver {
 		}
 		DatabaseHost.Snapshot snapshot = this.host.leaderSnapshot();
 		boolean serves = snapshot != null && this.poller.lease().isHeld(snapshot.position().dataSet());
-		this.backups.storeIfDue(serves ? snapshot : null, serves && this.host.isLeaving(), () -> this.stopping);
+		boolean leaving = serves && this.host.isLeaving();
+		this.backups.storeIfDue(serves ? snapshot : null, leaving, () -> this.stopping);
+		this.logins.storeIfDue(leaving ? snapshot : null,
+				(position, state) -> this.backups.store(position, state, DatabaseBackups.unless(() -> this.stopping)));
 	}
 
 	/**
@@ -156,10 +178,8 @@ public final class DatabaseDriver {
 	 * the server was its last voter. Blocks until that has succeeded or failed.
 	 * @param last the state of the server just before it stopped, or {@code null} if the
 	 * server had failed
-	 * @param maxSessionBytes the size above which the final backup omits some HTTP
-	 * sessions
 	 */
-	public void release(@Nullable ServerState last, DatabaseHost.StoppedServer stopped, long maxSessionBytes) {
+	public void release(@Nullable ServerState last, DatabaseHost.StoppedServer stopped) {
 		this.stopping = true;
 		Tables tables = this.poller.tables();
 		boolean led = last != null && tables != null && last.isLed(tables.row())
@@ -167,7 +187,7 @@ public final class DatabaseDriver {
 		LocalLog log = this.takeover.usable(stopped.log());
 		try {
 			whileStopped(new Participation(0, Participation.Duty.WAIT, 0, led ? LogPosition.NONE : log.position()));
-			this.release.run(stopped, log, led, maxSessionBytes);
+			this.release.run(stopped, log, led, this.maxSessionBytes);
 		}
 		finally {
 			whileStopped(Participation.NONE);

@@ -36,6 +36,12 @@ public interface DatabaseHost {
 	@Nullable Snapshot leaderSnapshot();
 
 	/**
+	 * Returns the {@link #leaderSnapshot} if the server is the only voter and has applied
+	 * every write that it had accepted before this call, and otherwise {@code null}.
+	 */
+	@Nullable Snapshot settledSnapshot();
+
+	/**
 	 * Returns the highest format level that this release can read.
 	 */
 	int formatLevel();

@@ -39,23 +39,23 @@ public final class DatabaseLease {
 	 * Renews the lease if the server needs one. The participation is read under the
 	 * monitor, so that a renewal cannot follow {@link #end} and undo a release.
 	 * @param otherClocksMillis the latest system time that another instance has published
+	 * @return whether the lease was renewed
 	 */
-	synchronized void renew(Supplier<Participation> participation, long otherClocksMillis, @Nullable ClusterRow known) {
+	synchronized boolean renew(Supplier<Participation> participation, long otherClocksMillis) {
 		// The database may execute the statement long before its response arrives.
 		Moment sent = this.clock.now();
 		Participation server = participation.get();
 		if (!server.renews()) {
-			return;
+			return false;
 		}
 		if (this.registry.renew(server.dataSet(), this.random.nextLong(), this.settings.lease().toMillis(),
 				this.settings.lockTime().toMillis(), server.revision(),
 				Math.max(this.clock.wallMillis(), otherClocksMillis))) {
 			this.last = new Renewal(server.dataSet(), sent, false);
-			this.sessions.afterRenewal(server.dataSet(), known);
+			return true;
 		}
-		else {
-			end();
-		}
+		end();
+		return false;
 	}
 
 	synchronized void end() {

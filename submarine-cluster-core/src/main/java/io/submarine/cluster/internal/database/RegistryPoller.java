@@ -25,8 +25,8 @@ import org.slf4j.Logger;
  * and corrects the cluster row after a database restore. The poller keeps running while
  * the server restarts.
  * <p>
- * This class is thread-safe. Of the public methods, only {@link #start} and {@link #stop}
- * block.
+ * This class is thread-safe. Of the public methods, only {@link #start}, {@link #stop}
+ * and {@link #readListedInstances} block.
  */
 public final class RegistryPoller {
 
@@ -197,9 +197,11 @@ public final class RegistryPoller {
 	 */
 	private void renew() {
 		Tables last = this.tables;
-		this.lease.renew(this.participation,
-				this.admissions.admitted().stream().mapToLong(InstanceRow::heartbeat).max().orElse(0),
-				(last != null) ? last.row() : null);
+		if (this.lease.renew(this.participation,
+				this.admissions.admitted().stream().mapToLong(InstanceRow::heartbeat).max().orElse(0))) {
+			this.lease.sessions.afterRenewal(SavedSessions.Term.of(this.leaderSnapshot.get()),
+					(last != null) ? last.row() : null);
+		}
 	}
 
 	/**
@@ -247,7 +249,7 @@ public final class RegistryPoller {
 		if (!isClient && this.admissions.hasPending(2 * shortNanos)) {
 			return this.settings.admissionIntervalNanos();
 		}
-		if (server.renews() && this.lease.sessions.isChangePending(server.dataSet())) {
+		if (server.renews() && this.lease.sessions.isChangePending()) {
 			return this.settings.admissionIntervalNanos();
 		}
 		boolean urgent = server.waits(last.row()) || this.admissions.hasPending()
@@ -436,11 +438,11 @@ public final class RegistryPoller {
 	}
 
 	/**
-	 * Returns whether the leader of the data set may change logins now. If it may not,
+	 * Returns whether the leader of the given term may change logins now. If it may not,
 	 * the poller makes that possible (see {@link SavedSessions}).
 	 */
-	public boolean requestChangeOfLogins(long dataSet) {
-		boolean allowed = this.lease.sessions.requestChange(dataSet);
+	public boolean requestChangeOfLogins(long dataSet, long term) {
+		boolean allowed = this.lease.sessions.requestChange(new SavedSessions.Term(dataSet, term));
 		if (!allowed) {
 			serverChanged();
 		}
@@ -490,6 +492,35 @@ public final class RegistryPoller {
 					this.admissions.admitted().stream().map(InstanceRow::address))
 			.distinct()
 			.toList();
+	}
+
+	/**
+	 * Reads the addresses of all other instances, even if they have not been admitted, on
+	 * the calling thread. The result is empty if the rows may come from a dump, whose
+	 * instances belong to another system.
+	 */
+	public List<ServerAddress> readListedInstances() {
+		ServerAddress self = this.settings.self();
+		try {
+			List<ServerAddress> listed = readOthers().stream()
+				.map(InstanceRow::address)
+				.filter((address) -> !address.equals(self))
+				.distinct()
+				.toList();
+			// Another starting instance can change the version between the two
+			// statements.
+			for (int attempt = 0; attempt < 3 && !listed.isEmpty(); attempt++) {
+				ClusterRow row = this.registry.readCluster();
+				if (row != null && !this.registry.mayBeRestored(row.version())) {
+					return listed;
+				}
+			}
+			return List.of();
+		}
+		catch (RegistryException ex) {
+			logger.debug("Failed to read the listed instances. The next poll reports a failure that persists.", ex);
+			return List.of();
+		}
 	}
 
 	/**

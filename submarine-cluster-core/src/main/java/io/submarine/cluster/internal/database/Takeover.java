@@ -310,16 +310,16 @@ final class Takeover {
 	}
 
 	/**
-	 * Adds the logins of a final backup. A failure costs only those logins, because the
+	 * Adds the logins of a marked backup. A failure costs only those logins, because the
 	 * other instances would have to wait for the new lease if this takeover gave up.
 	 */
-	private ClusterState withLoginsOf(LogPosition finalBackup, ClusterState state) {
+	private ClusterState withLoginsOf(LogPosition marked, ClusterState state) {
 		try {
-			return state.withTransientEntriesOf(this.backups.load(finalBackup, this.host.formatLevel()));
+			return state.withTransientEntriesOf(this.backups.load(marked, this.host.formatLevel()));
 		}
 		catch (IOException | RegistryException ex) {
 			logger.warn(
-					"Cluster '{}' could not load the logins from its last final backup, so those users have to log in again. Cause: {}",
+					"Cluster '{}' could not load the logins that it had saved at its last shutdown, so those users have to log in again. Cause: {}",
 					this.poller.settings().displayName(), ex.getMessage());
 			return state;
 		}
@@ -360,7 +360,7 @@ final class Takeover {
 				: "The cluster continues with the data as of %s from %s, and later writes may be lost"
 					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
 		String logins = (state.transientBytes() > 0)
-				? "The logins of the last final backup were kept, because none of them has changed since then"
+				? "The logins that were saved at the last shutdown were kept, because none of them has changed since then"
 				: "All HTTP sessions and rate limits in the cluster were deleted, so users have to log in again if their sessions were stored there";
 		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
 				+ "without a final backup. %s. %s. This happens if a majority of the servers has crashed, was paused "

@@ -18,7 +18,8 @@
  * longer timeouts is gone.</li>
  * <li>{@code DatabaseBackups} stores and loads backups, and {@code Release} lets the next
  * instance take over after a graceful shutdown without waiting for the lease.</li>
- * <li>{@code SavedSessions} keeps the logins of a final backup until one of them
+ * <li>{@code LoginBackup} saves the logins in case the last server is killed before its
+ * final backup, and {@code SavedSessions} keeps saved logins until one of them
  * changes.</li>
  * </ul>
  * {@code DatabaseDriver} connects these classes to a server. The rules that choose the

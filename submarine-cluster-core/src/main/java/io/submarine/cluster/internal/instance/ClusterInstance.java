@@ -82,6 +82,8 @@ public final class ClusterInstance implements EventSource {
 
 	private final @Nullable JRaftClusterServer server;
 
+	private final GrpcConnector connector;
+
 	private final RoutedClusterClient client;
 
 	private final ClusterRegistration registration;
@@ -151,9 +153,10 @@ public final class ClusterInstance implements EventSource {
 			closeLater.accept(this.server);
 		}
 		String cluster = this.role.cluster();
-		GrpcConnector connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
-		closeLater.accept(connector);
-		this.client = mode.newClient(settings.client(), connector, (this.server != null) ? this.server.local() : null);
+		this.connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
+		closeLater.accept(this.connector);
+		this.client = mode.newClient(settings.client(), this.connector,
+				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
 		this.client.addTopics(this.topics);
@@ -383,7 +386,7 @@ public final class ClusterInstance implements EventSource {
 		this.locks.start();
 		this.watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
-		this.mode.awaitJoin(this.role, () -> hasJoined() || this.earlyStart.begin(), this::view);
+		this.mode.awaitJoin(this.role, this::hasJoined, this.earlyStart::begin, this.connector, this::view);
 		awaitWatches();
 		this.members.start();
 		if (!this.publishing) {

@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -66,14 +67,20 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 	}
 
 	@Override
-	public void awaitJoin(ProcessRole role, BooleanSupplier joined, Supplier<ClusterView> view) {
+	public void awaitJoin(ProcessRole role, BooleanSupplier joined, BooleanSupplier startsEarly, Connector connector,
+			Supplier<ClusterView> view) {
 		// The details of the view name the instances that do not respond.
 		WaitLog log = new WaitLog(this.name, view, List::of);
 		if (role.server()) {
-			QuorumWait.awaitJoin(joined, this.joinLimit, this.poller::isTakeoverPending, log);
+			try (ServerProbe probe = new ServerProbe(this.poller, connector, Clock.SYSTEM)) {
+				QuorumWait.awaitJoin(
+						() -> joined.getAsBoolean() || (probe.areServersGone() && startsEarly.getAsBoolean()),
+						this.joinLimit, this.poller::isTakeoverPending, log);
+			}
 		}
 		else {
-			QuorumWait.awaitJoin(() -> joined.getAsBoolean() || findsNoInstance(), ADMISSION_LIMIT, () -> false, log);
+			QuorumWait.awaitJoin(() -> joined.getAsBoolean() || startsEarly.getAsBoolean() || findsNoInstance(),
+					ADMISSION_LIMIT, () -> false, log);
 		}
 	}
 

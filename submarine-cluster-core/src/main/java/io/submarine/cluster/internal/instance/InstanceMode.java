@@ -52,8 +52,11 @@ public interface InstanceMode {
 	/**
 	 * Gives this instance time to join the cluster during startup. Returns normally even
 	 * if it has not joined, unless the application is stopped during the wait.
+	 * @param startsEarly lets the application proceed without its cluster if no server is
+	 * left
 	 */
-	void awaitJoin(ProcessRole role, BooleanSupplier joined, Supplier<ClusterView> view);
+	void awaitJoin(ProcessRole role, BooleanSupplier joined, BooleanSupplier startsEarly, Connector connector,
+			Supplier<ClusterView> view);
 
 	/**
 	 * Returns whether there is no cluster to join until a takeover, for which the

@@ -54,7 +54,8 @@ public final class ServerListInstanceMode implements InstanceMode {
 	}
 
 	@Override
-	public void awaitJoin(ProcessRole role, BooleanSupplier joined, Supplier<ClusterView> view) {
+	public void awaitJoin(ProcessRole role, BooleanSupplier joined, BooleanSupplier startsEarly, Connector connector,
+			Supplier<ClusterView> view) {
 		// The other servers may be started only after this one has finished starting.
 	}
 

@@ -1,15 +1,27 @@
 package io.submarine.cluster.internal.server;
 
 import com.alipay.sofa.jraft.entity.Task;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.write.GroupCommit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives {@link GroupCommit} access to the other components of the {@link ServerRuntime}.
  */
 record RuntimeCommitHost(ServerRuntime server, CommitNotifier followers) implements GroupCommit.Host {
+
+	private static final Refusal LOGINS_SAVED = RequestRefusals
+		.unavailable("the leader has yet to record in the database that any logins that are saved there are outdated");
+
+	@Override
+	public @Nullable Refusal refusal(Command command, long term) {
+		return (this.server.replica.state().mayChangeLogins(command)
+				&& !this.server.factory.lifecycle.mode().requestChangeOfLogins(this.server.voters.dataSet(), term))
+						? LOGINS_SAVED : null;
+	}
 
 	@Override
 	public boolean propose(Task entry) {

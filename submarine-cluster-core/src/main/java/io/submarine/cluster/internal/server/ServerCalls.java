@@ -77,9 +77,6 @@ class ServerCalls implements ClusterService {
 	private static final Refusal LEASE_EXPIRED = RequestRefusals
 		.outcomeUnknown("the leader's lease in the database expired before the write was committed");
 
-	private static final Refusal LOGINS_SAVED = RequestRefusals
-		.unavailable("the leader has yet to record in the database that the logins in the final backup are outdated");
-
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not hold the data set (the data of one bootstrapped cluster) that the "
 				+ "client has been using");
@@ -198,7 +195,7 @@ class ServerCalls implements ClusterService {
 				}), unable);
 	}
 
-	private @Nullable Refusal commandRefusal(ServerRuntime server, CallRequest request) {
+	private static @Nullable Refusal commandRefusal(ServerRuntime server, CallRequest request) {
 		Command command = request.getCommand();
 		// Check leadership before reading the format level. Only a leader can be sure
 		// that its format level is the cluster's current level.
@@ -217,9 +214,7 @@ class ServerCalls implements ClusterService {
 					"the write has a size of %s bytes, which exceeds the limit of %s bytes for a message between servers"
 						.formatted(command.getSerializedSize(), server.maxCommandBytes));
 		}
-		Refusal refusal = writeRefusal(server);
-		return (refusal == null && leading && server.replica.state().mayChangeLogins(command)
-				&& !this.lifecycle.mode().requestChangeOfLogins(server.voters.dataSet())) ? LOGINS_SAVED : refusal;
+		return writeRefusal(server);
 	}
 
 	private static @Nullable Refusal writeRefusal(ServerRuntime server) {

@@ -621,6 +621,11 @@ final class ServerRuntime implements ManagedRuntime {
 	}
 
 	@Override
+	public boolean isSettled() {
+		return this.commits.isIdle() && this.node.leadsAlone();
+	}
+
+	@Override
 	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
 		ServerStatus now = this.status.now();
 		return !now.leading() ? null : this.replica.withIndex(

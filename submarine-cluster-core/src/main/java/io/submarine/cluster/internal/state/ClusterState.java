@@ -282,6 +282,19 @@ public final class ClusterState {
 	}
 
 	/**
+	 * Returns a state that contains nothing but the sessions of a final backup.
+	 * @param maxSessionBytes the size to which the sessions are reduced
+	 * @return the state to write to the backup
+	 */
+	public ClusterState forLoginBackup(long maxSessionBytes) {
+		Draft draft = new Draft(this.cluster);
+		draft.limits = this.limits;
+		draft.formatLevel = this.formatLevel;
+		draft.transients = forFinalBackup(maxSessionBytes).transients;
+		return new ClusterState(draft);
+	}
+
+	/**
 	 * Returns whether a command may create, change or delete the session of an
 	 * authenticated user in this state.
 	 * @param command the command

@@ -372,6 +372,29 @@ class DatabaseModeTests {
 		assertThat(this.cluster.state('c').get(LOGIN)).isNull();
 	}
 
+	@Test
+	void loginsAndEntriesSurviveAKillWhileTheLastServerWaitsForAnotherInstance() {
+		start("ab", Duration.ofSeconds(6));
+		this.cluster.server('b').applicationStopping();
+		eventually().until(() -> this.cluster.runtime('a').node.leadsAlone());
+		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("ann", Quota.SESSIONS))));
+		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("bob", Quota.SESSIONS))));
+		this.cluster.server('a').applicationStopping();
+		eventually().until(() -> this.cluster.tables.readCluster().sessionsAt().exists());
+
+		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setDelete(Delete.newBuilder().setKey(LOGIN))));
+		eventually().until(() -> this.cluster.tables.readCluster().sessionsAt().exists());
+		long index = this.cluster.server('a').view().appliedIndex();
+		applyWhenAccepted('a', TestClient.put("late", "v"));
+		eventually().until(() -> this.cluster.tables.newestBackup().index() > index);
+		this.cluster.wipe("ab");
+
+		start("c", SHORT_LEASE);
+		assertThat(this.cluster.has('c', "late")).isTrue();
+		assertThat(this.cluster.state('c').get(Keys.HTTP_SESSIONS + "shop/bob")).isNotNull();
+		assertThat(this.cluster.state('c').get(LOGIN)).as("the session that was deleted during the shutdown").isNull();
+	}
+
 	private void storeFinalBackupWithALogin() {
 		start("a", SHORT_LEASE);
 		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("ann", Quota.SESSIONS))));

@@ -39,7 +39,7 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 		this.lifecycle = lifecycle;
 		this.poller = poller;
 		this.settings = settings;
-		this.driver = new DatabaseDriver(poller, this);
+		this.driver = new DatabaseDriver(poller, this, settings.finalBackupMaxSessionBytes());
 	}
 
 	@Override
@@ -53,8 +53,8 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	}
 
 	@Override
-	public boolean requestChangeOfLogins(long dataSet) {
-		return this.poller.requestChangeOfLogins(dataSet);
+	public boolean requestChangeOfLogins(long dataSet, long term) {
+		return this.poller.requestChangeOfLogins(dataSet, term);
 	}
 
 	@Override
@@ -89,7 +89,7 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 		boolean leading = last != null && runtime.isLeading();
 		return () -> {
 			try (ServerFiles files = runtime.openFiles(leading)) {
-				this.driver.release(last, files, this.settings.finalBackupMaxSessionBytes());
+				this.driver.release(last, files);
 			}
 			catch (ServerStartException ex) {
 				reportDataLoss("could not read its files for a final backup. If it was the last server, the writes "
@@ -118,6 +118,12 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	public @Nullable Snapshot leaderSnapshot() {
 		ManagedRuntime runtime = this.lifecycle.healthyRuntime();
 		return (runtime != null) ? runtime.leaderSnapshot() : null;
+	}
+
+	@Override
+	public @Nullable Snapshot settledSnapshot() {
+		ManagedRuntime runtime = this.lifecycle.healthyRuntime();
+		return (runtime != null && runtime.isSettled()) ? runtime.leaderSnapshot() : null;
 	}
 
 	@Override

@@ -16,6 +16,12 @@ public interface ManagedRuntime extends Supervisor.Server {
 	boolean isLeading();
 
 	/**
+	 * Returns whether the server is the leader and the only voter, and has applied every
+	 * write that it has accepted.
+	 */
+	boolean isSettled();
+
+	/**
 	 * Returns the applied state with its position in the log, or {@code null} if the
 	 * server is not the leader.
 	 */

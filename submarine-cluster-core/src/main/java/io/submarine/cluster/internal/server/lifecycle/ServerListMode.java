@@ -22,7 +22,7 @@ public final class ServerListMode implements ServerMode {
 	}
 
 	@Override
-	public boolean requestChangeOfLogins(long dataSet) {
+	public boolean requestChangeOfLogins(long dataSet, long term) {
 		return true;
 	}
 

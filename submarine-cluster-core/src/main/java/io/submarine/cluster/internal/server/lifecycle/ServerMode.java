@@ -25,10 +25,10 @@ public sealed interface ServerMode permits ServerListMode, DatabaseServerMode {
 	boolean mayServe(long dataSet);
 
 	/**
-	 * Returns whether the leader of the data set may change logins now. If it may not,
+	 * Returns whether the leader of the given term may change logins now. If it may not,
 	 * the mode makes that possible soon. Never blocks.
 	 */
-	boolean requestChangeOfLogins(long dataSet);
+	boolean requestChangeOfLogins(long dataSet, long term);
 
 	/**
 	 * Returns for how many milliseconds the server has not been allowed to serve, or 0.

@@ -214,6 +214,10 @@ public final class GroupCommit {
 		if (this.term == 0 || (command.term() != 0 && command.term() != this.term)) {
 			return this.host.notLeader();
 		}
+		Refusal ofHost = this.host.refusal(command.command(), this.term);
+		if (ofHost != null) {
+			return ofHost;
+		}
 		// Check the limits before the flow. A client whose flow is rejected resends the
 		// remaining commands, which would add to the overload.
 		if (this.pending >= this.limits.maxPending()) {
@@ -531,6 +535,15 @@ public final class GroupCommit {
 		 * Returns the rejection to send while this server is not the leader.
 		 */
 		Refusal notLeader();
+
+		/**
+		 * Returns why the leader of the given term must not accept a command now, or
+		 * {@code null} if there is no such reason. The check is atomic with the queuing,
+		 * so {@link GroupCommit#isIdle} accounts for every command that has passed it.
+		 */
+		default @Nullable Refusal refusal(Command command, long term) {
+			return null;
+		}
 
 		/**
 		 * Returns whether the given session is known to have expired or been closed.

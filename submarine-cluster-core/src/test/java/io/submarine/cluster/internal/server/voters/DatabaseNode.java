@@ -176,6 +176,11 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	}
 
 	@Override
+	public boolean isSettled() {
+		throw new UnsupportedOperationException("The simulation has no logins to save");
+	}
+
+	@Override
 	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
 		return !isLeading() ? null : new DatabaseHost.Snapshot(
 				new LogPosition(this.driver.dataSet(), status().term(), appliedIndex()), state());
