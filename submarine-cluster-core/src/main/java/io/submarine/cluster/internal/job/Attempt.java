@@ -242,7 +242,10 @@ public final class Attempt {
 							record.name(), run.planned(), (failure != null) ? JobStore.unwrap(failure).getMessage()
 									: "another instance has taken over the job in the meantime");
 				}
-			});
+			})
+				.thenCompose((stored) -> last.failsOnOneInstance()
+						? this.jobs.yieldAfterFailure(record.name()).thenApply((yielded) -> stored)
+						: CompletableFuture.completedFuture(stored));
 		}, this.jobs.loop);
 	}
 

@@ -136,8 +136,9 @@ final class JobProgress {
 	void reportSpareThread() {
 		if (!this.spareThreadReported) {
 			this.spareThreadReported = true;
-			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time. If the "
-					+ "scheduler is busy, you can add threads with spring.task.scheduling.pool.size. This message "
+			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time, so the "
+					+ "job may overlap other scheduled methods. If two methods must not overlap, annotate both with @ClusterLocked "
+					+ "and the same lock name. You can add threads with spring.task.scheduling.pool.size. This message "
 					+ "is logged once for each job.", this.job);
 		}
 	}

@@ -144,6 +144,19 @@ public record JobRecord(String name, String schedule, String election, Instant c
 		return this.runs.stream().filter((run) -> run.outcome() == Outcome.FAILED).findFirst().orElse(null);
 	}
 
+	/**
+	 * Returns whether the last run has failed, and the recent history shows no failure on
+	 * another instance since the last success.
+	 */
+	boolean failsOnOneInstance() {
+		return this.runs.stream()
+			.limit(HISTORY)
+			.takeWhile((run) -> run.outcome() == Outcome.FAILED)
+			.map(JobRun::instance)
+			.distinct()
+			.count() == 1;
+	}
+
 	boolean isRunning() {
 		JobRun run = run();
 		return run != null && run.outcome() == Outcome.RUNNING;

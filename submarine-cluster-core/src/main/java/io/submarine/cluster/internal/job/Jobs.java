@@ -269,6 +269,32 @@ public final class Jobs {
 		this.timers.forEach((timer) -> timer.lead(holds));
 	}
 
+	/**
+	 * Leaves the jobs to the next candidate, if there is one. The cause of a failed run
+	 * may be local to this instance, such as an exhausted connection pool, and the job
+	 * would then fail for as long as this instance remains the election leader.
+	 * @return a future with whether this instance resigns, which never fails
+	 */
+	CompletableFuture<Boolean> yieldAfterFailure(String job) {
+		// A job with only an initial delay would run again after each change of the
+		// leader.
+		if (this.leadership == null
+				|| this.timers.stream().anyMatch((timer) -> timer.job.schedule() instanceof Schedule.Once)) {
+			return CompletableFuture.completedFuture(false);
+		}
+		String name = electionName();
+		return this.locks.countCandidates(name).handleAsync((candidates, failure) -> {
+			if (failure != null || candidates < 2 || this.leadership == null) {
+				return false;
+			}
+			logger.info(
+					"Job '{}' has failed. This instance leaves its jobs to another instance, in case the cause is local to this instance.",
+					job);
+			this.locks.suspendElection(name, CompletableFuture.completedFuture(true));
+			return true;
+		}, this.loop);
+	}
+
 	void inFlight(CompletableFuture<?> attempt) {
 		this.attempts.removeIf(CompletableFuture::isDone);
 		this.attempts.add(attempt);

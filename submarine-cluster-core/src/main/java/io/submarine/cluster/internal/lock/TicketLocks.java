@@ -491,11 +491,12 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
-	 * Queries whether any instance takes part in an election. Does not block.
+	 * Queries how many instances take part in an election, including its leader. Does not
+	 * block.
 	 */
-	public CompletableFuture<Boolean> hasCandidates(String election) {
+	public CompletableFuture<Integer> countCandidates(String election) {
 		return this.lockCalls.list(Ticket.prefixOf(Ticket.storedName(election)), Query.Consistency.LINEARIZABLE)
-			.thenApply((listing) -> !listing.tickets().isEmpty());
+			.thenApply((listing) -> listing.tickets().size());
 	}
 
 	private synchronized Election findOrAdd(String name, Executor executor, Consumer<LeadershipEvent> listener) {
