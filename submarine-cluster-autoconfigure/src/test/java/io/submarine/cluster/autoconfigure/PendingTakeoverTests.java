@@ -58,6 +58,8 @@ class PendingTakeoverTests {
 
 	private static final Duration LIMIT = Duration.ofMinutes(1);
 
+	private static final String NO_DISK_SPACE = "submarine.cluster.min-free-disk=100000TB";
+
 	private final DataSource database = new DriverManagerDataSource(
 			"jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID()));
 
@@ -171,6 +173,33 @@ class PendingTakeoverTests {
 			.withThrowableThat()
 			.havingRootCause()
 			.withMessageContaining("was stopped while it was waiting to join its cluster");
+	}
+
+	@Test
+	void instanceThatLacksTheDiskSpaceForATakeoverIsReady() {
+		expireLease();
+		assertIsReadyAndReports(application(FreePorts.next()).properties(NO_DISK_SPACE), "min-free-disk");
+	}
+
+	@Test
+	void instanceThatCannotReadTheBackupIsReady() {
+		this.admin.update("UPDATE submarine_backup SET content = ?", (Object) new byte[100]);
+		expireLease();
+		assertIsReadyAndReports(application(FreePorts.next()), "the newest backup");
+	}
+
+	@Test
+	void onlyServerThatRestartsWithoutDiskSpaceIsReady() {
+		expireLease();
+		String disk = "submarine.cluster.data-dir=" + this.directory.resolve("kept");
+		result(start(application(this.crashedPort).properties(disk))).close();
+		assertIsReadyAndReports(application(this.crashedPort).properties(disk, NO_DISK_SPACE), "min-free-disk");
+	}
+
+	private void assertIsReadyAndReports(SpringApplicationBuilder application, String problem) {
+		ClusterInstance cluster = result(start(application)).getBean(ClusterInstance.class);
+		assertThat(cluster.isReady()).isTrue();
+		await().atMost(LIMIT).untilAsserted(() -> assertThat(cluster.view().detail()).contains(problem));
 	}
 
 	private static void write(ApplicationContext context, CompletableFuture<Cluster> running) {

@@ -97,7 +97,7 @@ import org.springframework.util.unit.DataSize;
 public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role,
 		@Nullable String self, @DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress,
 		@Nullable Path dataDir, @Nullable Path restoreFrom, @Nullable String environment,
-		@Nullable String untestedJraftVersion, @DefaultValue("256MB") DataSize minFreeDisk,
+		@Nullable String untestedJraftVersion, @DefaultValue("64MB") DataSize minFreeDisk,
 		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("2m") Duration startupTimeout,
 		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
 		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,

@@ -84,7 +84,7 @@ public final class DatabaseDriver {
 	 * Starts the driver and its poller, unless they are already running.
 	 */
 	public void start() {
-		this.poller.participate(this::participation, this.host);
+		this.poller.participate(this::participation, this::needsRepair, this.host);
 		this.poller.start();
 		synchronized (this) {
 			if (this.loop == null) {
@@ -152,6 +152,14 @@ public final class DatabaseDriver {
 	 */
 	public boolean isUnknownToDatabase(long dataSet) {
 		return this.takeover.isForeign(dataSet) || this.poller.wasForgotten(dataSet);
+	}
+
+	/**
+	 * Returns whether the running server could not take over, however long it waited.
+	 */
+	public boolean needsRepair() {
+		ServerState server = this.host.server();
+		return server != null && (!server.canRecover() || this.takeover.isFailing());
 	}
 
 	/**

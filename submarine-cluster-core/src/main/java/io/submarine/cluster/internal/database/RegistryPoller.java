@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -64,6 +65,8 @@ public final class RegistryPoller {
 	private volatile Supplier<Participation> participation = () -> Participation.NONE;
 
 	private volatile Supplier<DatabaseHost.@Nullable Snapshot> leaderSnapshot = () -> null;
+
+	private volatile BooleanSupplier needsRepair = () -> false;
 
 	private volatile Runnable afterPoll = () -> {
 	};
@@ -163,7 +166,8 @@ public final class RegistryPoller {
 		}
 	}
 
-	void participate(Supplier<Participation> server, DatabaseHost host) {
+	void participate(Supplier<Participation> server, BooleanSupplier needsRepair, DatabaseHost host) {
+		this.needsRepair = needsRepair;
 		this.participation = server;
 		this.leaderSnapshot = host::leaderSnapshot;
 		this.afterPoll = host::polled;
@@ -547,9 +551,9 @@ public final class RegistryPoller {
 	}
 
 	/**
-	 * Returns whether the servers of the previous cluster are gone, and no instance may
-	 * take over yet. The result decides only whether a starting application waits, so
-	 * safety does not depend on it.
+	 * Returns whether the servers of the previous cluster are gone, and this instance
+	 * cannot take over yet. The result decides only whether a starting application waits,
+	 * so safety does not depend on it.
 	 */
 	public boolean areServersGone() {
 		Tables last = this.tables;
@@ -557,7 +561,8 @@ public final class RegistryPoller {
 			return false;
 		}
 		// A client adds no idle time, so it cannot recognize a crash by the row alone.
-		return (this.settings.self() == null && last.running().isEmpty()) || TakeoverRules.waitsWithoutServers(last);
+		return (this.settings.self() == null && last.running().isEmpty())
+				|| TakeoverRules.waitsWithoutServers(last, this.needsRepair.getAsBoolean());
 	}
 
 }

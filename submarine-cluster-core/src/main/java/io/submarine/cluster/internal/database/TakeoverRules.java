@@ -99,14 +99,17 @@ public final class TakeoverRules {
 	 * after a release, or if two renewals in a row are missing. A server that is running
 	 * without a quorum does not renew, but it publishes the position of its log. The rows
 	 * of crashed servers and of instances without data contain no position.
+	 * @param needsRepair whether this instance cannot take over even after the waiting
+	 * time
 	 */
-	static boolean waitsWithoutServers(Tables tables) {
+	static boolean waitsWithoutServers(Tables tables, boolean needsRepair) {
 		ClusterRow row = tables.row();
 		long twoRenewalsMillis = 2
 				* TimeUnit.NANOSECONDS.toMillis(DatabaseSettings.intervalNanos(Duration.ofMillis(row.leaseMillis())));
-		boolean waits = row.releasedAt().exists() ? row.idleMillis() < row.lockMillis()
-				: row.idleMillis() >= twoRenewalsMillis && row.idleMillis() < row.expiryMillis();
-		return waits && tables.running().stream().noneMatch((other) -> other.position().exists());
+		boolean released = row.releasedAt().exists();
+		boolean waits = needsRepair || row.idleMillis() < (released ? row.lockMillis() : row.expiryMillis());
+		return waits && (released || row.idleMillis() >= twoRenewalsMillis)
+				&& tables.running().stream().noneMatch((other) -> other.position().exists());
 	}
 
 	public enum Verdict {

@@ -505,13 +505,22 @@ public final class ClusterInstance implements EventSource {
 		if (hasJoined()) {
 			this.joinedSinceReady = true;
 		}
-		return this.joinedSinceReady && view().status() == ClusterStatus.AVAILABLE
-				&& (this.server == null || !this.server.awaitsPromotion());
+		return this.joinedSinceReady && isServing() && (this.server == null || !this.server.awaitsPromotion());
 	}
 
 	private boolean hasJoined() {
-		return view().status() == ClusterStatus.AVAILABLE
-				&& (this.server == null || !this.server.isStandbyDuringCopy());
+		return isServing() && (this.server == null || !this.server.isStandbyDuringCopy());
+	}
+
+	/**
+	 * Also accepts an only server that rejects writes for lack of disk space. It replaces
+	 * no other server, so waiting would only keep the application down.
+	 */
+	private boolean isServing() {
+		ClusterView view = view();
+		return view.status() == ClusterStatus.AVAILABLE
+				|| (view.status() == ClusterStatus.READ_ONLY && view.role() == RaftRole.LEADER
+						&& view.servers().size() == 1 && this.server != null && this.server.needsRepair());
 	}
 
 	/**

@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
 import com.alipay.sofa.jraft.Node;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
@@ -192,6 +193,15 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public boolean isOnlyVoterOf(long dataSet) {
 		ServerRuntime server = this.lifecycle.runtime();
 		return server != null && server.voters.dataSet() == dataSet && server.voters.serverState().log().onlyVoter();
+	}
+
+	/**
+	 * Returns, in database mode, whether this server lacks the disk space to serve or to
+	 * take over, or has failed to load the data for a takeover.
+	 */
+	public boolean needsRepair() {
+		DatabaseDriver database = this.lifecycle.mode().database();
+		return database != null && database.needsRepair();
 	}
 
 	/**

@@ -234,7 +234,9 @@ final class ServerRuntime implements ManagedRuntime {
 		this.raft.serveKeepAlives(calls);
 		// Lock the directory before opening the port. The address may have been read from
 		// the directory, so a directory that is in use would be reported as a busy port.
-		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
+		// In database mode, the membership rules handle a lack of space, so the
+		// application can start.
+		this.directory = DataDirectory.open(settings.dataDirectory(), this.databaseMode ? 0 : settings.minFreeDisk());
 		open.addLast(this.directory::close);
 		this.address = bind(this.port, settings, this.failure);
 		this.raft.identify(this.address);

@@ -173,7 +173,7 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 
 		private GroupCommit.Limits writes = GroupCommit.Limits.DEFAULT;
 
-		private long minFreeDisk = 256L << 20;
+		private long minFreeDisk = 64L << 20;
 
 		private long topicBufferBytes = TopicLog.DEFAULT_BYTES;
 
@@ -320,7 +320,7 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 
 		/**
 		 * Sets the disk space to keep free in addition to the room for a snapshot.
-		 * Defaults to 256 MiB.
+		 * Defaults to 64 MiB.
 		 */
 		public Builder minFreeDisk(long bytes) {
 			this.minFreeDisk = bytes;
