@@ -52,6 +52,16 @@ class FailingJobTests {
 		assertThat(this.simulation.starts("once")).hasSize(1);
 	}
 
+	@Test
+	void jobsMoveOnlyAfterTheInitialDelaysOfTheOtherInstanceHaveElapsed() {
+		Task[] tasks = { failingOn("i1"), new Task("delayed", new Schedule.FixedRate(ofSeconds(10), ofMinutes(2))) };
+		run(1, tasks);
+		int before = this.simulation.starts("delayed").size();
+		run(1, tasks);
+		assertThat(this.simulation.starts("delayed").size() - before).isBetween(30, 31);
+		assertThat(instances()).endsWith("i2");
+	}
+
 	private Task failingOn(String... broken) {
 		return new Task("job", JobSimulation.every(ofSeconds(10)), () -> {
 			String instance = instances().get(instances().size() - 1);

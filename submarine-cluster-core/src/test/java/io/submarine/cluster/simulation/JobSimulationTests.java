@@ -293,6 +293,19 @@ class JobSimulationTests {
 		});
 	}
 
+	@Test
+	void jobThatWaitsForRunsFromAClockThatWasAheadLogsOneWarning() {
+		run(1, (simulation) -> {
+			Task task = new Task("often", OFTEN);
+			Instance ahead = simulation.start(Duration.ofMinutes(5), 1, List.of(task));
+			simulation.advance(Duration.ofSeconds(10));
+			var unused = ahead.stop();
+			simulation.start(task);
+			simulation.advance(Duration.ofMinutes(6));
+			assertThat(simulation.warnings()).singleElement().asString().contains("on a clock that was ahead");
+		});
+	}
+
 	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
 		Seeds.forEach(Seeds.count(1_000) / share, (seed) -> run(seed, scenario));
 	}

@@ -73,8 +73,8 @@ final class DisabledJob {
 		if (next != null && !record.control().paused() && next.isBefore(now.plus(PERIOD.multipliedBy(2)))) {
 			checkAfter(SHORT_PERIOD);
 		}
-		return this.jobs.locks.countCandidates(record.election()).thenComposeAsync((candidates) -> {
-			if (candidates > 0 || this.stopped) {
+		return this.jobs.locks.candidates(record.election()).thenComposeAsync((candidates) -> {
+			if (!candidates.isEmpty() || this.stopped) {
 				return CompletableFuture.completedFuture(null);
 			}
 			return this.store.replace(stored, record.with(record.control().disable(now)), now, null, () -> false)

@@ -30,6 +30,8 @@ final class JobPlanner {
 
 	private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
+	private static final Duration NOTICEABLE_SKEW = Duration.ofMinutes(1);
+
 	/**
 	 * A run that starts later than this is logged as caught up.
 	 */
@@ -134,10 +136,26 @@ final class JobPlanner {
 	 */
 	@Nullable Duration planWait(JobRecord record, Instant now) {
 		currentLeadership().followClock(now);
+		warnIfHeldBack(record, now);
 		currentLeadership().sawPause |= record.control().paused();
 		Duration left = (record.control().requested() != null) ? Duration.ZERO : untilDue(record, now);
 		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
 		return left;
+	}
+
+	/**
+	 * Explains why a job seems to stand still after it has run on a clock that was ahead.
+	 */
+	private void warnIfHeldBack(JobRecord record, Instant now) {
+		if (!currentLeadership().reportedSkew && record.coveredUntil().isAfter(now.plus(NOTICEABLE_SKEW))
+				&& !isAhead(record, now) && this.job.schedule() instanceof Cron cron
+				&& cron.first(now, record.coveredUntil()) != null) {
+			currentLeadership().reportedSkew = true;
+			logger.warn(
+					"Job '{}' waits until {}, because it has already run up to that time on a clock that was ahead. "
+							+ "The clock of this instance shows {}. Check the clocks of all instances.",
+					record.name(), record.coveredUntil(), now);
+		}
 	}
 
 	/**
@@ -441,6 +459,8 @@ final class JobPlanner {
 		private boolean hasRun;
 
 		private boolean sawPause;
+
+		private boolean reportedSkew;
 
 		private boolean sawOwnSchedule;
 

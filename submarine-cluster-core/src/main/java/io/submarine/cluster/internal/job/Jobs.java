@@ -283,8 +283,8 @@ public final class Jobs {
 			return CompletableFuture.completedFuture(false);
 		}
 		String name = electionName();
-		return this.locks.countCandidates(name).handleAsync((candidates, failure) -> {
-			if (failure != null || candidates < 2 || this.leadership == null) {
+		return this.locks.candidates(name).thenApply(this::hasSuccessor).handleAsync((found, failure) -> {
+			if (failure != null || !found || this.leadership == null) {
 				return false;
 			}
 			logger.info(
@@ -293,6 +293,19 @@ public final class Jobs {
 			this.locks.suspendElection(name, CompletableFuture.completedFuture(true));
 			return true;
 		}, this.loop);
+	}
+
+	/**
+	 * Returns whether there is a next candidate whose initial delays have elapsed, so
+	 * that it would not hold up the other jobs.
+	 */
+	private boolean hasSuccessor(List<Ticket> candidates) {
+		if (candidates.size() < 2) {
+			return false;
+		}
+		Duration waited = Duration.ofMillis(
+				Math.max(0, this.loop.clock().wallMillis() - Instant.parse(candidates.get(1).since()).toEpochMilli()));
+		return this.timers.stream().allMatch((timer) -> timer.job.schedule().initialDelay().compareTo(waited) <= 0);
 	}
 
 	void inFlight(CompletableFuture<?> attempt) {

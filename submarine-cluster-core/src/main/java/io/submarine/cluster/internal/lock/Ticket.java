@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param key the key of the entry
  * @param token the revision at which the ticket was stored, which is the fencing token
  * @param holder the member ID of the instance that owns the ticket
- * @param since when the instance requested the lock, according to its own clock; used
- * only for display
+ * @param since when the instance requested the lock, according to its own clock. The
+ * order of the queue does not depend on this time
  * @param purpose what the library uses the lock for, or empty if the application
  * requested the lock
  */

@@ -491,12 +491,12 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
-	 * Queries how many instances take part in an election, including its leader. Does not
-	 * block.
+	 * Queries the candidates of an election in their order, beginning with its leader.
+	 * Does not block.
 	 */
-	public CompletableFuture<Integer> countCandidates(String election) {
+	public CompletableFuture<List<Ticket>> candidates(String election) {
 		return this.lockCalls.list(Ticket.prefixOf(Ticket.storedName(election)), Query.Consistency.LINEARIZABLE)
-			.thenApply((listing) -> listing.tickets().size());
+			.thenApply((listing) -> listing.tickets().stream().map(Ticket::of).toList());
 	}
 
 	private synchronized Election findOrAdd(String name, Executor executor, Consumer<LeadershipEvent> listener) {
