@@ -117,8 +117,12 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 	@Override
 	public ServerRuntime startAfterFailure(ServerRuntime failed) {
 		// Fail if the identity file is missing. Otherwise a volume that has
-		// disappeared would make the server restart as a new server without data.
-		IdentityFile.read(this.settings.dataDirectory());
+		// disappeared would make the server restart as a new server without data. In
+		// database mode, that is safe, because the data comes from another server or from
+		// the backup.
+		if (!failed.databaseMode) {
+			IdentityFile.read(this.settings.dataDirectory());
+		}
 		ServerRuntime next = start(bindAfter(failed), failed.status.view(),
 				"this server has restarted and has not caught up yet. It had failed because "
 						+ failed.failure.reason());

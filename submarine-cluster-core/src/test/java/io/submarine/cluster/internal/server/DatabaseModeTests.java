@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.submarine.cluster.internal.server.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -249,6 +251,20 @@ class DatabaseModeTests {
 			.matches((archive) -> OldDirectory
 				.state(archive.toPath(), IdentityFile.read(archive.toPath()).cluster(), true)
 				.get("key1") != null);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "a, ''", "a, identity", "ab, ''" })
+	void serverRecoversWithoutAnOperatorAfterItsFilesAreDeleted(String instances, String file) throws IOException {
+		start(instances, SHORT_LEASE);
+		this.cluster.put("before");
+		long index = this.cluster.server('a').view().appliedIndex();
+		eventually().until(() -> this.cluster.tables.newestBackup().index() >= index);
+		long dataSet = this.cluster.state('a').dataSet();
+		Files.move(this.cluster.directory('a').resolve(file), this.cluster.file("deleted"));
+		eventually().until(() -> this.cluster.tables.newestBackup().dataSet() > dataSet);
+		this.cluster.awaitVoters(instances);
+		assertThat(this.cluster.has('a', "before")).isTrue();
 	}
 
 	private File[] archives() {

@@ -140,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
 			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
 			RetryingFiles.createDirectories(snapshotDirectory());
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
-				return create(IdentityFile.create(cluster, address, databaseMode));
+				return create(IdentityFile.create(cluster, address, databaseMode), databaseMode);
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
 			identity.check(this.root, cluster, self, listed, databaseMode);
@@ -197,7 +197,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private IdentityFile create(IdentityFile identity) throws IOException {
+	private IdentityFile create(IdentityFile identity, boolean databaseMode) throws IOException {
 		Path vote = metaDirectory().resolve(RaftMetaFile.NAME);
 		Path used = SnapshotFiles.newest(snapshotDirectory());
 		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaDirectory()).term() > 0) {
@@ -205,6 +205,16 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		if (used == null && !RaftLog.isUnused(new DiskLogDirectory(RetryingFiles.createDirectories(logDirectory())))) {
 			used = logDirectory();
+		}
+		if (used != null && databaseMode) {
+			// A cleanup that deletes old files begins with the identity file.
+			Path archive = replaceFiles(identity, null);
+			logger.warn(
+					"The file {} was deleted, so this server cannot use its other files and has archived them in {}. "
+							+ "It obtains the data from another server or from the last backup. Exclude "
+							+ "submarine.cluster.data-dir from the cleanup of temporary files.",
+					this.root.resolve(IdentityFile.NAME), archive);
+			return identity;
 		}
 		if (used != null) {
 			throw ServerStartException.corrupt(this.root.resolve(IdentityFile.NAME),
