@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.testing.FreePorts;
@@ -83,6 +84,12 @@ class RespondingServerTests {
 	void partitionTheOnlyServerFromTheDatabase() {
 		this.server = start(this.serverDatabase);
 		this.server.metadata().put("written", true);
+		// The position from the bootstrap would show a server that is waiting for a
+		// quorum.
+		await().atMost(LIMIT)
+			.until(() -> !LogPosition
+				.parse(this.admin.queryForObject("SELECT log_position FROM submarine_instance", String.class))
+				.exists());
 		this.partitioned = true;
 		ClusterParts parts = ClusterParts.of(this.server, List.of(this.server));
 		await().atMost(LIMIT)
