@@ -306,6 +306,21 @@ class JobSimulationTests {
 		});
 	}
 
+	@Test
+	void runOfANewScheduleIsCaughtUpIfItWasDueWhileTheOldReleaseStillRanTheJobs() {
+		run(1, (simulation) -> {
+			Instance old = simulation.start(new Task("job", DAILY));
+			simulation.advance(Duration.ofSeconds(130));
+			simulation.start(new Task("job", JobSimulation.every(Duration.ofMinutes(1))));
+			simulation.advance(Duration.ofMinutes(2));
+			var unused = old.stop();
+			simulation.advance(Duration.ofSeconds(10));
+			assertThat(simulation.starts("job")).extracting(Start::planned)
+				.containsExactly(Instant.parse("2030-01-01T00:04:00Z"));
+			assertThat(simulation.warnings()).isEmpty();
+		});
+	}
+
 	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
 		Seeds.forEach(Seeds.count(1_000) / share, (seed) -> run(seed, scenario));
 	}

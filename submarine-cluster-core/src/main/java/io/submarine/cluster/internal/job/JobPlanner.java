@@ -286,10 +286,26 @@ final class JobPlanner {
 			// be caught up or reported as missed.
 			Instant next = record.next();
 			if (next == null || next.isAfter(currentLeadership().since)) {
-				record = record.covering(currentLeadership().since);
+				record = record.covering(unplannedUntil(now));
 			}
 		}
 		return skipWhileOff(record, now);
+	}
+
+	/**
+	 * Returns the time up to which the occurrences of a new schedule are ignored. The
+	 * last occurrence remains due if this instance was already running then, and only had
+	 * to wait for an election leader with the old schedule.
+	 */
+	private Instant unplannedUntil(Instant now) {
+		Instant elected = currentLeadership().since;
+		if (this.job.schedule() instanceof Cron cron) {
+			Instant first = cron.first(now.minus(since(this.addedAt)), elected);
+			if (first != null) {
+				return cron.last(first, elected).minusMillis(1);
+			}
+		}
+		return elected;
 	}
 
 	private static JobRecord dropRequest(JobRecord record, Instant dataLoss) {
