@@ -40,7 +40,7 @@ final class ForeignCall {
 				"InetAddress\\.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\("
 						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.lookUp\\(",
 				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
-				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|LocalAddresses"
+				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|ServerProbe|LocalAddresses"
 						+ "|ClusterSecurity|DatabaseSetup|MachineRoutes");
 	}
 
