@@ -106,7 +106,8 @@ class RespondingServerTests {
 
 	@Test
 	void newInstanceWaitsUntilItHasJoinedAServerThatResponds() {
-		Future<ClusterInstance> started = startAnother();
+		// ServerProbeTests covers the timeout with a simulated clock.
+		Future<ClusterInstance> started = startAnother("submarine.cluster.heartbeat-timeout=10m");
 		await().atMost(LIMIT)
 			.until(() -> this.admin.queryForObject("SELECT idle_ms FROM submarine_cluster", Long.class) > 8000);
 		assertThat(started).isNotDone();
@@ -142,14 +143,15 @@ class RespondingServerTests {
 		return socket;
 	}
 
-	private Future<ClusterInstance> startAnother() {
-		return this.starter.submit(() -> start(new DriverManagerDataSource(this.url)));
+	private Future<ClusterInstance> startAnother(String... properties) {
+		return this.starter.submit(() -> start(new DriverManagerDataSource(this.url), properties));
 	}
 
-	private ClusterInstance start(DataSource database) {
+	private ClusterInstance start(DataSource database, String... properties) {
 		ConfigurableApplicationContext started = PendingTakeoverTests
 			.application(database, FreePorts.next(), this.directory)
 			.properties("submarine.cluster.database.lease=1h")
+			.properties(properties)
 			.run();
 		this.contexts.add(0, started);
 		return started.getBean(ClusterInstance.class);

@@ -99,7 +99,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
 		RegistryPoller poller = poller(role, database);
 		// A server or standby initially knows only its own address.
-		return new Parts(new DatabaseInstanceMode(displayName(), poller, joinLimit(database.classLoader())),
+		return new Parts(
+				new DatabaseInstanceMode(displayName(), poller, joinLimit(database.classLoader()),
+						this.properties.heartbeatTimeout()),
 				Stream.ofNullable(role.self()).toList(), security.forDatabase(generatedSecret(poller)),
 				poller.settings().lease().plus(poller.settings().lockTime()));
 	}

@@ -30,8 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param poller the poller that the server and the client share
  * @param joinLimit how long the startup of a server or standby waits to join the cluster,
  * in addition to the time that a takeover needs
+ * @param heartbeatTimeout the time after which an unresponsive instance is treated as
+ * crashed
  */
-public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration joinLimit) implements InstanceMode {
+public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration joinLimit,
+		Duration heartbeatTimeout) implements InstanceMode {
 
 	/**
 	 * How long the startup of a client waits until it has seen the heartbeats of the
@@ -72,7 +75,7 @@ public record DatabaseInstanceMode(String name, RegistryPoller poller, Duration 
 		// The details of the view name the instances that do not respond.
 		WaitLog log = new WaitLog(this.name, view, List::of);
 		if (role.server()) {
-			try (ServerProbe probe = new ServerProbe(this.poller, connector, Clock.SYSTEM)) {
+			try (ServerProbe probe = new ServerProbe(this.poller, connector, this.heartbeatTimeout, Clock.SYSTEM)) {
 				QuorumWait.awaitJoin(
 						() -> joined.getAsBoolean() || (probe.areServersGone() && startsEarly.getAsBoolean()),
 						this.joinLimit, this.poller::isTakeoverPending, log);

@@ -1,10 +1,16 @@
 package io.submarine.cluster.internal.instance;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.RaftRole;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -15,6 +21,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether a server still responds although nobody renews the lease. In the
@@ -29,10 +36,10 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 final class ServerProbe implements AutoCloseable {
 
 	/**
-	 * The timeout of a request. The first requests normally end before the missing
-	 * renewals would allow an early start.
+	 * The operating system accepts a connection quickly even if the process is short of
+	 * CPU time.
 	 */
-	private static final int TIMEOUT_MILLIS = 2_000;
+	private static final int CONNECT_MILLIS = 500;
 
 	private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -40,15 +47,21 @@ final class ServerProbe implements AutoCloseable {
 
 	private final Connector connector;
 
+	private final Duration timeout;
+
 	private final Clock clock;
 
 	private final List<Target> targets = new ArrayList<>();
 
 	private long dueNanos;
 
-	private long lastRequestId;
-
-	ServerProbe(RegistryPoller poller, Connector connector, Clock clock) {
+	/**
+	 * Creates a probe without connecting.
+	 * @param timeout how long a process with an open port has to respond. The first TLS
+	 * handshake of a busy JVM can take several seconds
+	 */
+	ServerProbe(RegistryPoller poller, Connector connector, Duration timeout, Clock clock) {
+		this.timeout = timeout;
 		this.poller = poller;
 		this.connector = connector;
 		this.clock = clock;
@@ -57,7 +70,8 @@ final class ServerProbe implements AutoCloseable {
 
 	/**
 	 * Sends the requests that are due, and returns whether the tables show no running
-	 * server and no server responds either. May block to read the database.
+	 * server and no server responds either. May block to read the database and to
+	 * connect.
 	 */
 	boolean areServersGone() {
 		boolean gone = this.poller.areServersGone();
@@ -69,51 +83,93 @@ final class ServerProbe implements AutoCloseable {
 		if (this.clock.nanoTime() - this.dueNanos >= 0) {
 			if (this.targets.isEmpty()) {
 				this.poller.readListedInstances()
-					.forEach((address) -> this.targets
-						.add(new Target(this.connector.connect(address), tables.row().dataSet())));
+					.forEach((address) -> this.targets.add(new Target(address, tables.row().dataSet())));
 			}
-			this.targets.forEach((target) -> target.ask(++this.lastRequestId));
+			this.targets.forEach(Target::ask);
 			this.dueNanos = this.clock.nanoTime() + INTERVAL_NANOS;
 		}
-		return gone && this.targets.stream().noneMatch((target) -> target.mayBeServer);
+		return gone && this.targets.stream().noneMatch(Target::mayBeServer);
 	}
 
 	@Override
 	public void close() {
-		this.targets.forEach((target) -> target.connection.close());
+		this.targets.forEach(Target::close);
 	}
 
-	private static final class Target implements ReplyReceiver {
+	private final class Target implements ReplyReceiver {
 
-		private final Connection connection;
+		private final ServerAddress address;
 
 		private final long dataSet;
 
-		private volatile boolean mayBeServer = true;
+		private @Nullable Connection connection;
 
-		Target(Connection connection, long dataSet) {
-			this.connection = connection;
+		private long lastRequestId;
+
+		private volatile long respondedNanos = ServerProbe.this.clock.nanoTime();
+
+		private volatile State state = State.SILENT;
+
+		Target(ServerAddress address, long dataSet) {
+			this.address = address;
 			this.dataSet = dataSet;
 		}
 
-		void ask(long id) {
+		boolean mayBeServer() {
+			return this.state != State.NO_SERVER
+					&& ServerProbe.this.clock.nanoTime() - this.respondedNanos < ServerProbe.this.timeout.toNanos();
+		}
+
+		void ask() {
+			if (this.state == State.SILENT && !isPortOpen()) {
+				this.state = State.NO_SERVER;
+			}
+			if (this.state == State.NO_SERVER) {
+				return;
+			}
+			if (this.connection == null) {
+				this.connection = ServerProbe.this.connector.connect(this.address);
+			}
 			this.connection.call(CallRequest.newBuilder()
-				.setId(id)
-				.setTimeoutMillis(TIMEOUT_MILLIS)
+				.setId(++this.lastRequestId)
+				.setTimeoutMillis(Math.toIntExact(ServerProbe.this.timeout.toMillis()))
 				.setStatus(StatusQuery.getDefaultInstance())
 				.build(), this);
 		}
 
+		private boolean isPortOpen() {
+			try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+				socket.connect(new InetSocketAddress(this.address.host(), this.address.port()), CONNECT_MILLIS);
+				return true;
+			}
+			catch (IOException ex) {
+				return false;
+			}
+		}
+
 		@Override
 		public void onReply(CallReply reply) {
-			this.mayBeServer = reply.getStatus().getDataSet() == this.dataSet
-					&& !reply.getStatus().getRole().equals(RaftRole.CLIENT.name());
+			this.respondedNanos = ServerProbe.this.clock.nanoTime();
+			this.state = (reply.getStatus().getDataSet() == this.dataSet
+					&& !reply.getStatus().getRole().equals(RaftRole.CLIENT.name())) ? State.SERVER : State.NO_SERVER;
 		}
 
 		@Override
 		public void onFailure(LinkException failure) {
-			this.mayBeServer = false;
+			this.state = failure.refused() ? State.NO_SERVER : State.SILENT;
 		}
+
+		void close() {
+			if (this.connection != null) {
+				this.connection.close();
+			}
+		}
+
+	}
+
+	private enum State {
+
+		SILENT, SERVER, NO_SERVER
 
 	}
 
