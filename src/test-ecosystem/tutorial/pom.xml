@@ -11,6 +11,10 @@
 	<artifactId>submarine-cluster-tutorial-tests</artifactId>
 	<name>Submarine Cluster Tutorial Tests</name>
 
+	<properties>
+		<faults.long>false</faults.long>
+	</properties>
+
 	<!-- The shop runs with this module's class path, so do not add libraries that change its auto-configuration. -->
 	<dependencies>
 		<dependency>
@@ -29,6 +33,18 @@
 			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- Only the alternative in SideBySideTests has ShedLock on its class path. -->
+		<dependency>
+			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-spring</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>net.javacrumbs.shedlock</groupId>
+			<artifactId>shedlock-provider-jdbc-template</artifactId>
+			<version>${shedlock.version}</version>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>
@@ -38,10 +54,21 @@
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
 					<systemPropertyVariables>
+						<faults.long>${faults.long}</faults.long>
 						<h2.bindAddress>127.0.0.1</h2.bindAddress>
 					</systemPropertyVariables>
 				</configuration>
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>long-faults</id>
+			<properties>
+				<faults.long>true</faults.long>
+				<tests.jvm-seconds>7200</tests.jvm-seconds>
+			</properties>
+		</profile>
+	</profiles>
 </project>

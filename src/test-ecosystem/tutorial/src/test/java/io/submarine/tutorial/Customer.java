@@ -1,5 +1,6 @@
 package io.submarine.tutorial;
 
+import java.io.InputStream;
 import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,13 +25,29 @@ final class Customer {
 
 	private final HttpClient client = HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
 
-	void logIn(Instance instance) throws Exception {
-		String token = get(instance, "/login").body()
-			.replaceFirst("(?s).*name=\"_csrf\"[^>]*value=\"([^\"]+)\".*", "$1");
-		HttpRequest form = request(instance, "/login").header("Content-Type", "application/x-www-form-urlencoded")
-			.POST(BodyPublishers.ofString("username=alice&password=password&_csrf=" + token))
+	private final Duration timeout;
+
+	Customer() {
+		this(Duration.ofMinutes(1));
+	}
+
+	Customer(Duration timeout) {
+		this.timeout = timeout;
+	}
+
+	String csrfToken(Instance instance) throws Exception {
+		return get(instance, "/login").body().replaceFirst("(?s).*name=\"_csrf\"[^>]*value=\"([^\"]+)\".*", "$1");
+	}
+
+	HttpResponse<String> post(Instance instance, String path, String fields) throws Exception {
+		HttpRequest form = request(instance, path).header("Content-Type", "application/x-www-form-urlencoded")
+			.POST(BodyPublishers.ofString(fields))
 			.build();
-		this.client.send(form, BodyHandlers.discarding());
+		return this.client.send(form, BodyHandlers.ofString());
+	}
+
+	void logIn(Instance instance) throws Exception {
+		post(instance, "/login", "username=alice&password=password&_csrf=" + csrfToken(instance));
 		assertThat(get(instance, "/index.html").body()).contains("Order tea");
 	}
 
@@ -38,9 +55,15 @@ final class Customer {
 		return this.client.send(request(instance, path).build(), BodyHandlers.ofString());
 	}
 
-	private static HttpRequest.Builder request(Instance instance, String path) {
-		return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + instance.port() + path))
-			.timeout(Duration.ofMinutes(1));
+	InputStream openStream(Instance instance, String path) throws Exception {
+		HttpResponse<InputStream> response = this.client.send(request(instance, path).build(),
+				BodyHandlers.ofInputStream());
+		assertThat(response.statusCode()).isEqualTo(200);
+		return response.body();
+	}
+
+	private HttpRequest.Builder request(Instance instance, String path) {
+		return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + instance.port() + path)).timeout(this.timeout);
 	}
 
 	Window open(Instance instance) {

@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,22 +28,35 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class Shop implements AutoCloseable {
 
+	private static final Pattern STARTER = Pattern
+		.compile("submarine-cluster-(core|autoconfigure|spring-boot-starter)|jraft-core|grpc-|netty-|protobuf-java");
+
+	private final String name;
+
 	private final Path sources;
 
 	private final Path classes;
 
 	private final Path home;
 
-	private final List<Process> processes = new ArrayList<>();
+	private final List<Process> processes = new CopyOnWriteArrayList<>();
+
+	private final Thread shutdownHook = new Thread(this::killAll);
 
 	private boolean hasSessionDependency;
 
-	Shop(Path original, Path directory) throws IOException {
+	private boolean hasShedLock;
+
+	/** Copies the shop. The name is the prefix of its log files. */
+	Shop(String name, Path directory) throws IOException {
+		Path original = Tutorial.ROOT.resolve("examples/shop");
+		this.name = name;
 		this.sources = directory.resolve("sources");
 		this.classes = directory.resolve("classes");
 		this.home = directory;
 		FileSystemUtils.copyRecursively(original.resolve("src/main/java/io/submarine/examples/shop"), this.sources);
 		FileSystemUtils.copyRecursively(original.resolve("src/main/resources"), this.classes);
+		Runtime.getRuntime().addShutdownHook(this.shutdownHook);
 	}
 
 	void addProperties(String yaml) throws IOException {
@@ -51,6 +65,10 @@ final class Shop implements AutoCloseable {
 
 	void addSessionDependency() {
 		this.hasSessionDependency = true;
+	}
+
+	void replaceStarterWithShedLock() {
+		this.hasShedLock = true;
 	}
 
 	void replaceJob(String method) throws IOException {
@@ -71,33 +89,42 @@ final class Shop implements AutoCloseable {
 	}
 
 	/** Starts an instance with free ports on the loopback interface. */
-	Instance start() throws IOException {
+	Instance start(String... arguments) throws IOException {
+		int clusterPort = FreePorts.next();
 		int port = FreePorts.next();
 		Path log = Files.createDirectories(Path.of("target/surefire-reports"))
-			.resolve("shop-" + this.processes.size() + ".log");
+			.resolve(this.name + "-" + this.processes.size() + ".log");
 		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=128m", "-Xmx512m",
 				"-Duser.home=" + this.home, "io.submarine.examples.shop.ShopApplication", "--server.port=" + port,
-				"--submarine.cluster.self=127.0.0.1:" + FreePorts.next(), "--submarine.cluster.bind-address=127.0.0.1");
+				"--submarine.cluster.self=127.0.0.1:" + clusterPort, "--submarine.cluster.bind-address=127.0.0.1");
+		builder.command().addAll(List.of(arguments));
 		builder.environment().put("CLASSPATH", classPath());
 		Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
 		this.processes.add(process);
-		return new Instance(process, port, log);
+		return new Instance(process, port, clusterPort, log);
 	}
 
 	private String classPath() {
 		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> this.hasSessionDependency
 					|| !new File(entry).getName().matches("spring-(boot-(starter-)?)?session-.*"))
+			.filter((entry) -> this.hasShedLock ? !STARTER.matcher(entry).find()
+					: !new File(entry).getName().startsWith("shedlock-"))
 			.collect(Collectors.joining(File.pathSeparator, this.classes + File.pathSeparator, ""));
 	}
 
 	@Override
 	public void close() {
+		killAll();
+		Runtime.getRuntime().removeShutdownHook(this.shutdownHook);
+	}
+
+	private void killAll() {
 		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
 	}
 
-	record Instance(Process process, int port, Path logFile) {
+	record Instance(Process process, int port, int clusterPort, Path logFile) {
 
 		String log() throws IOException {
 			// This character set accepts a line that has been written only partly.

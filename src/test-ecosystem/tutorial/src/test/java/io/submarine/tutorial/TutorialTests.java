@@ -1,13 +1,11 @@
 package io.submarine.tutorial;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.tutorial.Customer.Window;
@@ -21,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import static io.submarine.tutorial.Tutorial.CONNECT;
+import static io.submarine.tutorial.Tutorial.REPORT;
+import static io.submarine.tutorial.Tutorial.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -29,12 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * their logs to {@code target/surefire-reports}.
  */
 class TutorialTests {
-
-	private static final Path ROOT = Path.of("../../..");
-
-	private static final String CONNECT = "Connect two instances";
-
-	private static final String REPORT = "Follow the local-state report";
 
 	private static final String WARNING = "still local to each instance";
 
@@ -50,7 +45,7 @@ class TutorialTests {
 		String options = find("org.h2.tools.Server (.*) -baseDir", section(CONNECT)).get(0);
 		Server database = Server.createTcpServer((options.replace(' ', '\n') + "\n-baseDir\n" + directory).split("\n"))
 			.start();
-		try (Shop shop = new Shop(ROOT.resolve("examples/shop"), directory)) {
+		try (Shop shop = new Shop("shop", directory)) {
 			edit(shop, CONNECT);
 			List<Instance> two = start(shop, CONNECT);
 			assertThatStateIsLocal(two);
@@ -146,17 +141,7 @@ class TutorialTests {
 	}
 
 	private void edit(Shop shop, String heading) throws IOException {
-		String section = section(heading);
-		for (String yaml : find("(?s)```yaml\n(.*?)```", section)) {
-			shop.addProperties(yaml);
-		}
-		for (String method : find("(?s)```java\n(.*?)```", section)) {
-			shop.replaceJob(method);
-		}
-		for (String artifact : find("<artifactId>(.*)</artifactId>", section)) {
-			assertThat(artifact).isEqualTo("spring-boot-starter-session-jdbc");
-			shop.addSessionDependency();
-		}
+		Tutorial.apply(section(heading), shop);
 		shop.build();
 	}
 
@@ -183,12 +168,7 @@ class TutorialTests {
 	}
 
 	private String section(String heading) throws IOException {
-		String page = Files.readString(ROOT.resolve("docs/getting-started.md")).replace("9092", this.databasePort);
-		return find("(?s)\n## " + heading + "\n(.*?)(?:\n## |$)", page).get(0);
-	}
-
-	private static List<String> find(String pattern, String text) {
-		return Pattern.compile(pattern).matcher(text).results().map((found) -> found.group(1)).toList();
+		return Tutorial.section(heading).replace("9092", this.databasePort);
 	}
 
 	private static ConditionFactory await() {

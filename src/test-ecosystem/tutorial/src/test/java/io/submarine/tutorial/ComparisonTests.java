@@ -1,0 +1,64 @@
+package io.submarine.tutorial;
+
+import java.util.List;
+
+import io.submarine.tutorial.Comparison.Measurement;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ComparisonTests {
+
+	private static final RunCounts ALL_RUNS = new RunCounts(0, 0, 0, 0);
+
+	private static final Measurement UNAFFECTED = outage(0);
+
+	@Test
+	void oneFailedRequestLogoutOrRepeatedRunIsAViolation() {
+		Measurement library = new Measurement(new RequestCounts(100, 1, 0, 0, 1, 0, 0), 0, new RunCounts(0, 1, 0, 0));
+		assertThat(violations(library, UNAFFECTED)).containsExactly("Crash: 1 failed requests instead of 0",
+				"Crash: 1 logouts instead of 0", "Crash: 1 repeated runs");
+		assertThat(violations(library, library)).containsExactly("Crash: 1 repeated runs");
+	}
+
+	@Test
+	void interruptedRequestsAndLostRunsAreOnlyReported() {
+		Measurement library = new Measurement(new RequestCounts(100, 0, 4, 0, 0, 0, 0), 0, new RunCounts(7, 0, 1, 2));
+		assertThat(violations(library, UNAFFECTED)).isEmpty();
+		assertThat(Report.summary(List.of(new Comparison(Event.CRASH, library, UNAFFECTED))))
+			.endsWith("| Crash | 7 missed, 2 killed, 1 rolled back | No effect |\n");
+	}
+
+	@Test
+	void outageThatTheAlternativeDoesNotHaveIsAViolation() {
+		assertThat(violations(outage(1), UNAFFECTED)).hasSize(1);
+	}
+
+	@Test
+	void slowerStartupIsToleratedOnFastAndSlowMachines() {
+		assertThat(violations(outage(12), outage(6))).isEmpty();
+		assertThat(violations(outage(70), outage(40))).isEmpty();
+	}
+
+	@Test
+	void waitingForATakeoverIsAViolation() {
+		assertThat(violations(outage(6 + 36), outage(6))).hasSize(1);
+		assertThat(violations(outage(15 + 36), outage(15))).hasSize(1);
+	}
+
+	@Test
+	void brokenAlternativeCannotMakeTheTestPass() {
+		Measurement broken = new Measurement(new RequestCounts(50, 50, 0, 0, 0, 0, 0), 0, ALL_RUNS);
+		assertThat(violations(broken, broken)).hasSize(1);
+	}
+
+	private static Measurement outage(long seconds) {
+		return new Measurement(new RequestCounts(100, 0, 0, seconds * 8, 0, seconds * 1000, 0), seconds * 1000,
+				ALL_RUNS);
+	}
+
+	private static List<String> violations(Measurement library, Measurement alternative) {
+		return new Comparison(Event.CRASH, library, alternative).violations();
+	}
+
+}
