@@ -8,6 +8,12 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 
 	private static final long OUTAGE_TOLERANCE_MILLIS = 20_000;
 
+	/**
+	 * Detects a wait of 36 seconds for a takeover even on a slow machine, where the
+	 * outage limit is too generous for that.
+	 */
+	private static final long READINESS_TOLERANCE_MILLIS = 30_000;
+
 	/** Returns the reasons for which the test fails. */
 	List<String> violations() {
 		RequestCounts ours = this.library.requests();
@@ -30,6 +36,10 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 			violations.add("an outage of %s ms exceeds the limit of %s ms".formatted(ours.longestOutageMillis(),
 					outageLimit()));
 		}
+		long delay = this.library.millisAfterBeans() - this.alternative.millisAfterBeans();
+		if (ours.unrouted() > 0 && delay > READINESS_TOLERANCE_MILLIS) {
+			violations.add("readiness was delayed by %s ms during an outage".formatted(delay));
+		}
 		if (this.library.runs().repeated() > 0) {
 			violations.add("%s repeated runs".formatted(this.library.runs().repeated()));
 		}
@@ -39,9 +49,7 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 	/**
 	 * Returns the longest acceptable outage. The library lengthens startup with fixed
 	 * waits, which the tolerance covers, and with work that takes longer on a slow
-	 * machine, which the alternative's startup time covers. A wait of 36 seconds for a
-	 * takeover exceeds the limit at least on machines that start the alternative within
-	 * 16 seconds.
+	 * machine, which the alternative's startup time covers.
 	 */
 	private long outageLimit() {
 		return this.alternative.requests().longestOutageMillis() + OUTAGE_TOLERANCE_MILLIS
@@ -50,9 +58,10 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 
 	/**
 	 * The results of one side. The time until ready is that of the slowest new pod, or
-	 * zero without one.
+	 * zero without one. The time after beans is the part of it that follows the creation
+	 * of all beans.
 	 */
-	record Measurement(RequestCounts requests, long millisUntilReady, RunCounts runs) {
+	record Measurement(RequestCounts requests, long millisUntilReady, long millisAfterBeans, RunCounts runs) {
 	}
 
 }

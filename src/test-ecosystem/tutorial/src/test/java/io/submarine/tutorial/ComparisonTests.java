@@ -15,7 +15,8 @@ class ComparisonTests {
 
 	@Test
 	void oneFailedRequestLogoutOrRepeatedRunIsAViolation() {
-		Measurement library = new Measurement(new RequestCounts(100, 1, 0, 0, 1, 0, 0), 0, new RunCounts(0, 1, 0, 0));
+		Measurement library = new Measurement(new RequestCounts(100, 1, 0, 0, 1, 0, 0), 0, 0,
+				new RunCounts(0, 1, 0, 0));
 		assertThat(violations(library, UNAFFECTED)).containsExactly("Crash: 1 failed requests instead of 0",
 				"Crash: 1 logouts instead of 0", "Crash: 1 repeated runs");
 		assertThat(violations(library, library)).containsExactly("Crash: 1 repeated runs");
@@ -23,7 +24,8 @@ class ComparisonTests {
 
 	@Test
 	void interruptedRequestsAndLostRunsAreOnlyReported() {
-		Measurement library = new Measurement(new RequestCounts(100, 0, 4, 0, 0, 0, 0), 0, new RunCounts(7, 0, 1, 2));
+		Measurement library = new Measurement(new RequestCounts(100, 0, 4, 0, 0, 0, 0), 0, 0,
+				new RunCounts(7, 0, 1, 2));
 		assertThat(violations(library, UNAFFECTED)).isEmpty();
 		assertThat(Report.summary(List.of(new Comparison(Event.CRASH, library, UNAFFECTED))))
 			.endsWith("| Crash | 7 missed, 2 killed, 1 rolled back | No effect |\n");
@@ -47,13 +49,20 @@ class ComparisonTests {
 	}
 
 	@Test
+	void waitingForATakeoverIsAViolationOnASlowMachine() {
+		Measurement library = new Measurement(outage(60 + 36).requests(), 96_000, 36_000, ALL_RUNS);
+		assertThat(violations(library, outage(60)))
+			.containsExactly("Crash: readiness was delayed by 36000 ms during an outage");
+	}
+
+	@Test
 	void brokenAlternativeCannotMakeTheTestPass() {
-		Measurement broken = new Measurement(new RequestCounts(50, 50, 0, 0, 0, 0, 0), 0, ALL_RUNS);
+		Measurement broken = new Measurement(new RequestCounts(50, 50, 0, 0, 0, 0, 0), 0, 0, ALL_RUNS);
 		assertThat(violations(broken, broken)).hasSize(1);
 	}
 
 	private static Measurement outage(long seconds) {
-		return new Measurement(new RequestCounts(100, 0, 0, seconds * 8, 0, seconds * 1000, 0), seconds * 1000,
+		return new Measurement(new RequestCounts(100, 0, 0, seconds * 8, 0, seconds * 1000, 0), seconds * 1000, 0,
 				ALL_RUNS);
 	}
 

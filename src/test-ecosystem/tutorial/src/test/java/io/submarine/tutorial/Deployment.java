@@ -19,6 +19,7 @@ import io.submarine.tutorial.additions.BrokenRelease;
 import io.submarine.tutorial.additions.LibraryJobs;
 import io.submarine.tutorial.additions.RecordedWork;
 import io.submarine.tutorial.additions.ShedLockJobs;
+import io.submarine.tutorial.additions.StartupMarker;
 import io.submarine.tutorial.additions.TrafficController;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import tools.jackson.databind.JsonNode;
@@ -83,9 +84,10 @@ final class Deployment implements AutoCloseable {
 					+ "locked_at timestamp not null, locked_by varchar(255) not null)");
 		}
 		Tutorial.apply(remedies, this.shop);
-		this.shop.addProperties(Stream.of(jobs, RecordedWork.class, TrafficController.class, BrokenRelease.class)
-			.map(Class::getName)
-			.collect(Collectors.joining(",", "spring.main.sources: ", "\n")));
+		this.shop.addProperties(
+				Stream.of(jobs, RecordedWork.class, TrafficController.class, BrokenRelease.class, StartupMarker.class)
+					.map(Class::getName)
+					.collect(Collectors.joining(",", "spring.main.sources: ", "\n")));
 		this.shop.build();
 	}
 
@@ -228,16 +230,20 @@ final class Deployment implements AutoCloseable {
 	}
 
 	/** Returns what has happened since the previous measurement. */
-	Measurement measure() {
+	Measurement measure() throws IOException {
 		long from = this.measuredUntil;
 		this.measuredUntil = System.currentTimeMillis();
-		long untilReady = this.platform.history()
-			.stream()
-			.filter((pod) -> pod.launchedAt >= from)
-			.mapToLong((pod) -> pod.millisUntilReady)
-			.max()
-			.orElse(0);
-		return new Measurement(RequestCounts.of(this.traffic.drain()), untilReady,
+		long untilReady = 0;
+		long afterBeans = 0;
+		for (Pod pod : this.platform.history()) {
+			if (pod.launchedAt >= from && pod.millisUntilReady > 0) {
+				long beansCreatedAt = Long
+					.parseLong(Tutorial.find(StartupMarker.PREFIX + "([0-9]+)", pod.instance.log()).get(0));
+				untilReady = Math.max(untilReady, pod.millisUntilReady);
+				afterBeans = Math.max(afterBeans, pod.launchedAt + pod.millisUntilReady - beansCreatedAt);
+			}
+		}
+		return new Measurement(RequestCounts.of(this.traffic.drain()), untilReady, afterBeans,
 				this.journal.count(from, this.measuredUntil));
 	}
 

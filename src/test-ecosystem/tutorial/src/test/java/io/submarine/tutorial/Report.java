@@ -46,9 +46,9 @@ final class Report {
 	static String details(List<Comparison> comparisons) {
 		return row("Event", "Side", "Successful requests", "Failed on a ready replica",
 				"Interrupted by a kill or the database", "No ready replica", "Logouts", "Longest outage (ms)",
-				"Slowest request (ms)", "Until ready (ms)", "Missed runs", "Repeated runs",
-				"Rolled back, healthy instance", "Rolled back, killed instance")
-				+ "|---".repeat(14) + "|\n"
+				"Slowest request (ms)", "Until ready (ms)", "Of which after bean creation (ms)", "Missed runs",
+				"Repeated runs", "Rolled back, healthy instance", "Rolled back, killed instance") + "|---".repeat(15)
+				+ "|\n"
 				+ comparisons.stream()
 					.map((each) -> figures(each.event(), "Library", each.library())
 							+ figures(each.event(), "Alternative", each.alternative()))
@@ -60,8 +60,8 @@ final class Report {
 		RunCounts runs = measurement.runs();
 		return row(event.title, side, requests.succeeded(), requests.failed(), requests.interrupted(),
 				requests.unrouted(), requests.logouts(), requests.longestOutageMillis(), requests.slowestMillis(),
-				measurement.millisUntilReady(), runs.missed(), runs.repeated(), runs.rolledBackOnHealthy(),
-				runs.rolledBackOnKilled());
+				measurement.millisUntilReady(), measurement.millisAfterBeans(), runs.missed(), runs.repeated(),
+				runs.rolledBackOnHealthy(), runs.rolledBackOnKilled());
 	}
 
 	private static String row(Object... cells) {
