@@ -20,6 +20,8 @@ jobs:
         include:
           - part: processes
             options: -pl src/test-integration -am -Dtest='io/submarine/cluster/integration/**/*Tests'
+          - part: side-by-side
+            options: -pl src/test-ecosystem/tutorial -am -Dtest=SideBySideTests
           # Other modules depend on src/test-integration, so this part runs the short form of its tests.
           - part: other
             options: -Dfaults.long=false
@@ -49,6 +51,10 @@ jobs:
       - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults ${{ matrix.options }}
       - name: Check that the process tests have run
         run: grep -q '<testcase ' src/test-integration/target/surefire-reports/TEST-*.DatabaseFailuresTests.xml
+        if: matrix.part != 'side-by-side'
+      - name: Publish the side-by-side tables, which are missing if the test was skipped
+        run: tail -n +1 src/test-ecosystem/tutorial/target/side-by-side/replicas-[123].md >> "$GITHUB_STEP_SUMMARY"
+        if: ${{ !cancelled() && matrix.part == 'side-by-side' }}
       - run: .ci/try-it --all
         if: matrix.part == 'other'
       - name: Keep reports and logs

@@ -69,6 +69,16 @@
 				<faults.long>true</faults.long>
 				<tests.jvm-seconds>7200</tests.jvm-seconds>
 			</properties>
+			<dependencies>
+				<!-- Runs this module after the fault tests and the floods, whose time limits assume that the CPU is available. -->
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-web-tests</artifactId>
+					<version>${project.version}</version>
+					<type>pom</type>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
 		</profile>
 	</profiles>
 </project>
