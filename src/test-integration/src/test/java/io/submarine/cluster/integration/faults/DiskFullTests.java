@@ -52,7 +52,8 @@ class DiskFullTests {
 	void followerWithAFullDiskDoesNotBlockWritesAndRecoversWhenSpaceIsFreed() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		client.put("k", "before");
-		assertThat(resize(48)).isTrue();
+		// This size is below half of the default of submarine.cluster.min-free-disk.
+		assertThat(resize(24)).isTrue();
 		this.cluster.awaitStatus(this.server, "READ_ONLY");
 		// Write more data than fits on the disk.
 		for (int i = 0; i < 1_000; i++) {
