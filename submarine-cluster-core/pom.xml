@@ -456,7 +456,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Runs the simulations with thousands of seeds that no earlier build has used. -->
+			<!-- Runs the simulations with thousands of seeds that no earlier build has used, and searches larger models of Raft. -->
 			<id>long-faults</id>
 			<properties>
 				<maven.build.timestamp.format>yyMMddHHmm</maven.build.timestamp.format>
@@ -479,6 +479,7 @@
 										<junit.jupiter.execution.timeout.default>1 h</junit.jupiter.execution.timeout.default>
 										<simulation.first>${simulation.first}</simulation.first>
 										<simulation.seeds>${simulation.seeds}</simulation.seeds>
+										<faults.long>true</faults.long>
 									</systemPropertyVariables>
 								</configuration>
 							</execution>

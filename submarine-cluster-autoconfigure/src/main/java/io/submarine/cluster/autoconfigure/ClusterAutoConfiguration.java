@@ -139,6 +139,9 @@ public final class ClusterAutoConfiguration {
 		return cluster.server().orElse(null);
 	}
 
+	/**
+	 * A read-only view of JRaft's node, for its state and its metrics.
+	 */
 	@Lazy
 	@Bean(name = "submarine.raftNode", destroyMethod = "")
 	@ConditionalOnBean({ ClusterInstance.class, ClusterServer.class })

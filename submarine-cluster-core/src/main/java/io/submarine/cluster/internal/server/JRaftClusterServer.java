@@ -316,9 +316,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
-	 * Returns a handle to the JRaft node for advanced use. The handle remains valid
-	 * across restarts, and throws {@link IllegalStateException} while the server is
-	 * stopped. It cannot be used to apply tasks or to start or stop the node.
+	 * Returns a read-only handle to the JRaft node. The handle remains valid across
+	 * restarts, and throws {@link IllegalStateException} while the server is stopped. It
+	 * returns copies of the node's options and peer IDs, and throws
+	 * {@link UnsupportedOperationException} for every method that is not a query.
 	 */
 	public Node node() {
 		return this.node;

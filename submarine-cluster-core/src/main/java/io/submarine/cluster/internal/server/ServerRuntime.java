@@ -370,7 +370,6 @@ final class ServerRuntime implements ManagedRuntime {
 			this.threads.background.execute(this.directory::tidyLog);
 			this.threads.background.execute(this.directory::updateUsage);
 			this.threads.background.execute(this::storeLockTrust);
-			this.threads.background.execute(this.node::releaseAppliedReads);
 			peers.check();
 			compareState();
 			newcomers.check(SECOND_NANOS);

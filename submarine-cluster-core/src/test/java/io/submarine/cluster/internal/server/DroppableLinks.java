@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.grpc.CallOptions;
@@ -38,6 +41,8 @@ public final class DroppableLinks {
 	private final AtomicInteger heartbeats = new AtomicInteger();
 
 	private volatile Predicate<String> unreachable = (receiver) -> false;
+
+	private volatile BiPredicate<ServerAddress, String> separated = (sender, receiver) -> false;
 
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
@@ -72,7 +77,18 @@ public final class DroppableLinks {
 		this.unreachable = condition;
 	}
 
+	/**
+	 * Partitions a group of servers from the other servers while a condition holds. As
+	 * for {@link #cutWhile}, the condition must not lock a Raft node.
+	 */
+	void separateWhile(List<ServerAddress> group, BooleanSupplier condition) {
+		List<String> names = group.stream().map(ServerAddress::toString).toList();
+		this.separated = (sender, receiver) -> group.contains(sender) != names.contains(receiver)
+				&& condition.getAsBoolean();
+	}
+
 	public void heal() {
+		this.separated = (sender, receiver) -> false;
 		this.unreachable = (receiver) -> false;
 		this.mute.clear();
 		this.cut.clear();
@@ -109,8 +125,9 @@ public final class DroppableLinks {
 	}
 
 	private boolean isCut(ServerAddress from, String to) {
-		return this.unreachable.test(to) || this.mute.contains(from) || (!this.cut.isEmpty()
-				&& (this.cut.contains(from) || this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
+		return this.unreachable.test(to) || this.separated.test(from, to) || this.mute.contains(from)
+				|| (!this.cut.isEmpty() && (this.cut.contains(from)
+						|| this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
 	}
 
 	private final class DroppableCall<Q, A> extends SimpleForwardingClientCall<Q, A> {

@@ -2,13 +2,11 @@ package io.submarine.cluster.internal.server;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
@@ -16,9 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -29,12 +26,17 @@ import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.testing.FoldersThatAreNoFiles;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -214,7 +216,7 @@ class OneServerTests {
 	}
 
 	@Test
-	void exposedRaftNodeAllowsQueriesButRejectsApplyAndShutdown() {
+	void exposedRaftNodeIsReadOnlyAndHidesTheStateMachineAndTheStorage() {
 		JRaftClusterServer server = server("one");
 		Node node = server.node();
 		assertThatIllegalStateException().isThrownBy(node::getGroupId).withMessageContaining("not running");
@@ -224,25 +226,24 @@ class OneServerTests {
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> node.apply(new Task()))
 			.withMessageContaining("ClusterMetadataTemplate");
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(node::shutdown);
+		assertThat(node.getOptions().getFsm()).isNull();
+		assertThat(node.getOptions().getServiceFactory()).isNotInstanceOf(RaftStorageFactory.class);
 		assertThat(Set.of(node)).contains(server.node());
 		assertThat(node.toString()).startsWith("handle to ");
 	}
 
 	@Test
-	void readIndexOnTheExposedRaftNodeSucceedsWithAnyRequestContext() {
-		JRaftClusterServer server = started(server("one"));
-		for (String context : List.of("", "my read 7", "submarine-cluster-report \u0007")) {
-			CompletableFuture<Status> answer = new CompletableFuture<>();
-			server.node().readIndex(context.getBytes(StandardCharsets.UTF_8), new ReadIndexClosure() {
-
-				@Override
-				public void run(Status status, long index, byte[] asked) {
-					answer.complete(status);
-				}
-
-			});
-			assertThat(TestClient.await(answer).isOk()).as(context).isTrue();
-		}
+	@ExtendWith(OutputCaptureExtension.class)
+	void customizerThatEnablesLeaseBasedReadsCausesAWarning(CapturedOutput output) {
+		JRaftClusterServer server = TestCluster
+			.newServer(ServerSettings.builder("one", ANY_PORT, List.of(ANY_PORT), this.root)
+				.minFreeDisk(0)
+				.customizeNodeOptions(
+						(options) -> options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased))
+				.build());
+		this.servers.add(server);
+		started(server);
+		assertThat(output).contains("readOnlyOptions to ReadOnlyLeaseBased, which has no effect");
 	}
 
 	@Test

@@ -55,7 +55,8 @@ class SlowFollowersTests {
 		Awaitility.await().atMost(LIMIT).until(() -> links.heartbeats() > before + 4);
 		assertThat(leader.view().term()).isEqualTo(term);
 		assertThat(TestClient.of(leader).read("key")).isEqualTo("v");
-		assertThat(leader.node().getOptions().getLeaderLeaseTimeoutMs()).as("the time until the leader steps down")
+		assertThat(leader.currentNode().getOptions().getLeaderLeaseTimeoutMs())
+			.as("the time until the leader steps down")
 			.isGreaterThan(Math.toIntExact(ELECTION_TIMEOUT.multipliedBy(3).toMillis()));
 	}
 

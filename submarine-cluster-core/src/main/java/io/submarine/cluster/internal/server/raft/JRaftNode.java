@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.raft;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +34,8 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.server.raft.AppendRules.Admission;
+import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.voters.Voters;
@@ -42,25 +43,18 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 
 /**
- * Extends JRaft's node implementation with the following changes.
+ * Extends JRaft's node implementation, and changes some of its decisions. This class
+ * collects the facts, records events and carries out the results. Apart from refusing
+ * snapshots while the disk is full, it leaves the decisions to these pure rules:
  * <ul>
- * <li>Elections start sooner after the leader fails, and rarely result in a split
- * vote.</li>
- * <li>The node waits longer for other servers while it observes delays.</li>
- * <li>A follower that has run out of disk space rejects log entries instead of
- * failing.</li>
- * <li>Requests that cannot block may be handled on a network event loop.</li>
- * <li>A server can vote for a candidate that is not in its configuration yet.</li>
- * <li>Reads remain linearizable while voters are being removed.</li>
+ * <li>{@link VoteRules} decides which candidates receive a vote or a pre-vote.</li>
+ * <li>{@link ReadRules} decides when a leader may confirm reads.</li>
+ * <li>{@link ElectionRules} decides when this node becomes a candidate.</li>
+ * <li>{@link AppendRules} decides whether a follower has room for log entries, and
+ * whether it can handle them on a network event loop.</li>
  * </ul>
  */
 final class JRaftNode extends NodeImpl {
-
-	/**
-	 * The minimum time, in election timeouts, between two occasions on which this node
-	 * postpones its own candidacy in favor of another candidate.
-	 */
-	private static final int YIELD_INTERVAL = 3;
 
 	/**
 	 * How long to wait for the node's lock before giving up. Each batch of log entries
@@ -68,12 +62,6 @@ final class JRaftNode extends NodeImpl {
 	 * the work to another thread.
 	 */
 	private static final long LOCK_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-	/**
-	 * The election timeout divided by this number is the delay of the first candidate
-	 * after the leader has died. The other voters need that time to detect the failure.
-	 */
-	static final int FIRST_CANDIDATE_DIVISOR = 32;
 
 	private final DiskMonitor disk;
 
@@ -96,33 +84,21 @@ final class JRaftNode extends NodeImpl {
 	 */
 	private volatile long followedTerm;
 
-	/**
-	 * The time at which this node last postponed its own candidacy in favor of another
-	 * candidate. The initial value is far in the past.
-	 */
+	// The components of ElectionRules describe the following fields.
+
 	private volatile long yieldedNanos = this.createdNanos - TimeUnit.HOURS.toNanos(1);
 
-	/**
-	 * The time at which this node last voted for another candidate.
-	 */
 	private volatile long votedNanos = this.createdNanos;
 
-	/**
-	 * Whether the candidate that this node last yielded to has a lower peer ID. If so,
-	 * that candidate takes precedence even when both nodes have requested pre-votes.
-	 */
-	private volatile boolean yieldedToLowerName;
+	private volatile boolean yieldedToLowerId;
 
-	/**
-	 * The time at which this node last detected that the leader's process is down.
-	 */
 	private volatile long leaderDownNanos = this.createdNanos;
-
-	private volatile long startedNanos = this.createdNanos;
 
 	private volatile boolean avoidsElections;
 
 	private volatile boolean holdsElections;
+
+	private volatile long startedNanos = this.createdNanos;
 
 	private volatile @Nullable RaftStorageFactory storage;
 
@@ -154,9 +130,27 @@ final class JRaftNode extends NodeImpl {
 		return started;
 	}
 
+	/**
+	 * Called by JRaft whenever it has loaded a snapshot, including the snapshot with
+	 * which the node starts.
+	 */
+	@Override
+	public void updateConfigurationAfterInstallingSnapshot() {
+		if (getNodeState() == State.STATE_UNINITIALIZED) {
+			Objects.requireNonNull(this.storage).snapshotLoadedAtStartup();
+		}
+		super.updateConfigurationAfterInstallingSnapshot();
+	}
+
+	private ElectionRules electionRules() {
+		return new ElectionRules(Clock.SYSTEM.nanoTime(), this.electionTimeoutNanos, this.extension.nanos(),
+				this.lastContactNanos, this.leaderDownNanos, this.votedNanos, this.yieldedNanos, this.yieldedToLowerId,
+				this.avoidsElections, this.holdsElections);
+	}
+
 	ElectionTimer electionTimer(Timer timer) {
-		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, this::electionExtensionNanos,
-				Clock.SYSTEM::nanoTime);
+		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos,
+				() -> electionRules().timeoutExtension(), Clock.SYSTEM::nanoTime);
 		this.electionTimer = created;
 		return created;
 	}
@@ -175,9 +169,8 @@ final class JRaftNode extends NodeImpl {
 		AtomicLong term = new AtomicLong();
 		tryReadLocked(() -> {
 			RaftStorageFactory present = storage();
-			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
-			if (present != null && newest != null && newest.getConf().size() == 1 && newest.isStable()
-					&& isLeader(false) && canConfirmReads()) {
+			if (present != null && isLeader(false)
+					&& ReadRules.leadsAlone(getServerId(), present.lastConfiguration(), getLastCommittedIndex())) {
 				term.set(present.term());
 			}
 		});
@@ -190,28 +183,8 @@ final class JRaftNode extends NodeImpl {
 		super.changePeers(peers, done);
 	}
 
-	@Override
-	public void addPeer(PeerId peer, Closure done) {
-		Objects.requireNonNull(this.stepDownTimer).resume();
-		super.addPeer(peer, done);
-	}
-
 	TimeoutExtension extension() {
 		return this.extension;
-	}
-
-	/**
-	 * Returns the time that is added to the election timeout. The timeout is extended
-	 * only while this node waits for a leader or a candidate that may be slow. There is
-	 * no such server after startup, or after the leader's process was found to be down.
-	 */
-	private long electionExtensionNanos() {
-		boolean waitsForNobody = this.holdsElections || timeoutStartNanos() - this.leaderDownNanos <= 0;
-		return waitsForNobody ? 0 : this.extension.nanos();
-	}
-
-	private long extendedTimeoutNanos() {
-		return this.electionTimeoutNanos + this.extension.nanos();
 	}
 
 	/**
@@ -244,9 +217,9 @@ final class JRaftNode extends NodeImpl {
 	void suspendElections(boolean hold) {
 		boolean released = this.holdsElections && !hold;
 		this.holdsElections = hold;
-		if (released && Clock.SYSTEM.nanoTime()
-				- Math.max(this.startedNanos, this.lastContactNanos) > this.electionTimeoutNanos) {
-			electAfter(ownDelayNanos());
+		ElectionRules rules = electionRules();
+		if (released && rules.isElectionOverdue(this.startedNanos)) {
+			electAfter(rules.delayAfterSuspension(this.voters, getServerId()));
 		}
 	}
 
@@ -270,77 +243,37 @@ final class JRaftNode extends NodeImpl {
 		return this.lastContactNanos;
 	}
 
-	/**
-	 * Returns the time from which the election timeout is measured. This is normally the
-	 * last contact with a leader, but is later if the node is holding or avoiding
-	 * elections, or has yielded to or voted for another candidate.
-	 */
 	long timeoutStartNanos() {
-		if (this.holdsElections) {
-			return Clock.SYSTEM.nanoTime();
-		}
-		long start = this.lastContactNanos + (this.avoidsElections ? YIELD_INTERVAL * this.electionTimeoutNanos : 0);
-		return later(start, later(this.yieldedNanos, this.votedNanos));
-	}
-
-	private static long later(long oneNanos, long otherNanos) {
-		return (otherNanos - oneNanos > 0) ? otherNanos : oneNanos;
+		return electionRules().timeoutStart();
 	}
 
 	/**
 	 * Starts an election early because the leader's process is known to be down, so there
-	 * is no need to wait for the full election timeout. All followers detect the failure
-	 * at about the same time. Each server therefore waits for a different delay, because
-	 * simultaneous candidates would split the vote and waste an election timeout.
-	 * <p>
-	 * A voter rejects vote requests until it has detected the failure too, which takes
-	 * longer if the voter is busy or has just resumed from a pause. For that reason, this
-	 * node tries four more times unless it hears from a leader first.
+	 * is no need to wait for the full election timeout.
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
-		long delay = delayAfterFailureNanos(this.voters, getLeaderId(), getServerId(), this.electionTimeoutNanos);
-		for (int attempt = 0; attempt < 5; attempt++) {
-			electAfter(delay + attempt * this.electionTimeoutNanos / 4);
-		}
-	}
-
-	/**
-	 * Returns how long a voter waits before it starts an election. The failed leader is
-	 * not given a turn.
-	 */
-	static long delayAfterFailureNanos(List<PeerId> voters, @Nullable PeerId failed, PeerId self, long timeoutNanos) {
-		List<PeerId> survivors = new ArrayList<>(voters);
-		survivors.remove(failed);
-		return timeoutNanos / FIRST_CANDIDATE_DIVISOR + Math.max(0, survivors.indexOf(self)) * timeoutNanos / 8;
+		electionRules().delaysAfterFailure(this.voters, getLeaderId(), getServerId()).forEach(this::electAfter);
 	}
 
 	/**
 	 * Starts an election early like {@link #leaderDown}, but for a restarted node that
-	 * does not compete with other candidates. A short delay after startup is still
-	 * needed, because JRaft treats the startup of a node as contact with a leader.
+	 * does not compete with other candidates.
 	 */
 	void electAfterRestart() {
 		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
-		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - Clock.SYSTEM.nanoTime()));
+		electAfter(electionRules().delayAfterRestart(this.startedNanos));
 	}
 
 	/**
-	 * Allows a former leader to become a candidate again if it lost its quorum during a
-	 * membership change from one voter to several voters.
-	 * <p>
-	 * After such a leader steps down, JRaft still checks the old configuration, in which
-	 * the only voter has a leader lease that never expires. The node's election timeout
-	 * would therefore never fire, and the other servers cannot be elected if their logs
-	 * are shorter. This method ends the lease by moving to a new term, which is always
-	 * safe in Raft.
+	 * Allows a former leader that has lost its quorum to become a candidate again.
+	 * @see ElectionRules#needsNewTerm
 	 */
 	void endLeaseOfOnlyVoter() {
 		this.writeLock.lock();
 		try {
-			RaftStorageFactory present = storage();
-			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
-			if (newest != null && newest.getOldConf().size() == 1 && getLeaderId() == null) {
+			ConfigurationEntry newest = newestConfiguration();
+			if (ElectionRules.needsNewTerm(newest, getLeaderId() != null)) {
 				// Simulate a response with a higher term. JRaft ignores the response
 				// unless this node is a follower and is still in the term in which it
 				// was the leader.
@@ -354,96 +287,71 @@ final class JRaftNode extends NodeImpl {
 		}
 	}
 
-	private long ownDelayNanos() {
-		return (1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8;
-	}
-
 	private void electAfter(long nanos) {
 		ElectionTimer timer = this.electionTimer;
-		if (timer != null && !this.avoidsElections) {
+		if (timer != null && electionRules().mayElectEarly()) {
 			timer.expireAfter(nanos);
 		}
 	}
 
-	/**
-	 * Returns whether the last leader was detected to be down and no message from any
-	 * leader has arrived since. The result is only {@code true} for one election timeout
-	 * after the detection. After that, the regular election timeout has the same effect,
-	 * and this node may have become the leader itself.
-	 */
 	boolean isLeaderDown() {
-		return this.leaderDownNanos - this.lastContactNanos > 0
-				&& Clock.SYSTEM.nanoTime() - this.leaderDownNanos < this.electionTimeoutNanos;
+		return electionRules().isLeaderDown();
 	}
 
 	/**
-	 * Handles a pre-vote request and, if the pre-vote is granted, postpones this node's
-	 * own candidacy. All followers lose their leader at the same time, so the vote would
-	 * split if this node became a candidate while another candidate's election is in
-	 * progress.
-	 * <p>
-	 * The node yields at most once per {@link #YIELD_INTERVAL} election timeouts, so that
-	 * a candidate that never receives any votes cannot delay the other servers forever.
+	 * Handles a pre-vote request without JRaft. A pre-vote changes neither the term nor
+	 * the vote, so nothing needs to be written to disk.
 	 */
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
-		Message response = preVote(comparedUpToRemoval(request));
-		if (response instanceof RequestVoteResponse vote && isLeader(false)) {
-			// A leader never grants a pre-vote. JRaft measures the leader lease from the
-			// slowest follower, so that follower could otherwise depose a healthy
-			// leader. A leader that has really lost its quorum steps down automatically.
-			return vote.toBuilder().setGranted(false).build();
-		}
-		if (response instanceof RequestVoteResponse vote && !vote.getGranted()
-				&& request.getLastLogTerm() > vote.getTerm()) {
-			// The candidate's log contains entries from a later term. The leader that
-			// this node follows has therefore been replaced, and the recent messages
-			// from that leader were stale.
-			this.leaderDownNanos = Clock.SYSTEM.nanoTime();
-			response = preVote(request);
-		}
-		if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
-			long now = Clock.SYSTEM.nanoTime();
-			if (now - this.yieldedNanos > YIELD_INTERVAL * extendedTimeoutNanos()) {
-				this.yieldedNanos = now;
-				this.yieldedToLowerName = request.getServerId().compareTo(getServerId().toString()) < 0;
+		this.writeLock.lock();
+		try {
+			RaftStorageFactory present = storage();
+			if (present == null) {
+				return RpcFactoryHelper.responseFactory()
+					.newResponse(RequestVoteResponse.getDefaultInstance(), RaftError.EINVAL.getNumber(),
+							"the Raft node is not running");
 			}
+			long term = present.term();
+			LogId candidate = lastLogIdOf(request);
+			Leader leader = leader();
+			if (VoteRules.provesLaterLeader(candidate, term, leader)) {
+				this.leaderDownNanos = Clock.SYSTEM.nanoTime();
+			}
+			boolean granted = VoteRules.grantsPreVote(request.getTerm(), candidate, term, leader, getServerId(),
+					summarizeLog(present));
+			if (granted && electionRules().yields()) {
+				this.yieldedNanos = Clock.SYSTEM.nanoTime();
+				this.yieldedToLowerId = ElectionRules.hasLowerId(request.getServerId(), getServerId());
+			}
+			return RequestVoteResponse.newBuilder().setTerm(term).setGranted(granted).build();
 		}
-		return response;
+		finally {
+			this.writeLock.unlock();
+		}
 	}
 
-	/**
-	 * Handles a pre-vote response, and ignores a granted pre-vote if this node has just
-	 * yielded to a candidate with a lower peer ID. Two nodes that request pre-votes
-	 * simultaneously grant each other's requests, and would split the vote if both went
-	 * on to become candidates.
-	 * <p>
-	 * A granted pre-vote is also ignored if it arrives after this node has heard from a
-	 * leader again, because the election would depose that leader.
-	 */
+	private Leader leader() {
+		PeerId leader = getLeaderId();
+		if (getServerId().equals(leader)) {
+			return Leader.SELF;
+		}
+		return electionRules().followsLeader(leader != null) ? Leader.FOLLOWED : Leader.NONE;
+	}
+
 	@Override
 	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
-		boolean yields = this.yieldedToLowerName
-				&& Clock.SYSTEM.nanoTime() - this.yieldedNanos < extendedTimeoutNanos() / 2;
-		if (!response.getGranted() || !(yields || followsLeader())) {
+		boolean knowsLeader = getLeaderId() != null;
+		if (!response.getGranted() || electionRules().countsGrantedPreVote(knowsLeader)) {
 			super.handlePreVoteResponse(voter, term, response);
 		}
-	}
-
-	/**
-	 * Returns whether this node follows a leader that is not known to be down, and has
-	 * heard from that leader within the extended election timeout.
-	 */
-	private boolean followsLeader() {
-		return !isLeaderDown() && Clock.SYSTEM.nanoTime() - this.lastContactNanos < extendedTimeoutNanos()
-				&& getLeaderId() != null;
 	}
 
 	@Override
 	public Message handleRequestVoteRequest(RequestVoteRequest request) {
 		this.voting.readLock().lock();
 		try {
-			Message response = super.handleRequestVoteRequest(comparedUpToRemoval(request));
+			Message response = super.handleRequestVoteRequest(withAcceptedLog(request));
 			if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
 				this.votedNanos = Clock.SYSTEM.nanoTime();
 			}
@@ -480,40 +388,45 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Adjusts a vote request so that a node that is being removed only requires the
-	 * candidate's log to reach the joint configuration of that membership change. The log
-	 * entry that completes the change may not have reached any other server. In that case
-	 * the other servers still need the vote of this node, which has the longest log but
-	 * can no longer be a candidate.
-	 * <p>
-	 * This is safe because the joint configuration is committed, and any candidate that
-	 * passes the check has it. Such a candidate also needs the votes of a majority of the
-	 * new voters, and every log entry that was committed later is stored on a majority of
-	 * the new voters (Ongaro's dissertation, section 4.3).
-	 * <p>
-	 * The argument also depends on JRaft appending the current configuration again when a
-	 * node becomes the leader. The new leader thereby commits the joint configuration in
-	 * its own term before it changes the voters, so the entry that only this node stores
-	 * cannot later win an election against committed entries (figure 8 of the Raft
-	 * paper). Check that behavior when you upgrade JRaft.
+	 * Adjusts a vote request so that JRaft accepts a shorter log that
+	 * {@link VoteRules#isUpToDate} accepts. The candidate's log then appears to be as
+	 * long as this node's current log. JRaft still takes log entries into account that
+	 * arrive after this point.
 	 */
-	private RequestVoteRequest comparedUpToRemoval(RequestVoteRequest request) {
-		RequestVoteRequest.Builder compared = request.toBuilder();
+	private RequestVoteRequest withAcceptedLog(RequestVoteRequest request) {
+		RequestVoteRequest.Builder adjusted = request.toBuilder();
 		readLocked(() -> {
 			RaftStorageFactory present = storage();
-			LogId joint = (present != null) ? present.lastChangeWithout(getServerId()) : null;
-			if (present != null && joint != null) {
-				LogId ofCandidate = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-				// Make the candidate's log appear as long as this node's current log.
-				// JRaft still takes log entries into account that arrive after this
-				// point.
-				LogId own = present.lastLogId();
-				if (ofCandidate.compareTo(joint) >= 0 && own.compareTo(ofCandidate) > 0) {
-					compared.setLastLogTerm(own.getTerm()).setLastLogIndex(own.getIndex());
+			if (present != null) {
+				LogSummary own = summarizeLog(present);
+				LogId candidate = lastLogIdOf(request);
+				if (candidate.compareTo(own.lastId()) < 0 && VoteRules.isUpToDate(candidate, getServerId(), own)) {
+					adjusted.setLastLogTerm(own.lastId().getTerm()).setLastLogIndex(own.lastIndex());
 				}
 			}
 		});
-		return compared.build();
+		return adjusted.build();
+	}
+
+	private static LogId lastLogIdOf(RequestVoteRequest request) {
+		return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
+	}
+
+	/**
+	 * Describes the log of the running node. The caller must hold the node's lock.
+	 */
+	private LogSummary summarizeLog(RaftStorageFactory present) {
+		ConfigurationEntry newest = present.lastConfiguration();
+		return new LogSummary(getLastLogIndex(), newest, present.configurationBefore(newest));
+	}
+
+	/**
+	 * Returns the newest configuration in the log, or an empty one if the node is not
+	 * running. The caller must hold the node's lock.
+	 */
+	private ConfigurationEntry newestConfiguration() {
+		RaftStorageFactory present = storage();
+		return (present != null) ? present.lastConfiguration() : new ConfigurationEntry();
 	}
 
 	/**
@@ -523,62 +436,8 @@ final class JRaftNode extends NodeImpl {
 	@Nullable Voters loggedVoters() {
 		this.readLock.lock();
 		try {
-			RaftStorageFactory present = storage();
-			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
-			return (newest != null && !newest.isEmpty())
-					? new Voters(newest.getConf().listPeers(), newest.getOldConf().listPeers()) : null;
-		}
-		finally {
-			this.readLock.unlock();
-		}
-	}
-
-	/**
-	 * Handles a pre-vote request, including one from a candidate that is not in this
-	 * node's configuration. JRaft rejects such candidates, but this node may have missed
-	 * the membership change that added the candidate, and the candidate may need this
-	 * node's vote. The request is therefore retried with the peer ID of a known voter.
-	 * JRaft still checks the log, the term, and whether the current leader is alive.
-	 * <p>
-	 * A node without data has no configuration yet, and is recognized by its empty log.
-	 * The list of known voters is not a reliable indicator, because it may come from a
-	 * log entry that was lost in a crash before it reached the disk.
-	 */
-	private Message preVote(RequestVoteRequest request) {
-		Message response = super.handlePreVoteRequest(request);
-		if (!(response instanceof RequestVoteResponse vote)) {
-			return response;
-		}
-		if (followsLeader()) {
-			// JRaft only checks the election timeout without its extension.
-			return vote.toBuilder().setGranted(false).build();
-		}
-		if (vote.getGranted()) {
-			return response;
-		}
-		if (hasEmptyLog()) {
-			boolean silent = Clock.SYSTEM.nanoTime() - this.lastContactNanos > this.electionTimeoutNanos;
-			return vote.toBuilder().setGranted(silent && request.getTerm() >= vote.getTerm()).build();
-		}
-		if (this.voters.contains(PeerId.parsePeer(request.getServerId()))) {
-			return response;
-		}
-		for (PeerId voter : this.voters) {
-			response = super.handlePreVoteRequest(request.toBuilder().setServerId(voter.toString()).build());
-			if (response instanceof RequestVoteResponse other && other.getGranted()) {
-				break;
-			}
-		}
-		return response;
-	}
-
-	/**
-	 * Returns whether the node is running and its log is empty.
-	 */
-	private boolean hasEmptyLog() {
-		this.readLock.lock();
-		try {
-			return storage() != null && getLastLogIndex() == 0;
+			ConfigurationEntry newest = newestConfiguration();
+			return newest.isEmpty() ? null : new Voters(newest.getConf().listPeers(), newest.getOldConf().listPeers());
 		}
 		finally {
 			this.readLock.unlock();
@@ -588,7 +447,8 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
 		readLocked(() -> {
-			if (isLeader(false) && !canConfirmReads()) {
+			if (isLeader(false)
+					&& !ReadRules.canConfirmReads(getServerId(), newestConfiguration(), getLastCommittedIndex())) {
 				done.run(new Status(RaftError.EAGAIN,
 						"the leader cannot confirm reads while a membership change is in progress"));
 			}
@@ -598,60 +458,28 @@ final class JRaftNode extends NodeImpl {
 		});
 	}
 
-	/**
-	 * Returns whether JRaft's ReadIndex implementation is safe to use with the current
-	 * configuration. It is unsafe in three cases.
-	 * <p>
-	 * First, JRaft only contacts the voters of the latest configuration, and counts the
-	 * leader toward their majority even if the leader is being removed. Second, if there
-	 * is only one voter, JRaft responds immediately, even before a new leader knows the
-	 * commit index. Every leader starts its term with a configuration entry, so the
-	 * commit index is known once that log entry is committed.
-	 * <p>
-	 * Third, a leader that adds a voter to two voters could confirm reads and lock
-	 * renewals with the new voter alone. In database mode, the second voter takes over if
-	 * it has not heard from a leader, so it must know of the new voter first.
-	 */
-	private boolean canConfirmReads() {
-		ConfigurationEntry newest = Objects.requireNonNull(this.storage).lastConfiguration();
-		return newest != null && newest.getConf().contains(getServerId())
-				&& ((newest.getConf().size() > 1 && newest.getOldConf().size() != 2)
-						|| getLastCommittedIndex() >= newest.getId().getIndex());
-	}
-
-	/**
-	 * Handles an AppendEntries request. A node that has run out of disk space rejects log
-	 * entries but keeps following its leader. After each heartbeat, the leader then sends
-	 * only a probe request to find out where replication should resume, and sends no log
-	 * entries.
-	 */
 	@Override
 	public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
-		// Accept the first log entry of a new leader even if the log is full. Otherwise,
-		// nothing could be committed after a restart, and so no snapshot could be taken
-		// to compact the log.
-		boolean full = this.disk.hasNoSpace()
-				|| (request.getPrevLogTerm() == request.getTerm() && this.disk.isLogFull());
-		// A new server without disk space rejects heartbeats too. Otherwise, the leader
-		// would wait forever for that server to catch up.
-		if ((full && request.getEntriesCount() > 0)
-				|| (this.disk.hasNoSpace() && !this.voters.contains(getServerId()))) {
+		Admission admission = AppendRules.admit(request, this.disk.hasNoSpace(), this.disk.isLogFull(),
+				this.voters.contains(getServerId()));
+		if (admission == Admission.REJECT) {
 			return noDiskSpace(AppendEntriesResponse.getDefaultInstance());
 		}
-		Message response = super.handleAppendEntriesRequest(request, done);
-		// A null response means that the log entries were accepted, and that JRaft
-		// responds once they are on disk.
-		if (response == null
-				|| (response instanceof AppendEntriesResponse answer && answer.getTerm() == request.getTerm())) {
-			this.lastContactNanos = Clock.SYSTEM.nanoTime();
-			this.followedTerm = request.getTerm();
+		Message response;
+		// The lock ensures that a pre-vote sees the new leader together with the contact.
+		this.writeLock.lock();
+		try {
+			response = super.handleAppendEntriesRequest(request, done);
+			if (AppendRules.isFromCurrentLeader(request, response)) {
+				this.lastContactNanos = Clock.SYSTEM.nanoTime();
+				this.followedTerm = request.getTerm();
+			}
 		}
-		// Reject a successful probe while there is no room, so that the leader sends no
-		// log entries. A probe has an empty data field, whereas a heartbeat has none. A
-		// negative response to a probe is passed on, because the leader needs to know
-		// where this node's log ends.
-		return (full && request.hasData() && response instanceof AppendEntriesResponse answer && answer.getSuccess())
-				? noDiskSpace(AppendEntriesResponse.getDefaultInstance()) : response;
+		finally {
+			this.writeLock.unlock();
+		}
+		return (admission == Admission.REJECT_IF_LOGS_MATCH && response instanceof AppendEntriesResponse answer
+				&& answer.getSuccess()) ? noDiskSpace(AppendEntriesResponse.getDefaultInstance()) : response;
 	}
 
 	/**
@@ -665,14 +493,7 @@ final class JRaftNode extends NodeImpl {
 			return false;
 		}
 		try {
-			if (getNodeState() != State.STATE_FOLLOWER) {
-				return false;
-			}
-			long last = getLastLogIndex();
-			// The previous log index in a heartbeat does not include a log entry that is
-			// still in flight, so it may be one less than the last index.
-			long oldest = (request.getEntriesCount() == 0) ? last - 1 : last;
-			if (request.getPrevLogIndex() < oldest) {
+			if (getNodeState() != State.STATE_FOLLOWER || !AppendRules.continuesLog(request, getLastLogIndex())) {
 				return false;
 			}
 			handler.run();

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,6 +27,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
@@ -73,8 +73,6 @@ public final class RaftNode implements ReadIndexSource {
 
 	private volatile @Nullable RaftStorageFactory storage;
 
-	private volatile @Nullable LongConsumer readScan;
-
 	private volatile boolean abandoned;
 
 	private volatile long startedTerm;
@@ -118,6 +116,11 @@ public final class RaftNode implements ReadIndexSource {
 		if (this.stopped) {
 			return;
 		}
+		if (options.getRaftOptions().getReadOnlyOptions() != ReadOnlyOption.ReadOnlySafe) {
+			logger.warn("A ClusterCustomizer sets JRaft's readOnlyOptions to {}, which has no effect. Reads that rely "
+					+ "on the leader lease can be stale after a pause, so the library always confirms linearizable "
+					+ "reads with a quorum. Remove the option.", options.getRaftOptions().getReadOnlyOptions());
+		}
 		RaftEnvironment.registerClosures(this.node.getGroupId());
 		NodeManager.getInstance().addAddress(this.node.getServerId().getEndpoint());
 		this.node.setStorage(storage);
@@ -125,7 +128,7 @@ public final class RaftNode implements ReadIndexSource {
 		Throwable cause = null;
 		try {
 			if (this.node.init(options)) {
-				this.readScan = ReadScanner.takeOver(this.node);
+				ReadScanner.stop(this.node);
 				return;
 			}
 		}
@@ -428,14 +431,6 @@ public final class RaftNode implements ReadIndexSource {
 	public boolean leadsAlone() {
 		long term = this.node.termAsOnlyVoter();
 		return term != 0 && term == this.startedTerm;
-	}
-
-	/** Performs the periodic work of JRaft's {@linkplain ReadScanner read scanner}. */
-	public void releaseAppliedReads() {
-		LongConsumer scan = this.readScan;
-		if (scan != null) {
-			scan.accept(lastApplied());
-		}
 	}
 
 	/**

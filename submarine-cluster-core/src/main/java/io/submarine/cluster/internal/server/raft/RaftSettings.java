@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +141,7 @@ public final class RaftSettings {
 			/**
 			 * Returns the election timeout, which is shortened while the leader is known
 			 * to be down. For this long after the last message from the leader, JRaft
-			 * neither starts an election nor grants votes.
+			 * does not start an election.
 			 * <p>
 			 * During a membership change, the leader gives up on a new voter that has not
 			 * responded for this long, so the timeout is extended. {@link JRaftNode}
@@ -155,11 +154,8 @@ public final class RaftSettings {
 				if (node.isChangingVoters()) {
 					return timeout + extensionMillis();
 				}
-				// Lease-based reads, which a customizer can enable, rely on the full
-				// timeout.
-				boolean shortened = node.peer().isLeaderDown() && node.peer().getNodeState() == State.STATE_FOLLOWER
-						&& getRaftOptions().getReadOnlyOptions() == ReadOnlyOption.ReadOnlySafe;
-				return shortened ? Math.max(1, timeout / JRaftNode.FIRST_CANDIDATE_DIVISOR / 2) : timeout;
+				boolean shortened = node.peer().isLeaderDown() && node.peer().getNodeState() == State.STATE_FOLLOWER;
+				return shortened ? Math.max(1, timeout / ElectionRules.FIRST_CANDIDATE_DIVISOR / 2) : timeout;
 			}
 
 			/**
@@ -169,16 +165,12 @@ public final class RaftSettings {
 			 * Each heartbeat is only sent after the response to the previous one, so this
 			 * timeout must cover two round trips, whereas a follower's election timeout
 			 * covers one. With a shorter timeout, a leader would step down while its
-			 * followers are still following it. This library's reads never rely on the
-			 * leader lease. However, a customizer can enable JRaft's lease-based reads,
-			 * in which case the timeout is not extended.
+			 * followers are still following it. Reads never rely on the leader lease.
 			 */
 			@Override
 			public int getLeaderLeaseTimeoutMs() {
-				boolean mayWait = getRaftOptions().getReadOnlyOptions() == ReadOnlyOption.ReadOnlySafe
-						&& !node.isQuorumDown();
-				return mayWait ? QUORUM_TIMEOUTS * (super.getElectionTimeoutMs() + extensionMillis())
-						: super.getLeaderLeaseTimeoutMs();
+				return node.isQuorumDown() ? super.getLeaderLeaseTimeoutMs()
+						: QUORUM_TIMEOUTS * (super.getElectionTimeoutMs() + extensionMillis());
 			}
 
 			private int extensionMillis() {

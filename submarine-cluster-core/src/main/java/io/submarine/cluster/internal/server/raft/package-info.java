@@ -3,6 +3,10 @@
  * Start reading at {@link io.submarine.cluster.internal.server.raft.RaftNode}. The
  * {@code voters} package decides which servers are voters.
  * <p>
+ * {@code JRaftNode} changes some of JRaft's decisions about votes, reads, elections and
+ * log entries. The classes whose names end in {@code Rules} make those decisions. They
+ * are pure functions, so that tests can compare them with Raft without running a node.
+ * <p>
  * As long as all followers keep up with the log, a write bypasses three of JRaft's
  * threads. See {@code DirectApply} for the leader side and {@code AppendEntriesProcessor}
  * for the follower side.

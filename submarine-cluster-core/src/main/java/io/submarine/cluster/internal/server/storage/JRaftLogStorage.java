@@ -56,7 +56,7 @@ final class JRaftLogStorage implements LogStorage {
 			Configuration old = (entry.getOldPeers() != null)
 					? new Configuration(entry.getOldPeers(), entry.getOldLearners()) : new Configuration();
 			this.configurations.add(new ConfigurationEntry(entry.getId().copy(),
-					new Configuration(entry.getPeers(), entry.getLearners()), old));
+					new StartupConfiguration(entry.getPeers(), entry.getLearners()), old));
 		}
 		return true;
 	}

@@ -1,19 +1,17 @@
 package io.submarine.cluster.internal.server.storage;
 
-import java.util.ConcurrentModificationException;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies JRaft with this library's storage implementations for the Raft log, the term
@@ -81,36 +79,38 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	}
 
 	/**
-	 * Returns the newest Raft configuration in the log or the snapshot. May briefly
-	 * return {@code null} while a new snapshot takes over the configuration from the log.
-	 * The caller must hold the lock of the running node.
+	 * Returns the newest Raft configuration in the log or the snapshot, or an empty
+	 * configuration if there is none. The result may also be empty for a moment while a
+	 * new snapshot takes over the configuration from the log. The caller must hold the
+	 * lock of the running node.
 	 */
-	public @Nullable ConfigurationEntry lastConfiguration() {
-		return this.log.configurations().getLastConfiguration();
+	public ConfigurationEntry lastConfiguration() {
+		return Objects.requireNonNullElseGet(this.log.configurations().getLastConfiguration(), ConfigurationEntry::new);
 	}
 
 	/**
-	 * Finds the joint configuration of the latest membership change, provided that the
-	 * newest configuration completes that change and does not contain the given server.
-	 * The caller must hold the lock of the running node.
-	 * @return the ID of the joint configuration's log entry, or the last log ID of the
-	 * snapshot that contains the joint configuration, or {@code null} if there is no such
-	 * change
+	 * Returns the configuration that was in effect before the given one, or an empty
+	 * configuration if it is no longer known. The caller must hold the lock of the
+	 * running node.
 	 */
-	public @Nullable LogId lastChangeWithout(PeerId server) {
-		ConfigurationEntry newest = lastConfiguration();
-		if (newest == null || newest.isEmpty() || !newest.isStable() || newest.contains(server)) {
-			return null;
-		}
+	public ConfigurationEntry configurationBefore(ConfigurationEntry later) {
 		try {
-			ConfigurationEntry before = this.log.configurations().get(newest.getId().getIndex() - 1);
-			return before.isStable() ? null : before.getId();
+			return Objects.requireNonNull(this.log.configurations().get(later.getId().getIndex() - 1));
 		}
-		catch (IllegalArgumentException | ConcurrentModificationException ex) {
-			// A snapshot already covers the whole membership change, or the log is being
-			// compacted concurrently.
-			return null;
+		catch (RuntimeException ex) {
+			// A snapshot already covers the later configuration, or JRaft is compacting
+			// its list of configurations, which is not thread-safe.
+			return new ConfigurationEntry();
 		}
+	}
+
+	/**
+	 * Turns the configuration of the snapshot with which the node starts into a
+	 * {@link StartupConfiguration}.
+	 */
+	public void snapshotLoadedAtStartup() {
+		ConfigurationEntry snapshot = this.log.configurations().getSnapshot();
+		snapshot.setConf(new StartupConfiguration(snapshot.getConf(), snapshot.getConf().getLearners()));
 	}
 
 	/**

@@ -6,7 +6,6 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -63,14 +62,22 @@ class JRaftNodeTests {
 		server.stop();
 	}
 
+	private static long nextTerm() {
+		return server.view().term() + 1;
+	}
+
 	private boolean preVote(PeerId candidate, long lastLogIndex) {
+		return preVote(candidate, lastLogIndex, (lastLogIndex > 0) ? 99 : 0);
+	}
+
+	private boolean preVote(PeerId candidate, long lastLogIndex, long lastLogTerm) {
 		RequestVoteRequest request = RequestVoteRequest.newBuilder()
 			.setGroupId(this.node.getGroupId())
 			.setServerId(candidate.toString())
 			.setPeerId(this.node.getServerId().toString())
 			.setTerm(100)
 			.setLastLogIndex(lastLogIndex)
-			.setLastLogTerm((lastLogIndex > 0) ? 99 : 0)
+			.setLastLogTerm(lastLogTerm)
 			.setPreVote(true)
 			.build();
 		return ((RequestVoteResponse) this.node.handlePreVoteRequest(request)).getGranted();
@@ -90,7 +97,7 @@ class JRaftNodeTests {
 
 	@Test
 	void preVoteThatIsGrantedAfterTheLeaderHasReturnedStartsNoElection() {
-		long term = server.view().term() + 1;
+		long term = nextTerm();
 		follow(term);
 		this.node.handlePreVoteResponse(this.others.get(1), term,
 				RequestVoteResponse.newBuilder().setTerm(term).setGranted(true).build());
@@ -141,29 +148,20 @@ class JRaftNodeTests {
 	}
 
 	@Test
-	void electionTimeoutIsNotShortenedIfReadsRelyOnTheLeaderLease() {
-		this.node.getOptions().getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
+	void followerThatHasJustHeardFromItsLeaderRejectsAPreVote() {
+		long term = nextTerm();
+		follow(term);
+		assertThat(preVote(this.others.get(1), 1000, term)).isFalse();
 		this.node.leaderDown();
-		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(60_000);
-	}
-
-	@Test
-	void survivorsTakeTheSameTurnsWhicheverVoterHasFailed() {
-		List<PeerId> voters = this.node.voters();
-		for (PeerId failed : voters) {
-			assertThat(voters.stream()
-				.filter((voter) -> !voter.equals(failed))
-				.map((voter) -> JRaftNode.delayAfterFailureNanos(voters, failed, voter, 640)))
-				.containsExactly(20L, 100L);
-		}
+		assertThat(preVote(this.others.get(1), 1000, term)).isTrue();
 	}
 
 	@Test
 	void leaderIsTreatedAsDownWhenACandidateHasLogEntriesFromALaterTerm() {
-		follow(50);
-		preVote(this.others.get(1), 0);
+		follow(nextTerm());
+		assertThat(preVote(this.others.get(1), 0)).isFalse();
 		assertThat(this.node.isLeaderDown()).isFalse();
-		preVote(this.others.get(1), 1000);
+		assertThat(preVote(this.others.get(1), 1000)).isTrue();
 		assertThat(this.node.isLeaderDown()).isTrue();
 	}
 

@@ -30,8 +30,8 @@ public final class JRaftNodes {
 	 */
 	public static boolean hasConfiguration(@Nullable Node node, int voters, boolean joint) {
 		RaftStorageFactory storage = (node != null) ? ((JRaftNode) node).storage() : null;
-		ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : null;
-		return newest != null && newest.getConf().size() == voters && newest.isStable() != joint;
+		ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : new ConfigurationEntry();
+		return newest.getConf().size() == voters && newest.isStable() != joint;
 	}
 
 	/** Runs a task while another thread holds the node's lock. */

@@ -129,11 +129,11 @@ class JRaftLogStorageTests {
 		restart();
 		ConfigurationManager found = this.log.configurations();
 		assertThat(found.get(1).isEmpty()).isTrue();
-		assertThat(found.get(2).getConf()).isEqualTo(new Configuration(old));
+		assertThat(found.get(2).getConf().copy()).isEqualTo(new Configuration(old));
 		assertThat(found.get(2).isStable()).isTrue();
 		ConfigurationEntry last = found.getLastConfiguration();
 		assertThat(last.getId()).isEqualTo(new LogId(3, 2));
-		assertThat(last.getConf()).isEqualTo(new Configuration(peers, learners));
+		assertThat(last.getConf().copy()).isEqualTo(new Configuration(peers, learners));
 		assertThat(last.getOldConf()).isEqualTo(new Configuration(old, oldLearners));
 	}
 

@@ -319,7 +319,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 		/**
 		 * Returns the log position that a candidate needs to get this server's vote. As
-		 * in {@code JRaftNode}, that is the end of the log or, for a removed server, the
+		 * in {@code VoteRules}, that is the end of the log or, for a removed server, the
 		 * joint configuration that started its removal.
 		 */
 		LogId requiredForVote() {

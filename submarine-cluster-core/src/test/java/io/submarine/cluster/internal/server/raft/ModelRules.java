@@ -1,0 +1,61 @@
+package io.submarine.cluster.internal.server.raft;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
+import io.submarine.cluster.internal.server.storage.StartupConfiguration;
+import io.submarine.cluster.internal.server.voters.Voters;
+
+/**
+ * The decisions that {@link RaftModel} leaves to the library. Each method calls the real
+ * rule, except for the last two, which state assumptions of the rules. A test weakens a
+ * rule by overriding its method.
+ */
+class ModelRules {
+
+	boolean grantsVote(int voter, LogSummary own, ModelLog candidateLog) {
+		return VoteRules.isUpToDate(candidateLog.lastId(), ModelLog.id(voter), own);
+	}
+
+	/** Decides a pre-vote of a candidate that has reached the voter's term. */
+	boolean grantsPreVote(int voter, LogSummary own, int term, Leader leader, int candidate, ModelLog candidateLog) {
+		return VoteRules.grantsPreVote(term + 1L, candidateLog.lastId(), term, leader, ModelLog.id(voter), own);
+	}
+
+	boolean canConfirmReads(int leader, ModelLog log, int commitIndex) {
+		return ReadRules.canConfirmReads(ModelLog.id(leader), log.summary.newest(), commitIndex);
+	}
+
+	boolean leadsAlone(int leader, ModelLog log, int commitIndex) {
+		return ReadRules.leadsAlone(ModelLog.id(leader), log.summary.newest(), commitIndex);
+	}
+
+	boolean needsNewTermAfterQuorumLoss(ModelLog log) {
+		return ElectionRules.needsNewTerm(log.summary.newest(), false);
+	}
+
+	/** Returns the configuration that JRaft sees when a server starts with the log. */
+	Configuration configurationAtStartup(ModelLog log) {
+		return new StartupConfiguration(log.summary.newest().getConf(), null);
+	}
+
+	/** Returns whether database mode lets the server take over with its log alone. */
+	boolean mayTakeOver(int server, ModelLog log) {
+		return new Voters(log.summary.newest().getConf().listPeers(), log.summary.newest().getOldConf().listPeers())
+			.describe(ModelLog.id(server), LogPosition.NONE, 0)
+			.inEveryQuorum();
+	}
+
+	/** JRaft's new leader appends its newest configuration again, even a joint one. */
+	ModelLog withFirstEntryOfTerm(ModelLog log, int term) {
+		return log.withConfiguration(term, log.voters, log.oldVoters);
+	}
+
+	/**
+	 * A server that has lost its disk returns with a new ID, and so as another server.
+	 */
+	boolean keepsIdWithoutDisk() {
+		return false;
+	}
+
+}
