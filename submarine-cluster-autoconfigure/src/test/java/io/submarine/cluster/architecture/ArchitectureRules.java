@@ -38,6 +38,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.support.file.FileSync;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMembers;
@@ -198,6 +199,24 @@ final class ArchitectureRules {
 			case "RandomAccessFile", "FileInputStream", "FileOutputStream", "FileReader", "FileWriter" ->
 				name.equals(JavaConstructor.CONSTRUCTOR_NAME);
 			case "FileSystemUtils", "FileUtils", "ProtoBufFile", "LocalSnapshotMetaTable" -> true;
+			default -> false;
+		};
+	}
+
+	ArchRule fsyncsAreObservable() {
+		return noClasses().that(not(equivalentTo(FileSync.class)))
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("fsyncs a file", (access) -> fsyncs(access.getTarget())))
+			.because("the simulated disk of PowerFailureTests would not see the fsync; use DurableFile or FileSync");
+	}
+
+	private static boolean fsyncs(AccessTarget target) {
+		String name = target.getName();
+		return switch (target.getOwner().getSimpleName()) {
+			case "FileChannel", "AsynchronousFileChannel", "MappedByteBuffer" -> name.equals("force");
+			case "FileDescriptor" -> name.equals("sync");
+			case "StandardOpenOption" -> name.matches("D?SYNC");
+			case "Utils" -> name.matches("fsync|atomicMoveFile");
 			default -> false;
 		};
 	}

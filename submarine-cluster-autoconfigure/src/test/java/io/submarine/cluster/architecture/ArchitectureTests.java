@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -95,6 +96,39 @@ class ArchitectureTests {
 		assertThat(rule.evaluate(new ClassFileImporter().importClasses(DoesNotRetry.class))
 			.getFailureReport()
 			.getDetails()).hasSize(3);
+	}
+
+	@Test
+	void onlyFileSyncFsyncsFiles() {
+		class BypassesFileSync {
+
+			@SuppressWarnings("unused")
+			void use(RandomAccessFile file, Path path) throws IOException {
+				file.getFD().sync();
+				file.getChannel().force(true);
+				Files.write(path, new byte[0], StandardOpenOption.DSYNC);
+			}
+
+		}
+		ArchRule rule = new ArchitectureRules(BASE).fsyncsAreObservable();
+		rule.check(LIBRARY);
+		assertThat(rule.evaluate(new ClassFileImporter().importClasses(BypassesFileSync.class))
+			.getFailureReport()
+			.getDetails()).hasSize(3);
+	}
+
+	/**
+	 * Before you add a class to this list, run it on a {@code SimulatedDisk}, and check
+	 * that the test fails without each of its fsyncs.
+	 */
+	@Test
+	void onlyClassesWithPowerFailureTestsRequestFsyncs() {
+		assertThat(LIBRARY.stream()
+			.flatMap((type) -> type.getCodeUnitAccessesFromSelf().stream())
+			.filter((access) -> access.getName().startsWith("fsync"))
+			.map((access) -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))).containsOnly("Archives",
+					"CheckedSnapshotStorage", "DataDirectory", "DataReplacement", "DiskLogDirectory", "DurableFile",
+					"KnownData", "ListenerPosition", "LogControl", "LogFile", "RaftLog", "SnapshotFiles");
 	}
 
 	/** Any other class would bypass {@code NioOnlyClassLoader} and load native code. */

@@ -148,7 +148,9 @@ final class ListenerPosition {
 		}
 		try {
 			String content = "format=1\ndata-set=%s\nnext-revision=%s\n".formatted(this.dataSet, this.next);
-			RetryingFiles.createDirectories(this.directory);
+			if (!Files.exists(file(this.directory))) {
+				DurableFile.fsyncAncestors(RetryingFiles.createDirectories(this.directory));
+			}
 			DurableFile.write(file(this.directory),
 					(content + "crc32c=" + checksum(content) + "\n").getBytes(StandardCharsets.UTF_8));
 			this.saved = cursor();

@@ -30,6 +30,13 @@ public final class Archives {
 	private static final Map<Content, String> MARKERS = new EnumMap<>(
 			Map.of(Content.NO_APPLICATION_DATA, "no-application-data", Content.ONLY_COPY, "only-copy"));
 
+	/**
+	 * The prefix of a marker in the data directory that waits for its archive.
+	 */
+	private static final String PENDING = "next-";
+
+	private static final String DISPLACED = "displaced";
+
 	private Archives() {
 	}
 
@@ -49,17 +56,12 @@ public final class Archives {
 	 */
 	public static void add(Path root, Content content, Runnable replacement) {
 		List<Path> earlier = newestFirst(root);
+		writeMarker(root, content);
 		replacement.run();
 		try {
-			List<Path> added = newestFirst(root).stream().filter((archive) -> !earlier.contains(archive)).toList();
-			if (added.isEmpty()) {
+			discardMarker(root);
+			if (earlier.containsAll(newestFirst(root))) {
 				return;
-			}
-			String marker = MARKERS.get(content);
-			if (marker != null) {
-				DurableFile.write(added.get(0).resolve(marker),
-						"The name of this file decides which newer archives replace this archive.\n"
-							.getBytes(StandardCharsets.UTF_8));
 			}
 			Content kept = content;
 			for (Path archive : earlier) {
@@ -68,13 +70,67 @@ public final class Archives {
 					kept = older;
 				}
 				else {
-					RetryingFiles.deleteRecursively(archive);
+					delete(root, archive);
 				}
 			}
 		}
 		catch (IOException ex) {
 			logger.warn("Failed to delete old archives (before-...) in {}. Cause: {}", root, ex.toString());
 		}
+	}
+
+	/**
+	 * Writes the marker for the next archive. If the marker were written after the
+	 * replacement, a crash could leave the only copy of the data in an unmarked archive,
+	 * which the next routine archive would displace.
+	 */
+	private static void writeMarker(Path root, Content content) {
+		String marker = MARKERS.get(content);
+		try {
+			discardMarker(root);
+			if (marker != null) {
+				DurableFile.write(root.resolve(PENDING + marker),
+						"The name of this file decides which newer archives replace this archive.\n"
+							.getBytes(StandardCharsets.UTF_8));
+			}
+		}
+		catch (IOException ex) {
+			logger.warn("Failed to record the content of the next archive (before-...) in {}. If you need that "
+					+ "archive, copy it before a newer archive replaces it. Cause: {}", root, ex.toString());
+		}
+	}
+
+	/**
+	 * Moves the pending marker, if any, into a new archive. The caller must fsync both
+	 * directories.
+	 */
+	static void moveMarker(Path root, Path archive) throws IOException {
+		for (String marker : MARKERS.values()) {
+			if (Files.exists(root.resolve(PENDING + marker))) {
+				RetryingFiles.rename(root.resolve(PENDING + marker), archive.resolve(marker));
+			}
+		}
+	}
+
+	/**
+	 * Deletes the pending marker of a replacement that has created no archive.
+	 */
+	static void discardMarker(Path root) throws IOException {
+		for (String marker : MARKERS.values()) {
+			DurableFile.delete(root.resolve(PENDING + marker));
+		}
+	}
+
+	/**
+	 * Renames an archive before deleting it. After a crash, a partly deleted archive
+	 * would otherwise appear to be the newest one, and could displace an intact archive.
+	 */
+	private static void delete(Path root, Path archive) throws IOException {
+		Path displaced = root.resolve(DISPLACED);
+		RetryingFiles.deleteRecursively(displaced);
+		RetryingFiles.rename(archive, displaced);
+		DurableFile.fsync(root);
+		RetryingFiles.deleteRecursively(displaced);
 	}
 
 	private static Content contentOf(Path archive) {

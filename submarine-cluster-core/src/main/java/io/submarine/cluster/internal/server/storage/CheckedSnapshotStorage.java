@@ -20,6 +20,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,12 +35,19 @@ import org.slf4j.Logger;
  * cannot delete a replaced snapshot, it logs an error, and the snapshot remains until the
  * next startup. If the leader cannot read a file for a download, the follower retries for
  * two seconds.
+ * <p>
+ * JRaft fsyncs downloaded files and the rename of a snapshot, but it does so through
+ * {@code java.io.File}, which the simulated disk of the tests cannot observe. This class
+ * repeats those fsyncs, so that the durability of a snapshot depends only on tested code.
+ * The repetition is cheap, because no unwritten data is left.
  */
 final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	private static final Logger logger = Loggers.get(CheckedSnapshotStorage.class);
 
 	private static final String TEMPORARY = "temp";
+
+	private static final String NOT_STORED = "the snapshot received from the leader could not be stored";
 
 	private final RaftOptions options;
 
@@ -55,17 +63,38 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	private volatile long loggedIndex;
 
+	/**
+	 * A reader of the newest snapshot. JRaft does not delete a snapshot that has a
+	 * reader, so the snapshot remains until its successor is durable.
+	 */
+	private volatile @Nullable SnapshotReader retained;
+
 	CheckedSnapshotStorage(NodeOptions options) {
-		super(options.getSnapshotUri(), Path.of(options.getSnapshotUri(), TEMPORARY).toString(),
-				options.getRaftOptions());
-		this.options = options.getRaftOptions();
-		this.snapshots = Path.of(options.getSnapshotUri());
-		this.temporary = this.snapshots.resolve(TEMPORARY);
+		this(Path.of(options.getSnapshotUri()), options.getRaftOptions());
+	}
+
+	CheckedSnapshotStorage(Path snapshots, RaftOptions options) {
+		super(snapshots.toString(), snapshots.resolve(TEMPORARY).toString(), options);
+		this.options = options;
+		this.snapshots = snapshots;
+		this.temporary = snapshots.resolve(TEMPORARY);
 	}
 
 	@Override
 	public boolean init(@Nullable Void unused) {
-		return retry("delete the obsolete snapshots", () -> super.init(null) ? this : null) != null;
+		if (retry("delete the obsolete snapshots", () -> super.init(null) ? this : null) == null) {
+			return false;
+		}
+		retainNewest();
+		return true;
+	}
+
+	private void retainNewest() {
+		SnapshotReader previous = this.retained;
+		this.retained = open();
+		if (previous != null) {
+			previous.shutdown();
+		}
 	}
 
 	@Override
@@ -179,8 +208,8 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 		@Override
 		public boolean sync() throws IOException {
 			if (!listFiles().equals(this.described)) {
-				SnapshotManifest.writeDescription(Path.of(getPath()), Objects.requireNonNull(this.description),
-						listFiles());
+				SnapshotManifest.writeDescription(CheckedSnapshotStorage.this.temporary,
+						Objects.requireNonNull(this.description), listFiles());
 				this.described = Set.copyOf(listFiles());
 			}
 			return true;
@@ -188,7 +217,7 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 		@Override
 		public void close(boolean keepDataOnError) throws IOException {
-			Path directory = Path.of(getPath());
+			Path directory = CheckedSnapshotStorage.this.temporary;
 			try {
 				RetryingFiles.retry(directory, () -> {
 					// JRaft must not delete any file after a failure, because the next
@@ -196,6 +225,10 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 					super.close(true);
 					return directory;
 				});
+				if (isOk()) {
+					DurableFile.fsync(CheckedSnapshotStorage.this.snapshots);
+					retainNewest();
+				}
 			}
 			finally {
 				discard(directory);
@@ -223,18 +256,26 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 		public void close(boolean keepDataOnError) throws IOException {
 			try {
 				if (isOk()) {
-					SnapshotFiles.checkCopy(Path.of(getPath()));
+					SnapshotFiles.checkCopy(CheckedSnapshotStorage.this.temporary);
+					for (String name : SnapshotFiles.NAMES) {
+						DurableFile.fsync(CheckedSnapshotStorage.this.temporary.resolve(name));
+					}
 				}
 			}
 			catch (ServerStartException ex) {
 				refuse(String.valueOf(ex.getMessage()));
+			}
+			catch (IOException ex) {
+				logger.error("Failed to fsync the snapshot received from the Raft leader in {}. This server keeps "
+						+ "its own snapshot, and the leader will retry. Check the disk.", getPath(), ex);
+				fail(NOT_STORED);
 			}
 			try {
 				super.close(keepDataOnError);
 			}
 			catch (IOException ex) {
 				// JRaft only logs this exception.
-				fail("the snapshot received from the leader could not be stored");
+				fail(NOT_STORED);
 				throw ex;
 			}
 		}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -135,10 +137,14 @@ public final class DataDirectory implements AutoCloseable {
 	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean databaseMode,
 			ServerAddress address, SnapshotFiles snapshots) {
 		try {
+			fsyncDirectories();
 			DataReplacement.complete(this.root);
 			DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
 			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
-			RetryingFiles.createDirectories(snapshotDirectory());
+			if (!Files.isDirectory(snapshotDirectory())) {
+				RetryingFiles.createDirectories(snapshotDirectory());
+				DurableFile.fsync(this.root);
+			}
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
 				return create(IdentityFile.create(cluster, address, databaseMode), databaseMode);
 			}
@@ -166,6 +172,22 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
+	 * Makes the files that are visible at startup durable. If the previous process was
+	 * killed between a rename and the fsync of the directory, the rename exists only in
+	 * the page cache. The server would rely on that vote, identity or snapshot, and a
+	 * later power failure would undo it. The content of a file needs no fsync here,
+	 * because it is always fsynced before the rename.
+	 */
+	private void fsyncDirectories() throws IOException {
+		DurableFile.fsync(this.root);
+		try (DirectoryStream<Path> directories = Files.newDirectoryStream(this.root, Files::isDirectory)) {
+			for (Path directory : directories) {
+				DurableFile.fsync(directory);
+			}
+		}
+	}
+
+	/**
 	 * Checks that the vote file, the Raft log and the snapshot belong to the given
 	 * identity and are consistent with each other.
 	 */
@@ -178,7 +200,6 @@ public final class DataDirectory implements AutoCloseable {
 				.formatted(vote.serverId(), identityFile, identity.id()), null);
 		}
 		RaftLog log = log();
-		this.lastIndex = log.lastIndex();
 		this.hasData = hasLog();
 		if (this.hasData && identity.dataSet() == 0) {
 			throw ServerStartException.corrupt(identityFile,
@@ -186,9 +207,11 @@ public final class DataDirectory implements AutoCloseable {
 							snapshotDirectory()),
 					null);
 		}
-		long term = Math.max(snapshots.check(snapshotDirectory(), log.firstIndex(), identity.dataSet()),
-				log.lastTerm());
-		this.lastTerm = term;
+		LogId snapshot = snapshots.check(snapshotDirectory(), log.firstIndex(), identity.dataSet());
+		LogId end = log.endAfter(snapshot);
+		this.lastIndex = end.getIndex();
+		this.lastTerm = end.getTerm();
+		long term = Math.max(snapshot.getTerm(), log.lastTerm());
 		if (vote.term() < term) {
 			throw ServerStartException.corrupt(voteFile,
 					"is out of date: the file contains term %s, but the Raft log or the snapshot has reached term %s"
@@ -229,7 +252,9 @@ public final class DataDirectory implements AutoCloseable {
 		RetryingFiles.deleteIfExists(this.root.resolve(REPLACED));
 		RetryingFiles.deleteIfExists(this.root.resolve(DIVERGED));
 		// Write the identity file last. Once it exists, any other missing file is an
-		// error.
+		// error, so the directories must be durable first.
+		DurableFile.fsyncAncestors(this.root);
+		DurableFile.fsync(this.root);
 		identity.write(this.root);
 		logger.debug("Created the server identity {}", identity);
 		return identity;
@@ -475,15 +500,15 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the last index of the Raft log at the time of {@link #check}.
+	 * Returns the last index in the Raft log or the snapshot at the time of
+	 * {@link #check}.
 	 */
 	public long lastIndex() {
 		return this.lastIndex;
 	}
 
 	/**
-	 * Returns the last term in the Raft log or the snapshot at the time of
-	 * {@link #check}.
+	 * Returns the term that belongs to {@link #lastIndex()}.
 	 */
 	public long lastTerm() {
 		return this.lastTerm;

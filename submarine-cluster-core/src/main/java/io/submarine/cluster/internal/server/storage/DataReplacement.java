@@ -37,11 +37,12 @@ final class DataReplacement {
 	static final String OLD_PREFIX = "before-";
 
 	/**
-	 * The files to move, in order. The identity file comes last, so its presence in the
-	 * staging directory shows that the replacement is unfinished.
+	 * The files to move, in groups. Each group is durable before the next one is moved.
+	 * The identity file comes last, so its presence in the staging directory shows that
+	 * the replacement is unfinished.
 	 */
-	static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
-			IdentityFile.NAME);
+	private static final List<List<String>> GROUPS = List
+		.of(List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT), List.of(IdentityFile.NAME));
 
 	/**
 	 * The log index of the first snapshot of a new data set. JRaft promotes a new server
@@ -105,13 +106,16 @@ final class DataReplacement {
 		Path old = null;
 		if (Files.exists(next.resolve(IdentityFile.NAME))) {
 			old = RetryingFiles.createDirectories(archiveDirectory(root));
-			for (String name : FILES) {
-				if (Files.exists(next.resolve(name))) {
-					move(name, root, old);
-					move(name, next, root);
-				}
+			// The old files would be lost together with an archive that is not durable.
+			DurableFile.fsync(root);
+			Archives.moveMarker(root, old);
+			for (List<String> group : GROUPS) {
+				List<String> staged = group.stream().filter((name) -> Files.exists(next.resolve(name))).toList();
+				move(staged, root, old);
+				move(staged, next, root);
 			}
 		}
+		Archives.discardMarker(root);
 		RetryingFiles.deleteRecursively(next);
 		return old;
 	}
@@ -127,13 +131,15 @@ final class DataReplacement {
 		return root.resolve(OLD_PREFIX + TIME.format(time) + "-" + IdentityFile.read(next).id());
 	}
 
-	private static void move(String name, Path from, Path to) throws IOException {
-		if (Files.exists(from.resolve(name))) {
-			RetryingFiles.rename(from.resolve(name), to.resolve(name));
-			DurableFile.fsync(to);
-			DurableFile.fsync(from);
-			logger.debug("Moved {} to {}", from.resolve(name), to);
+	private static void move(List<String> names, Path from, Path to) throws IOException {
+		for (String name : names) {
+			if (Files.exists(from.resolve(name))) {
+				RetryingFiles.rename(from.resolve(name), to.resolve(name));
+				logger.debug("Moved {} to {}", from.resolve(name), to);
+			}
 		}
+		DurableFile.fsync(to);
+		DurableFile.fsync(from);
 	}
 
 }

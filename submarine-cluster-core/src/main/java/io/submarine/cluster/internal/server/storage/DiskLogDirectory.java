@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.FileSync;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Provides access to the Raft log directory on a real file system.
  * <p>
  * Files are accessed through {@link RandomAccessFile}, because interrupting a thread that
- * uses a file channel closes the channel for all threads. Only {@code fsyncContent} uses
- * a channel, and only JRaft's log thread calls that method.
+ * uses a file channel closes the channel for all threads.
  */
 record DiskLogDirectory(Path folder) implements LogDirectory {
 
@@ -65,6 +65,8 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 		private @Nullable RandomAccessFile writer;
 
+		private @Nullable FileSync sync;
+
 		OpenFile(Path path) throws IOException {
 			this.path = path;
 			this.reader = RetryingFiles.openRandomAccess(path, "r");
@@ -90,12 +92,19 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 		@Override
 		public void fsync() throws IOException {
-			writer().getFD().sync();
+			sync().fsync();
 		}
 
 		@Override
 		public void fsyncContent() throws IOException {
-			writer().getChannel().force(false);
+			sync().fsyncContent();
+		}
+
+		private FileSync sync() throws IOException {
+			if (this.sync == null) {
+				this.sync = new FileSync(this.path);
+			}
+			return this.sync;
 		}
 
 		private RandomAccessFile writer() throws IOException {
@@ -108,8 +117,15 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 		@Override
 		public synchronized void close() throws IOException {
 			try (this.reader) {
-				if (this.writer != null) {
-					this.writer.close();
+				try {
+					if (this.writer != null) {
+						this.writer.close();
+					}
+				}
+				finally {
+					if (this.sync != null) {
+						this.sync.close();
+					}
 				}
 			}
 		}

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.support.file.RetryingFiles;
+import io.submarine.cluster.internal.support.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ public final class EnvironmentFile {
 				CheckedProperties.write(directory.resolve(NAME), Map.of(NAME, configured));
 			}
 			else {
-				RetryingFiles.deleteIfExists(directory.resolve(NAME));
+				DurableFile.delete(directory.resolve(NAME));
 			}
 		}
 		catch (IOException ex) {

@@ -30,7 +30,8 @@ public final class KnownData {
 
 	public static void remember(Path directory) {
 		try {
-			DurableFile.write(RetryingFiles.createDirectories(directory).resolve(NAME),
+			DurableFile.fsyncAncestors(RetryingFiles.createDirectories(directory));
+			DurableFile.write(directory.resolve(NAME),
 					("Servers in the server list were seen to have data. This server does not bootstrap an "
 							+ "empty cluster while this file exists.\n")
 						.getBytes(StandardCharsets.UTF_8));

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -28,8 +29,11 @@ final class LogReplay {
 		ClusterState state = (snapshot != null) ? snapshots.read(snapshot, identity.dataSet())
 				: ClusterState.empty(identity.cluster(), DefaultLimits.limits());
 		RaftLog log = directory.log();
-		long first = (snapshot != null) ? SnapshotFiles.index(snapshot) + 1 : 1;
-		for (long index = first; index <= log.lastIndex(); index++) {
+		LogId included = (snapshot != null)
+				? SnapshotFiles.lastIncluded(SnapshotManifest.read(snapshot, identity.dataSet()).description())
+				: new LogId();
+		long last = log.endAfter(included).getIndex();
+		for (long index = included.getIndex() + 1; index <= last; index++) {
 			state = apply(state, index, log.get(index));
 		}
 		return state;

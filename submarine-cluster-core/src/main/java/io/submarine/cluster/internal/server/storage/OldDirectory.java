@@ -26,13 +26,8 @@ public final class OldDirectory {
 	 * compare these IDs to choose the most complete directory to restore.
 	 */
 	public static LogId end(Path root, String cluster) {
-		return read(root, cluster, false, (identity, directory, snapshots) -> {
-			RaftLog log = directory.log();
-			Path snapshot = SnapshotFiles.newest(directory.snapshotDirectory());
-			return (snapshot == null || log.lastIndex() > SnapshotFiles.index(snapshot))
-					? new LogId(log.lastIndex(), log.lastTerm()) : new LogId(SnapshotFiles.index(snapshot),
-							snapshots.check(directory.snapshotDirectory(), log.firstIndex(), identity.dataSet()));
-		});
+		return read(root, cluster, false,
+				(identity, directory, snapshots) -> new LogId(directory.lastIndex(), directory.lastTerm()));
 	}
 
 	public static ClusterState state(Path root, String cluster, boolean databaseMode) {

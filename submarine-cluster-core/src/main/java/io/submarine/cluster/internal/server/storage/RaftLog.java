@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import io.submarine.cluster.internal.server.storage.LogFormat.Frame;
 import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
@@ -346,6 +347,23 @@ final class RaftLog implements Closeable {
 	long lastTerm() throws IOException {
 		LogEntry last = isEmpty() ? null : get(lastIndex());
 		return (last != null) ? last.getId().getTerm() : 0;
+	}
+
+	/**
+	 * Returns the ID of the last log entry that continues the given snapshot, or the ID
+	 * of the snapshot if there is no such entry. A follower stores a downloaded snapshot
+	 * before it discards its log. After a crash between these steps, the log can end
+	 * before the snapshot, or contain entries of a deposed leader that conflict with the
+	 * snapshot. JRaft discards such a log only when the node starts.
+	 * @param snapshot the ID of the last log entry that the snapshot includes
+	 */
+	LogId endAfter(LogId snapshot) throws IOException {
+		if (isEmpty() || lastIndex() <= snapshot.getIndex()) {
+			return snapshot;
+		}
+		LogEntry included = (snapshot.getIndex() >= firstIndex()) ? get(snapshot.getIndex()) : null;
+		return (included == null || included.getId().getTerm() == snapshot.getTerm())
+				? new LogId(lastIndex(), lastTerm()) : snapshot;
 	}
 
 	boolean isEmpty() {

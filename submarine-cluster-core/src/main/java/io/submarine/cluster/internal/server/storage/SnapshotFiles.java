@@ -20,6 +20,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.Checksum;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.submarine.cluster.internal.protocol.FormatLevel;
@@ -29,6 +30,7 @@ import io.submarine.cluster.internal.state.SnapshotFormatException;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import io.submarine.cluster.internal.support.file.DurableFile;
+import io.submarine.cluster.internal.support.file.FileSync;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -87,13 +89,14 @@ public final class SnapshotFiles {
 		Path file = folder.resolve(STATE);
 		Checksum checksum = newChecksum();
 		try (FileChannel channel = RetryingFiles.openChannel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-				StandardOpenOption.TRUNCATE_EXISTING)) {
-			SnapshotWriter.write(state, new CheckedOutputStream(new FsyncingStream(channel), checksum));
+				StandardOpenOption.TRUNCATE_EXISTING); FileSync sync = new FileSync(file)) {
+			SnapshotWriter.write(state, new CheckedOutputStream(new FsyncingStream(channel, sync), checksum));
+			sync.fsync();
 		}
-		DurableFile.fsync(file);
 		this.bytes = Files.size(file);
+		// Writing the manifest fsyncs the directory, which also makes the name of the
+		// state file durable.
 		new SnapshotManifest(dataSet, description, checksum.getValue()).write(folder);
-		DurableFile.fsync(folder);
 	}
 
 	/**
@@ -155,9 +158,10 @@ public final class SnapshotFiles {
 	 * @param snapshots the parent directory of JRaft's snapshot directories
 	 * @param firstIndex the first index in the Raft log
 	 * @param dataSet the ID of the data set to which the snapshot must belong
-	 * @return the last term included in the snapshot, or 0 if there is no snapshot
+	 * @return the ID of the last log entry that the snapshot includes, which has the
+	 * index 0 if there is no snapshot
 	 */
-	long check(Path snapshots, long firstIndex, long dataSet) {
+	LogId check(Path snapshots, long firstIndex, long dataSet) {
 		Path newest = newest(snapshots);
 		if (newest == null) {
 			if (firstIndex > 1) {
@@ -166,7 +170,7 @@ public final class SnapshotFiles {
 							.formatted(firstIndex),
 						null);
 			}
-			return 0;
+			return new LogId();
 		}
 		SnapshotManifest manifest = SnapshotManifest.read(newest, dataSet);
 		if (index(newest) + 1 < firstIndex) {
@@ -176,7 +180,11 @@ public final class SnapshotFiles {
 					null);
 		}
 		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest));
-		return manifest.description().getLastIncludedTerm();
+		return lastIncluded(manifest.description());
+	}
+
+	static LogId lastIncluded(SnapshotMeta description) {
+		return new LogId(description.getLastIncludedIndex(), description.getLastIncludedTerm());
 	}
 
 	/**
@@ -285,13 +293,13 @@ public final class SnapshotFiles {
 
 		private static final int PART_BYTES = 4 << 20;
 
-		private final FileChannel channel;
+		private final FileSync sync;
 
 		private long unsynced;
 
-		FsyncingStream(FileChannel channel) {
+		FsyncingStream(FileChannel channel, FileSync sync) {
 			super(Channels.newOutputStream(channel));
-			this.channel = channel;
+			this.sync = sync;
 		}
 
 		@Override
@@ -299,7 +307,7 @@ public final class SnapshotFiles {
 			this.out.write(bytes, offset, length);
 			this.unsynced += length;
 			if (this.unsynced >= PART_BYTES) {
-				this.channel.force(false);
+				this.sync.fsyncContent();
 				this.unsynced = 0;
 			}
 		}

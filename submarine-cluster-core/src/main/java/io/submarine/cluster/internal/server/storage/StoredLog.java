@@ -30,9 +30,7 @@ public record StoredLog(IdentityFile identity, LogId end, List<PeerId> voters, L
 		RaftLog log = directory.log();
 		LogId end;
 		try {
-			end = (!log.isEmpty() && log.lastIndex() > snapshot.getLastIncludedIndex())
-					? new LogId(log.lastIndex(), log.lastTerm())
-					: new LogId(snapshot.getLastIncludedIndex(), snapshot.getLastIncludedTerm());
+			end = log.endAfter(SnapshotFiles.lastIncluded(snapshot));
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(directory.root(), "reading the Raft log failed with " + ex,
@@ -40,7 +38,8 @@ public record StoredLog(IdentityFile identity, LogId end, List<PeerId> voters, L
 		}
 		List<LogEntry> configurations = log.configurations();
 		LogEntry newest = configurations.isEmpty() ? null : configurations.get(configurations.size() - 1);
-		if (newest != null && newest.getId().getIndex() > snapshot.getLastIncludedIndex()) {
+		if (newest != null && newest.getId().getIndex() > snapshot.getLastIncludedIndex()
+				&& newest.getId().getIndex() <= end.getIndex()) {
 			return new StoredLog(identity, end, newest.getPeers(),
 					Objects.requireNonNullElse(newest.getOldPeers(), List.of()));
 		}

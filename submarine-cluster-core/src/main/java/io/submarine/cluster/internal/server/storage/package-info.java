@@ -18,6 +18,10 @@
  * {@link io.submarine.cluster.internal.server.storage.ServerStartException} names the
  * file and describes the remedy. The only defect that is repaired automatically is a torn
  * write that a crash left at the end of the log.
+ * <p>
+ * All files survive a power failure at any step. The code assumes only that a rename is
+ * atomic, and that an fsync makes the content of a file or the entries of a directory
+ * durable. Everything that was not fsynced may be lost, in any order.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.storage;

@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.support.file;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +30,7 @@ public final class DurableFile {
 		Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
 		try (FileOutputStream out = RetryingFiles.newOutputStream(temporary)) {
 			out.write(content);
-			out.getFD().sync();
+			fsync(temporary);
 		}
 		RetryingFiles.rename(temporary, file);
 		fsync(file.resolveSibling("."));
@@ -46,40 +44,46 @@ public final class DurableFile {
 	 * be durable
 	 */
 	public static void fsync(Path path) throws IOException {
-		boolean interrupted = false;
-		try {
-			while (!tryFsync(path)) {
-				interrupted |= Thread.interrupted();
-			}
+		boolean folder = Files.isDirectory(path);
+		try (FileSync sync = folder ? new FileSync(path, StandardOpenOption.READ) : new FileSync(path)) {
+			sync.fsync();
 		}
-		finally {
-			if (interrupted) {
-				Thread.currentThread().interrupt();
+		catch (AccessDeniedException ex) {
+			if (!folder) {
+				throw ex;
 			}
 		}
 	}
 
 	/**
-	 * Attempts the fsync once. Returns {@code false} if an interrupt closed the channel,
-	 * in which case the caller must retry.
+	 * Fsyncs all ancestors of a directory. Without this step, a power failure can remove
+	 * a new directory together with all the files that were fsynced in it. Any ancestor
+	 * may be new, because the directories may have been created by another component or
+	 * by a process that was then killed.
+	 * @param directory an existing directory
+	 * @throws IOException if the directory does not exist
 	 */
-	private static boolean tryFsync(Path path) throws IOException {
-		boolean folder = Files.isDirectory(path);
-		// Open files for writing, because on Windows fsync has no effect on a file that
-		// is opened read-only.
-		try (FileChannel channel = RetryingFiles.openChannel(path,
-				folder ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
-			channel.force(true);
-			return true;
-		}
-		catch (ClosedByInterruptException ex) {
-			return false;
-		}
-		catch (AccessDeniedException ex) {
-			if (folder) {
-				return true;
+	public static void fsyncAncestors(Path directory) throws IOException {
+		for (Path parent = directory.toRealPath().getParent(); parent != null; parent = parent.getParent()) {
+			try {
+				fsync(parent);
 			}
-			throw ex;
+			catch (IOException ex) {
+				// An ancestor can belong to another file system that does not support
+				// fsync, such as the read-only image of a container.
+			}
+		}
+	}
+
+	/**
+	 * Deletes a file if it exists, so that a power failure cannot bring the file back.
+	 * @param file the file to delete
+	 * @throws IOException if the deletion fails or may not be durable
+	 */
+	public static void delete(Path file) throws IOException {
+		if (Files.exists(file)) {
+			RetryingFiles.deleteIfExists(file);
+			fsync(file.resolveSibling("."));
 		}
 	}
 

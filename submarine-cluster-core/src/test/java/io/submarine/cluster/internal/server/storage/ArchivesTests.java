@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class ArchivesTests {
 
@@ -26,7 +28,11 @@ class ArchivesTests {
 			File archive = root.resolve("before-20300101T000000Z-" + i).toFile();
 			int content = "nao".indexOf(added.charAt(i));
 			Archives.add(root, (content < 0) ? Content.ONLY_COPY : List.of(Content.values()).get(content),
-					() -> assertThat(content < 0 || archive.mkdir()).isTrue());
+					() -> assertThatNoException().isThrownBy(() -> {
+						if (content >= 0) {
+							Archives.moveMarker(root, Files.createDirectory(archive.toPath()));
+						}
+					}));
 			assertThat(content < 0 || archive.setLastModified(10_000L * (i + 1))).isTrue();
 		}
 		assertThat(Stream.of(root.toFile().list()).map((name) -> name.substring(name.length() - 1)))

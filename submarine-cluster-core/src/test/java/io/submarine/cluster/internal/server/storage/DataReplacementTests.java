@@ -31,6 +31,9 @@ class DataReplacementTests {
 
 	private static final ServerAddress SELF = new ServerAddress("a", 1);
 
+	private static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
+			IdentityFile.NAME);
+
 	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF, false).bootstrapping();
 
 	private final IdentityFile next = this.old.recovered(List.of(this.old.dataSet()));
@@ -73,7 +76,7 @@ class DataReplacementTests {
 	}
 
 	static IntStream moves() {
-		return IntStream.rangeClosed(0, 2 * DataReplacement.FILES.size());
+		return IntStream.rangeClosed(0, 2 * FILES.size());
 	}
 
 	@ParameterizedTest
@@ -81,7 +84,7 @@ class DataReplacementTests {
 	void replacementInterruptedAfterAnyFileMoveIsCompletedAtStartup(int moves) throws IOException {
 		Path kept = Files.createDirectory(DataReplacement.archiveDirectory(this.root));
 		for (int move = 0; move < moves; move++) {
-			String name = DataReplacement.FILES.get(move / 2);
+			String name = FILES.get(move / 2);
 			if (move % 2 == 0) {
 				Files.move(this.root.resolve(name), kept.resolve(name));
 			}
