@@ -70,7 +70,7 @@ jobs:
 
   planted-faults:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 350
     steps:
       - uses: actions/checkout@v5
         with:
