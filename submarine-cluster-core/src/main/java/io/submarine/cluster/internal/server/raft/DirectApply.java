@@ -93,7 +93,23 @@ final class DirectApply {
 			// to the thread pool. A JRaft replicator submits its next step before it has
 			// finished the current step.
 			DEFERRED.remove();
-			deferred.forEach(Runnable::run);
+			deferred.forEach((step) -> runDeferred(node, step));
+		}
+	}
+
+	/**
+	 * Isolates the tasks from each other, as JRaft's thread pool would. A replicator
+	 * whose task is dropped is not woken up again by later log entries. The caller must
+	 * not see the failure either, because its log entry may have been appended.
+	 */
+	private static void runDeferred(JRaftNode node, Runnable step) {
+		try {
+			step.run();
+		}
+		catch (Throwable ex) {
+			node.reportIfError(ex);
+			logger.error("A task that JRaft submitted for a new log entry threw an unexpected exception. "
+					+ "The other tasks for that log entry still run.", ex);
 		}
 	}
 

@@ -71,6 +71,27 @@ class DirectApplyTests {
 	}
 
 	@Test
+	void deferredTaskThatThrowsAffectsNeitherTheOtherTasksNorTheCaller() {
+		List<String> ran = new ArrayList<>();
+		applyDirectly(new Task() {
+
+			// This method is called before JRaft submits the tasks of its replicators.
+			@Override
+			public ByteBuffer getData() {
+				DirectApply.defer(() -> {
+					throw new IllegalStateException("of the test");
+				});
+				DirectApply.defer(() -> ran.add("second"));
+				return task().getData();
+			}
+
+		});
+		assertThat(ran).containsExactly("second");
+		long last = leader.getLastLogIndex();
+		Awaitility.await().until(() -> followers.stream().allMatch((follower) -> follower.getLastLogIndex() >= last));
+	}
+
+	@Test
 	void tryApplyReturnsFalseWhileTheNodeIsLocked() {
 		JRaftNodes.whileLocked(leader, () -> assertThat(DirectApply.tryApply(leader, task())).isFalse());
 		assertThat(DirectApply.defer(() -> {
