@@ -36,6 +36,11 @@ final class InjectedFaults {
 		hang(server, method);
 	}
 
+	/** Returns whether a call is blocked by {@link #hang}. */
+	boolean isHanging() {
+		return this.hanging.values().stream().anyMatch((gate) -> gate.getNumberOfDependents() > 0);
+	}
+
 	void heal() {
 		this.hanging.values().forEach((gate) -> gate.complete(null));
 	}

@@ -16,6 +16,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -38,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 @Tag("server")
 class SnapshotTests {
@@ -156,6 +164,61 @@ class SnapshotTests {
 		assertThat(TestClient.of(away).read("after")).isEqualTo("download");
 		TestClient.await(away.takeSnapshot());
 		assertThat(snapshots(data(away))).as("snapshots after the downloaded one was replaced").isOne();
+	}
+
+	@Test
+	void followerAcceptsARepeatedRequestForTheSnapshotThatItIsLoading() throws IOException {
+		InjectedFaults faults = new InjectedFaults();
+		this.cluster = new TestCluster(this.root, 3, TestCluster.STEADY
+			.andThen((settings) -> settings.stallTimeout(Duration.ofMinutes(1)).customizeNodeOptions(faults::install)))
+			.start();
+		JRaftClusterServer away = this.cluster.followers().get(0);
+		away.stop();
+		JRaftClusterServer leader = this.cluster.leader();
+		for (int i = 0; i < 3; i++) {
+			this.cluster.put("key", "v" + i);
+			TestClient.await(leader.takeSnapshot());
+		}
+		CompletableFuture<Object> response = new CompletableFuture<>();
+		RpcContext caller = mock(RpcContext.class, (call) -> {
+			response.complete(call.getArgument(0));
+			return null;
+		});
+		faults.hang(away, "onSnapshotLoad");
+		try {
+			away.start();
+			TestCluster.eventually().until(faults::isHanging);
+			Node node = away.node();
+			InstallSnapshotRequest repeated = InstallSnapshotRequest.newBuilder()
+				.setGroupId(node.getGroupId())
+				.setServerId(leader.node().getNodeId().getPeerId().toString())
+				.setPeerId(node.getNodeId().getPeerId().toString())
+				.setTerm(leader.view().term())
+				.setMeta(SnapshotMeta.newBuilder()
+					.setLastIncludedIndex(snapshotIndex(data(away)))
+					.setLastIncludedTerm(leader.view().term()))
+				.setUri("unused")
+				.build();
+			RaftServerService service = (RaftServerService) NodeManager.getInstance()
+				.get(node.getGroupId(), node.getNodeId().getPeerId());
+			assertThat(service.handleInstallSnapshot(repeated, new RpcRequestClosure(caller))).isNull();
+		}
+		finally {
+			faults.heal();
+		}
+		assertThat(response).succeedsWithin(TIMEOUT);
+		TestCluster.awaitStatus(away, ClusterStatus.AVAILABLE);
+		assertThat(TestClient.of(away).read("key")).isEqualTo("v2");
+	}
+
+	private static long snapshotIndex(Path data) throws IOException {
+		try (Stream<Path> folders = Files.list(data.resolve("snapshot"))) {
+			return folders.map((folder) -> folder.getFileName().toString())
+				.filter((name) -> name.startsWith("snapshot_"))
+				.mapToLong((name) -> Long.parseLong(name.substring("snapshot_".length())))
+				.max()
+				.orElseThrow();
+		}
 	}
 
 	@Test

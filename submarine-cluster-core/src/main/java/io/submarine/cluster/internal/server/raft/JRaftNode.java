@@ -684,11 +684,22 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	@Override
-	public Message handleInstallSnapshot(InstallSnapshotRequest request, RpcRequestClosure done) {
+	public @Nullable Message handleInstallSnapshot(InstallSnapshotRequest request, RpcRequestClosure done) {
 		if (this.disk.hasNoSpace()) {
 			return noDiskSpace(InstallSnapshotResponse.getDefaultInstance());
 		}
-		Message response = super.handleInstallSnapshot(request, done);
+		Message response = null;
+		try {
+			response = super.handleInstallSnapshot(request, done);
+		}
+		catch (NullPointerException ex) {
+			// JRaft registers a repeated request for the snapshot that it is already
+			// loading, and then fails to wait for the download, which no longer exists
+			// (sofa-jraft#605). It still responds when the snapshot has been loaded.
+			if (!String.valueOf(ex.getMessage()).contains("curCopier")) {
+				throw ex;
+			}
+		}
 		if (response == null) {
 			this.lastContactNanos = Clock.SYSTEM.nanoTime();
 		}
