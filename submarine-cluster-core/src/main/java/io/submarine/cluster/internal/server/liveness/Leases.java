@@ -183,6 +183,7 @@ final class Leases {
 		if (all == null) {
 			return;
 		}
+		forgetRevoked(all);
 		long now = this.time.now();
 		List<Long> over = new ArrayList<>();
 		this.endsSoon = false;
@@ -201,6 +202,18 @@ final class Leases {
 		});
 		for (int i = 0; i < over.size(); i += BATCH) {
 			end(all, List.copyOf(over.subList(i, Math.min(i + BATCH, over.size()))));
+		}
+	}
+
+	/**
+	 * Removes the deadlines of revoked leases, which would otherwise use memory for the
+	 * rest of their time to live. The search looks up every lease, so it waits until most
+	 * deadlines are obsolete.
+	 */
+	private void forgetRevoked(Map<Long, Long> all) {
+		if (all.size() > 2L * this.state.get().leaseCount()) {
+			// An earlier state would lack a lease that is granted during the search.
+			all.keySet().removeIf((id) -> this.state.get().leaseTtlMillis(id) == 0);
 		}
 	}
 

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -225,6 +226,18 @@ class LeasesTests {
 		assertThat(this.leases.renew(List.of(id))).containsExactly(TTL_MILLIS);
 		apply(Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().addLeaseIds(id)).build());
 		assertThat(this.leases.renew(List.of(id))).containsExactly(0L);
+	}
+
+	@Test
+	void revokedLeasesAreForgottenBeforeTheirDeadlines() {
+		for (int i = 0; i < 10; i++) {
+			apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(grant())).build());
+		}
+		long remaining = grant();
+		tick();
+		assertThat(this.leases.nanosUntilFirstEnd((id) -> id == remaining)).isEqualTo(Long.MAX_VALUE);
+		pass(2 * TTL_MILLIS);
+		assertThat(this.expired).containsExactly(remaining);
 	}
 
 	@Test
