@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -71,15 +72,15 @@ final class HeldLease implements ClusterLease {
 		// Compute the deadline only after the grant call, because that call may first
 		// have to start the client.
 		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
-		var unused = granted.whenComplete((id, failure) -> {
+		var unused = granted.whenComplete(Callbacks.logged((id, failure) -> {
 			if (failure != null) {
 				held.completeExceptionally(failure);
 			}
 			else {
-				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline)
-					.thenAccept((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at)));
+				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline).thenAccept(
+						Callbacks.logged((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at))));
 			}
-		});
+		}));
 		return held;
 	}
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +145,7 @@ public final class ReplyReader<P, R> {
 	 */
 	public CompletableFuture<R> toFuture(Executor executor) {
 		CompletableFuture<R> result = new CompletableFuture<>();
-		var unused = this.reply.whenComplete((value, failure) -> executor.execute(() -> {
+		var unused = this.reply.whenComplete(Callbacks.logged((value, failure) -> executor.execute(() -> {
 			try {
 				stopObservation();
 				if (failure != null) {
@@ -157,7 +158,7 @@ public final class ReplyReader<P, R> {
 			catch (Throwable ex) {
 				result.completeExceptionally(ex);
 			}
-		}));
+		})));
 		return result;
 	}
 

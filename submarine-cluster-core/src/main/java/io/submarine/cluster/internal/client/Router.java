@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 
 /**
  * Tracks the two servers to which calls are routed: the leader for writes, and the
@@ -283,7 +284,7 @@ final class Router implements StatusRequests.Listener {
 	private void poll() {
 		LocalServer resting = restingServer();
 		if (resting != null) {
-			var unused = resting.endOfRest().thenRun(this::schedulePoll);
+			var unused = resting.endOfRest().thenRun(Callbacks.logged(this::schedulePoll));
 			return;
 		}
 		schedulePoll();

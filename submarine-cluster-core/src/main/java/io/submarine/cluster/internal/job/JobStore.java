@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.job.JobRun;
@@ -153,7 +154,7 @@ final class JobStore {
 
 	private void send(Supplier<CompletableFuture<Stored>> call, long deadline, BooleanSupplier retry,
 			CompletableFuture<Stored> result) {
-		var unused = call.get().whenCompleteAsync((stored, failure) -> {
+		var unused = call.get().whenCompleteAsync(Callbacks.logged((stored, failure) -> {
 			if (failure == null) {
 				result.complete(stored);
 			}
@@ -163,7 +164,7 @@ final class JobStore {
 			else {
 				result.completeExceptionally(failure);
 			}
-		}, this.loop);
+		}), this.loop);
 	}
 
 	/**

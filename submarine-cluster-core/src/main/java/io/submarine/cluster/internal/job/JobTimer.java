@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +219,7 @@ final class JobTimer {
 
 	private void continueAfter(CompletableFuture<Stored> call) {
 		this.busy = true;
-		var unused = call.whenComplete((stored, failure) -> this.loop.execute(() -> {
+		var unused = call.whenComplete(Callbacks.logged((stored, failure) -> this.loop.execute(() -> {
 			this.busy = false;
 			this.attempt = null;
 			if (!this.planner.isElected()) {
@@ -237,7 +238,7 @@ final class JobTimer {
 			else {
 				failed(JobStore.unwrap(failure));
 			}
-		}));
+		})));
 	}
 
 	private void failed(Throwable failure) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.LeadershipEvent;
@@ -65,7 +66,7 @@ final class JobWatchdog {
 		if (busy != null) {
 			// An idle loop cannot stall, so the watchdog waits for its next task.
 			response.complete(null);
-			var unused = busy.thenRun(scheduleCheck);
+			var unused = busy.thenRun(Callbacks.logged(scheduleCheck));
 		}
 		else {
 			this.jobs.loop.execute(() -> response.complete(null));

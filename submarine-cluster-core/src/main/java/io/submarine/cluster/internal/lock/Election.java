@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.LeaderElection;
@@ -136,10 +137,10 @@ final class Election implements LeaderElection {
 		this.steps.execute(() -> {
 			this.suspended = true;
 			stepDown();
-			var unused = until.whenCompleteAsync((value, failure) -> {
+			var unused = until.whenCompleteAsync(Callbacks.logged((value, failure) -> {
 				this.suspended = false;
 				campaign();
-			}, this.steps);
+			}), this.steps);
 		});
 	}
 
@@ -149,12 +150,12 @@ final class Election implements LeaderElection {
 		}
 		Waiter waiting = this.locks.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, PURPOSE));
 		this.waiter = waiting;
-		var unused = waiting.answered.thenRunAsync(() -> {
+		var unused = waiting.answered.thenRunAsync(Callbacks.logged(() -> {
 			if (this.published == null && !waiting.result.isDone()) {
 				publish(0);
 			}
-		}, this.steps);
-		unused = waiting.result.thenAcceptAsync((lock) -> elected(waiting, lock), this.steps);
+		}), this.steps);
+		unused = waiting.result.thenAcceptAsync(Callbacks.logged((lock) -> elected(waiting, lock)), this.steps);
 	}
 
 	private void elected(Waiter waiting, @Nullable HeldLock lock) {

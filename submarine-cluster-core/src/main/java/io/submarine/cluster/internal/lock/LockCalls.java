@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
 
@@ -96,7 +97,7 @@ final class LockCalls implements Executor {
 	 * executor.
 	 */
 	<T> void when(CompletableFuture<T> answer, Consumer<T> answered, Consumer<Throwable> failed) {
-		var unused = answer.whenComplete((value, failure) -> execute(() -> {
+		var unused = answer.whenComplete(Callbacks.logged((value, failure) -> execute(() -> {
 			if (failure == null) {
 				answered.accept(value);
 			}
@@ -104,7 +105,7 @@ final class LockCalls implements Executor {
 				Throwable cause = failure.getCause();
 				failed.accept((failure instanceof CompletionException && cause != null) ? cause : failure);
 			}
-		}));
+		})));
 	}
 
 	CompletableFuture<Reply> grant(Duration ttl) {

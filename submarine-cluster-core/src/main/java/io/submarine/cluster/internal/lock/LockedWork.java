@@ -10,6 +10,7 @@ import java.util.function.Function;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.internal.client.StartupWait;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
@@ -74,10 +75,10 @@ final class LockedWork<T extends @Nullable Object> {
 		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.locks.noAnswer()),
 				this.lockCalls.timeout);
 		Loop.Task waitTimeout = this.lockCalls.loop.schedule(() -> {
-			var unused = this.waiter.answered.thenRun(this.waiter::giveUp);
+			var unused = this.waiter.answered.thenRun(Callbacks.logged(this.waiter::giveUp));
 		}, this.wait);
-		var unused = this.result.whenComplete((value, failure) -> this.waiter.giveUp());
-		var unusedToo = this.waiter.result.whenCompleteAsync((lock, failure) -> {
+		var unused = this.result.whenComplete(Callbacks.logged((value, failure) -> this.waiter.giveUp()));
+		var unusedToo = this.waiter.result.whenCompleteAsync(Callbacks.logged((lock, failure) -> {
 			unanswered.cancel();
 			waitTimeout.cancel();
 			this.locks.waited((lock != null) ? TicketLocks.Outcome.ACQUIRED
@@ -90,7 +91,7 @@ final class LockedWork<T extends @Nullable Object> {
 				this.result.completeExceptionally(
 						(failure != null) ? TicketLocks.notAcquired(this.waiter, failure) : timedOut());
 			}
-		}, this.callbacks);
+		}), this.callbacks);
 	}
 
 	private LockTimeoutException timedOut() {
@@ -106,7 +107,7 @@ final class LockedWork<T extends @Nullable Object> {
 			var unused = Objects
 				.requireNonNull(this.work.apply(lock),
 						"The function passed to withLock returned null instead of a CompletionStage")
-				.whenComplete((value, failure) -> finish(lock, value, failure));
+				.whenComplete(Callbacks.logged((value, failure) -> finish(lock, value, failure)));
 		}
 		catch (Throwable ex) {
 			finish(lock, null, ex);

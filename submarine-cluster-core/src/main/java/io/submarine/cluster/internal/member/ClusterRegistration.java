@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,11 +100,11 @@ public final class ClusterRegistration {
 
 	private void join(MemberRegistration starting) {
 		if (this.presence == starting) {
-			var unused = starting.start().whenComplete((done, failure) -> {
+			var unused = starting.start().whenComplete(Callbacks.logged((done, failure) -> {
 				if (failure != null) {
 					endIfOrphaned();
 				}
-			});
+			}));
 		}
 	}
 

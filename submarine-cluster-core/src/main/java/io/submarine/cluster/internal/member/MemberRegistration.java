@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Moment;
@@ -382,7 +383,8 @@ public final class MemberRegistration {
 		catch (RuntimeException | Error ex) {
 			answer = CompletableFuture.failedFuture(ex);
 		}
-		var unused = answer.whenComplete((value, failure) -> this.loop.execute(() -> onResponse(value, failure, then)));
+		var unused = answer.whenComplete(
+				Callbacks.logged((value, failure) -> this.loop.execute(() -> onResponse(value, failure, then))));
 	}
 
 	private <T> void onResponse(T value, @Nullable Throwable failure, Consumer<T> then) {

@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,7 @@ final class WriteWindow {
 				write = next(slots);
 			}
 			else {
-				var unused = done.thenRun(() -> send(next(slots)));
+				var unused = done.thenRun(Callbacks.logged(() -> send(next(slots))));
 				write = next(0);
 			}
 		}

@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
@@ -125,7 +126,7 @@ final class TopicSender {
 		}
 		else if (rest != null && !rest.equals(this.awaitedRest)) {
 			this.awaitedRest = rest;
-			var unused = rest.thenRun(this.ticker::tickSoon);
+			var unused = rest.thenRun(Callbacks.logged(this.ticker::tickSoon));
 		}
 		return !probes ? RESTING_TICK : idle ? IDLE_TICK : TICK;
 	}

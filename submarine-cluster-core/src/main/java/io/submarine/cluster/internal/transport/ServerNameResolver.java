@@ -19,6 +19,7 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -86,14 +87,14 @@ final class ServerNameResolver extends NameResolverProvider {
 			@Override
 			public void start(Listener2 listener) {
 				ServerAddress current = MovedServers.locate(server);
-				var unused = ADDRESSES.resolve(current.host()).thenAccept((found) -> {
+				var unused = ADDRESSES.resolve(current.host()).thenAccept(Callbacks.logged((found) -> {
 					if (found.isEmpty()) {
 						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}
 					else {
 						deliver(withPort(found, current), listener);
 					}
-				});
+				}));
 			}
 
 			@Override

@@ -172,6 +172,25 @@ class JobLoopFailureTests {
 	}
 
 	@Test
+	void watchdogLogsAFailureToScheduleItsCheckWhenTheJobThreadBecomesBusy(CapturedOutput output) {
+		Instance instance = new Instance("a");
+		CompletableFuture<Void> busy = new CompletableFuture<>();
+		Loop idle = mock(Loop.class,
+				delegatesTo(Scheduler.SYSTEM.newLoop("the jobs", Scheduler.SYSTEM.newPool("cluster-jobs", 1))));
+		doReturn(busy).when(idle).whenBusy();
+		Loop failing = mock(Loop.class, (call) -> {
+			throw new IllegalStateException("no timer for the watchdog");
+		});
+		Scheduler scheduler = instance.client.scheduler();
+		doReturn(idle).when(scheduler).newLoop(eq("the jobs"), any());
+		doReturn(failing).when(scheduler).newLoop(eq("the job watchdog"), any());
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		instance.awaitRuns(1);
+		busy.complete(null);
+		await().untilAsserted(() -> assertThat(output).contains("no timer for the watchdog"));
+	}
+
+	@Test
 	void jobStaysOverdueWhileTheTaskSchedulerKeepsRejectingIt() {
 		Instance instance = new Instance("a");
 		List<Duration> overdue = new CopyOnWriteArrayList<>();

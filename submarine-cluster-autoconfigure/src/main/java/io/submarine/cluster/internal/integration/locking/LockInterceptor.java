@@ -21,6 +21,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -150,7 +151,7 @@ final class LockInterceptor implements MethodInterceptor {
 			CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
 			Runnable stageCompleted = hold.addStage();
 			CallingThread.handOver(hold.lock);
-			var unused = stage.whenCompleteAsync((value, failure) -> {
+			var unused = stage.whenCompleteAsync(Callbacks.logged((value, failure) -> {
 				stageCompleted.run();
 				if (failure != null) {
 					copy.completeExceptionally(failure);
@@ -159,7 +160,7 @@ final class LockInterceptor implements MethodInterceptor {
 					method.checkValue(value);
 					copy.complete(value);
 				}
-			}, this.releases);
+			}), this.releases);
 			return copy;
 		}
 		if (result instanceof Future<?>) {

@@ -30,6 +30,7 @@ import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -133,13 +134,13 @@ final class SharedBuckets {
 		var unused = CompletableFuture.completedFuture(key)
 			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
 			.thenComposeAsync((found) -> update(key, found, calls), this.entries.steps())
-			.whenCompleteAsync((applied, failure) -> {
+			.whenCompleteAsync(Callbacks.logged((applied, failure) -> {
 				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
 				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), cause));
 				if (!unfinished(hash).isEmpty()) {
 					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
 				}
-			}, this.entries.steps());
+			}), this.entries.steps());
 	}
 
 	/**

@@ -11,6 +11,7 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,7 +176,7 @@ public final class FeedFollower {
 				return;
 			}
 			var unused = FeedFollower.this.reader.read()
-				.whenComplete((found, failure) -> execute(() -> onResponse(found, failure)));
+				.whenComplete(Callbacks.logged((found, failure) -> execute(() -> onResponse(found, failure))));
 		}
 
 		private void readAgain() {

@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ public final class PrefixReader {
 		Query whole = query.hasList()
 				? query.toBuilder().setList(query.getList().toBuilder().setLimit(Integer.MAX_VALUE)).build() : query;
 		CompletableFuture<QueryReply> result = new CompletableFuture<>();
-		var unused = this.queries.query(what, whole, timeout).whenComplete((reply, failure) -> {
+		var unused = this.queries.query(what, whole, timeout).whenComplete(Callbacks.logged((reply, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(failure);
 			}
@@ -73,7 +74,7 @@ public final class PrefixReader {
 			else {
 				result.complete(reply);
 			}
-		});
+		}));
 		return result;
 	}
 

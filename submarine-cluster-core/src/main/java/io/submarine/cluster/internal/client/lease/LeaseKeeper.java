@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Moment;
@@ -236,14 +237,14 @@ public final class LeaseKeeper {
 			// renewal can still extend it.
 			timeout = this.trusted;
 		}
-		var unused = this.renewal.send(timeout, this::isAlive).whenComplete((ttlMillis, failure) -> {
+		var unused = this.renewal.send(timeout, this::isAlive).whenComplete(Callbacks.logged((ttlMillis, failure) -> {
 			if (failure != null) {
 				logger.debug("Failed to renew lease {}. The next renewal will be sent on schedule.", this.id, failure);
 			}
 			else {
 				answered(sentAt, ttlMillis);
 			}
-		});
+		}));
 	}
 
 	private synchronized void answered(Moment sentAt, long ttlMillis) {
@@ -270,7 +271,7 @@ public final class LeaseKeeper {
 			this.kept = end;
 			start();
 			// The thread that ends the rest must not wait for this keeper's monitor.
-			var unused = end.thenRun(() -> this.loop.execute(this::renew));
+			var unused = end.thenRun(Callbacks.logged(() -> this.loop.execute(this::renew)));
 		}
 	}
 

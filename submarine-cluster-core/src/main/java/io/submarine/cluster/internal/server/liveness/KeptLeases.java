@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
@@ -61,12 +62,12 @@ final class KeptLeases {
 			this.kept.remove(lease, end);
 			return null;
 		}
-		var unused = end.thenRun(() -> {
+		var unused = end.thenRun(Callbacks.logged(() -> {
 			renewNow(lease);
 			this.kept.remove(lease, end);
 			// The server went to sleep without considering the deadline of this lease.
 			this.host.tickSoon();
-		});
+		}));
 		var unusedToo = endOfRest.thenRun(() -> end.complete(holderClock.now()));
 		return end;
 	}

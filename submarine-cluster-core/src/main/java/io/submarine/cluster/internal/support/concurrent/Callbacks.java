@@ -1,0 +1,47 @@
+package io.submarine.cluster.internal.support.concurrent;
+
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Wraps the callbacks of futures so that their exceptions are logged. A future stores
+ * such an exception in the dependent stage, even if the callback runs on a {@link Loop},
+ * so the exception is lost if nobody uses that stage. Logging the failure of the stage
+ * instead would also report the expected failures of the original future.
+ */
+public final class Callbacks {
+
+	private static final Logger logger = Loggers.get(Callbacks.class);
+
+	private Callbacks() {
+	}
+
+	/** Wraps a callback for {@code thenRun}. */
+	public static Runnable logged(Runnable callback) {
+		return () -> run(callback);
+	}
+
+	/** Wraps a callback for {@code thenAccept}. */
+	public static <T extends @Nullable Object> Consumer<T> logged(Consumer<T> callback) {
+		return (value) -> run(() -> callback.accept(value));
+	}
+
+	/** Wraps a callback for {@code whenComplete}. */
+	public static <T extends @Nullable Object> BiConsumer<T, Throwable> logged(BiConsumer<T, Throwable> callback) {
+		return (value, failure) -> run(() -> callback.accept(value, failure));
+	}
+
+	private static void run(Runnable callback) {
+		try {
+			callback.run();
+		}
+		catch (Throwable ex) {
+			logger.error("An internal callback threw an unexpected exception. The operation that the stack trace "
+					+ "shows may not continue.", ex);
+		}
+	}
+
+}
