@@ -284,7 +284,17 @@ public final class Jobs {
 		}
 		String name = electionName();
 		return this.locks.candidates(name).thenApply(this::hasSuccessor).handleAsync((found, failure) -> {
-			if (failure != null || !found || this.leadership == null) {
+			if (this.leadership == null) {
+				return false;
+			}
+			if (failure != null) {
+				logger.warn(
+						"Job '{}' has failed, but this instance keeps its jobs because it could not determine whether "
+								+ "another instance can run them. It checks again if the next run fails too. Cause: {}",
+						job, JobStore.unwrap(failure).toString());
+				return false;
+			}
+			if (!found) {
 				return false;
 			}
 			logger.info(

@@ -38,6 +38,7 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.ArgumentMatchers.startsWith;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
@@ -230,6 +231,25 @@ class JobLoopFailureTests {
 		assertThat(broken.runs).hasValue(0);
 		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
 		broken.awaitRuns(1);
+	}
+
+	@Test
+	void instanceWarnsIfItCannotLookForASuccessorAfterAFailedRun(CapturedOutput output) {
+		Instance instance = new Instance("a");
+		instance.period = Duration.ofHours(1);
+		AtomicBoolean failing = new AtomicBoolean();
+		doAnswer((call) -> failing.get() ? CompletableFuture.failedFuture(new IllegalStateException("no response"))
+				: this.cluster.query(call.getArgument(0), call.getArgument(1), call.getArgument(2)))
+			.when(instance.client)
+			.query(startsWith("list"), any(), any());
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		instance.awaitRuns(1);
+		failing.set(true);
+		CompletableFuture<Boolean> resigns = CompletableFuture.completedFuture("job")
+			.thenComposeAsync(instance.jobs::yieldAfterFailure, instance.jobs.loop);
+		assertThat(resigns).succeedsWithin(LIMIT).isEqualTo(false);
+		failing.set(false);
+		assertThat(output).containsPattern("WARN .* this instance keeps its jobs .* no response");
 	}
 
 	@Test
