@@ -502,29 +502,24 @@ public final class RegistryPoller {
 	 * Reads the addresses of all other instances, even if they have not been admitted, on
 	 * the calling thread. The result is empty if the rows may come from a dump, whose
 	 * instances belong to another system.
+	 * @throws RegistryException if the database cannot be read
 	 */
 	public List<ServerAddress> readListedInstances() {
 		ServerAddress self = this.settings.self();
-		try {
-			List<ServerAddress> listed = readOthers().stream()
-				.map(InstanceRow::address)
-				.filter((address) -> !address.equals(self))
-				.distinct()
-				.toList();
-			// Another starting instance can change the version between the two
-			// statements.
-			for (int attempt = 0; attempt < 3 && !listed.isEmpty(); attempt++) {
-				ClusterRow row = this.registry.readCluster();
-				if (row != null && !this.registry.mayBeRestored(row.version())) {
-					return listed;
-				}
+		List<ServerAddress> listed = readOthers().stream()
+			.map(InstanceRow::address)
+			.filter((address) -> !address.equals(self))
+			.distinct()
+			.toList();
+		// Another starting instance can change the version between the two
+		// statements.
+		for (int attempt = 0; attempt < 3 && !listed.isEmpty(); attempt++) {
+			ClusterRow row = this.registry.readCluster();
+			if (row != null && !this.registry.mayBeRestored(row.version())) {
+				return listed;
 			}
-			return List.of();
 		}
-		catch (RegistryException ex) {
-			logger.debug("Failed to read the listed instances. The next poll reports a failure that persists.", ex);
-			return List.of();
-		}
+		return List.of();
 	}
 
 	/**

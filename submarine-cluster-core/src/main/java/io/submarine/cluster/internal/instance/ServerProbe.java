@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -21,7 +22,9 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Finds out whether a server still responds although nobody renews the lease. In the
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * starts the application may use this class.
  */
 final class ServerProbe implements AutoCloseable {
+
+	private static final Logger logger = Loggers.get(ServerProbe.class);
 
 	/**
 	 * The operating system accepts a connection quickly even if the process is short of
@@ -54,6 +59,9 @@ final class ServerProbe implements AutoCloseable {
 	private final List<Target> targets = new ArrayList<>();
 
 	private long dueNanos;
+
+	/** Whether {@link #targets} is empty only because the last read failed. */
+	private boolean readFailed;
 
 	/**
 	 * Creates a probe without connecting.
@@ -82,13 +90,28 @@ final class ServerProbe implements AutoCloseable {
 		}
 		if (this.clock.nanoTime() - this.dueNanos >= 0) {
 			if (this.targets.isEmpty()) {
-				this.poller.readListedInstances()
-					.forEach((address) -> this.targets.add(new Target(address, tables.row().dataSet())));
+				findTargets(tables.row().dataSet());
 			}
 			this.targets.forEach(Target::ask);
 			this.dueNanos = this.clock.nanoTime() + INTERVAL_NANOS;
 		}
-		return gone && this.targets.stream().noneMatch(Target::mayBeServer);
+		return gone && !this.readFailed && this.targets.stream().noneMatch(Target::mayBeServer);
+	}
+
+	private void findTargets(long dataSet) {
+		try {
+			this.poller.readListedInstances().forEach((address) -> this.targets.add(new Target(address, dataSet)));
+			this.readFailed = false;
+		}
+		catch (RegistryException ex) {
+			// The poller warns if the database remains unavailable.
+			if (!this.readFailed) {
+				logger.info("This instance could not read the addresses of the other instances from the database, so "
+						+ "it cannot check whether a server is still running. It delays its startup and will retry. "
+						+ "Cause: {}", ex.getMessage());
+			}
+			this.readFailed = true;
+		}
 	}
 
 	@Override

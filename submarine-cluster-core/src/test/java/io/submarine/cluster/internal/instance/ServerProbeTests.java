@@ -11,6 +11,7 @@ import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -24,8 +25,11 @@ import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -44,20 +48,21 @@ class ServerProbeTests {
 	@AutoClose
 	private final ServerSocket port = new ServerSocket(FreePorts.next(), 100, InetAddress.getLoopbackAddress());
 
+	private final RegistryPoller poller = mock();
+
 	private final ServerProbe probe;
 
 	ServerProbeTests() throws IOException {
-		RegistryPoller poller = mock();
-		given(poller.areServersGone()).willReturn(true);
-		given(poller.tables()).willReturn(new Tables(
+		given(this.poller.areServersGone()).willReturn(true);
+		given(this.poller.tables()).willReturn(new Tables(
 				new ClusterRow(DATA_SET, 1, 30_000, 6_000, 5_000, LogPosition.NONE, 0, "secret"), List.of(), null));
-		given(poller.readListedInstances())
+		given(this.poller.readListedInstances())
 			.willReturn(List.of(new ServerAddress("127.0.0.1", this.port.getLocalPort())));
 		Connection connection = mock(Connection.class, (call) -> {
 			this.server.accept(call.getArgument(1));
 			return null;
 		});
-		this.probe = new ServerProbe(poller, mock(Connector.class, (call) -> connection), Duration.ofSeconds(9),
+		this.probe = new ServerProbe(this.poller, mock(Connector.class, (call) -> connection), Duration.ofSeconds(9),
 				this.clock);
 	}
 
@@ -79,6 +84,17 @@ class ServerProbeTests {
 		assertPresentFor(1);
 		this.port.close();
 		assertThat(this.probe.areServersGone()).isTrue();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void serversAreNotGoneUntilTheListedInstancesCanBeRead(CapturedOutput output) {
+		RegistryException failure = new RegistryException("Read timed out", null);
+		given(this.poller.readListedInstances()).willThrow(failure, failure).willReturn(List.of());
+		assertThat(this.probe.areServersGone()).isFalse();
+		assertPresentFor(2);
+		assertThat(this.probe.areServersGone()).isTrue();
+		assertThat(output).containsOnlyOnce("Read timed out");
 	}
 
 	@ParameterizedTest
