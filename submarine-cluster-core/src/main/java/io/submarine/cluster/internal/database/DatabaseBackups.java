@@ -135,7 +135,7 @@ final class DatabaseBackups {
 			else if (this.spared.exists() && !this.spared.equals(this.marked.get())) {
 				// Session IDs must not stay in the database after they have become
 				// useless there.
-				deleteBefore(this.stored);
+				tryDeleteBefore(this.stored);
 			}
 		}
 		catch (RegistryException ex) {
@@ -225,14 +225,19 @@ final class DatabaseBackups {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+		tryDeleteBefore(position);
+		return bytes;
+	}
+
+	private void tryDeleteBefore(LogPosition position) {
 		try {
 			deleteBefore(position);
 		}
 		catch (RegistryException ex) {
-			logger.warn("Failed to delete the older backups from the database. The next backup will retry. Cause: {}",
-					ex.getMessage());
+			logger.warn("Failed to delete the older backups of cluster '{}' from the table submarine_backup. If one of "
+					+ "them is a final backup with logins, its session IDs stay in the table until the next backup "
+					+ "retries the deletion. Cause: {}", this.cluster, ex.getMessage());
 		}
-		return bytes;
 	}
 
 	private void deleteBefore(LogPosition position) {

@@ -22,8 +22,11 @@ import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,6 +85,27 @@ class DatabaseBackupsTests {
 		}
 		this.marked = LogPosition.NONE;
 		this.backups.storeIfDue(snapshot(), false, () -> false);
+		assertThat(this.tables.backups()).containsExactly(snapshot().position());
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void failedDeletionOfAFinalBackupCausesOneWarningAndIsRetriedWithTheNextBackup(CapturedOutput output) {
+		assertThat(isStoredAfter(0)).isTrue();
+		this.marked = this.tables.newestBackup();
+		put("a", 0);
+		assertThat(isStoredAfter(5)).isTrue();
+		this.marked = LogPosition.NONE;
+		InMemoryRegistry.Link working = this.link;
+		this.link = (operation, statement) -> {
+			throw new RegistryException("Read timed out", null);
+		};
+		this.backups.storeIfDue(snapshot(), false, () -> false);
+		this.backups.storeIfDue(snapshot(), false, () -> false);
+		assertThat(output).containsPattern("WARN .* session IDs stay in the table").containsOnlyOnce("Read timed out");
+		this.link = working;
+		put("b", 0);
+		assertThat(isStoredAfter(5)).isTrue();
 		assertThat(this.tables.backups()).containsExactly(snapshot().position());
 	}
 
