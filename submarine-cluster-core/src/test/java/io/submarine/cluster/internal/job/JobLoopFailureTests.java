@@ -38,6 +38,7 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.ArgumentMatchers.startsWith;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
@@ -172,6 +173,25 @@ class JobLoopFailureTests {
 	}
 
 	@Test
+	void watchdogLogsAFailureToScheduleItsCheckWhenTheJobThreadBecomesBusy(CapturedOutput output) {
+		Instance instance = new Instance("a");
+		CompletableFuture<Void> busy = new CompletableFuture<>();
+		Loop idle = mock(Loop.class,
+				delegatesTo(Scheduler.SYSTEM.newLoop("the jobs", Scheduler.SYSTEM.newPool("cluster-jobs", 1))));
+		doReturn(busy).when(idle).whenBusy();
+		Loop failing = mock(Loop.class, (call) -> {
+			throw new IllegalStateException("no timer for the watchdog");
+		});
+		Scheduler scheduler = instance.client.scheduler();
+		doReturn(idle).when(scheduler).newLoop(eq("the jobs"), any());
+		doReturn(failing).when(scheduler).newLoop(eq("the job watchdog"), any());
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		instance.awaitRuns(1);
+		busy.complete(null);
+		await().untilAsserted(() -> assertThat(output).contains("no timer for the watchdog"));
+	}
+
+	@Test
 	void jobStaysOverdueWhileTheTaskSchedulerKeepsRejectingIt() {
 		Instance instance = new Instance("a");
 		List<Duration> overdue = new CopyOnWriteArrayList<>();
@@ -211,6 +231,25 @@ class JobLoopFailureTests {
 		assertThat(broken.runs).hasValue(0);
 		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
 		broken.awaitRuns(1);
+	}
+
+	@Test
+	void instanceWarnsIfItCannotLookForASuccessorAfterAFailedRun(CapturedOutput output) {
+		Instance instance = new Instance("a");
+		instance.period = Duration.ofHours(1);
+		AtomicBoolean failing = new AtomicBoolean();
+		doAnswer((call) -> failing.get() ? CompletableFuture.failedFuture(new IllegalStateException("no response"))
+				: this.cluster.query(call.getArgument(0), call.getArgument(1), call.getArgument(2)))
+			.when(instance.client)
+			.query(startsWith("list"), any(), any());
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		instance.awaitRuns(1);
+		failing.set(true);
+		CompletableFuture<Boolean> resigns = CompletableFuture.completedFuture("job")
+			.thenComposeAsync(instance.jobs::yieldAfterFailure, instance.jobs.loop);
+		assertThat(resigns).succeedsWithin(LIMIT).isEqualTo(false);
+		failing.set(false);
+		assertThat(output).containsPattern("WARN .* this instance keeps its jobs .* no response");
 	}
 
 	@Test
