@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
@@ -72,10 +73,12 @@ class StopWhileStartingTests {
 		}
 
 		@Bean
-		Object firstEntry(Cluster cluster) {
+		Object firstEntry(Cluster cluster) throws Exception {
 			CompletableFuture<?> written = cluster.metadata().async().put("first", 1);
 			System.out.println(WAITING);
-			return written.join();
+			// If this wait had no timeout, Spring would abandon the thread after 110 ms,
+			// and the JVM would exit whether or not the library has failed the call.
+			return written.get(10, TimeUnit.MINUTES);
 		}
 
 	}
