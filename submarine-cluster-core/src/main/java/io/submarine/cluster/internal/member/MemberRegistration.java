@@ -516,9 +516,7 @@ public final class MemberRegistration {
 		this.lease = 0;
 		if (leaseId() == of) {
 			endIncarnation();
-			// Every takeover causes this, and the instance recovers without an operator.
-			// Locks and leases that were lost at the same time log their own warnings.
-			logger.info(
+			logger.warn(
 					"Cluster '{}' has removed member '{}' because its lease expired, was revoked, or was dropped by a takeover "
 							+ "or a restore. This instance is still running, so it registers again.",
 					this.client.displayName(), MemberRecord.id(this.key));

@@ -77,14 +77,6 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void removalOfARunningMemberIsLoggedWithoutAWarning(CapturedOutput output) {
-		long first = started(registration()).leaseId();
-		this.client.expire(first);
-		await().until(() -> holder() > first);
-		assertThat(output).containsPattern("INFO .* has removed member");
-	}
-
-	@Test
 	void deletedRecordIsWrittenAgainUnderTheSameLease() {
 		long lease = started(registration()).leaseId();
 		this.client
