@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the configured election timeout
  * @param extension the time that is added to timeouts because servers have been slow
  * @param leaderContact when the last message from a leader arrived
- * @param leaderDown when the server last learned that its leader is gone
+ * @param leaderDown when the server last learned that its leader is down
  * @param voted when the server last voted for another candidate
  * @param yielded when the server last postponed its candidacy for another candidate
  * @param yieldedToLowerId whether that candidate has a lower peer ID
@@ -95,8 +95,8 @@ record ElectionRules(long now, long timeout, long extension, long leaderContact,
 	/**
 	 * Returns whether the server postpones its own candidacy when it grants a pre-vote.
 	 * All followers lose their leader at the same time, so the vote would split if the
-	 * server became a candidate during the election of another one. The server yields
-	 * rarely, so that a candidate that never wins cannot delay the other servers forever.
+	 * server became a candidate during the election of a rival. The server yields rarely,
+	 * so that a candidate that never wins cannot delay the other servers forever.
 	 */
 	boolean yields() {
 		return this.now - this.yielded > YIELD_INTERVAL * extendedTimeout();

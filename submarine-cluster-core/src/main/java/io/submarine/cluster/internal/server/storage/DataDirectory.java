@@ -175,7 +175,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * Makes the files that are visible at startup durable. If the previous process was
 	 * killed between a rename and the fsync of the directory, the rename exists only in
 	 * the page cache. The server would rely on that vote, identity or snapshot, and a
-	 * later power failure would undo it. The content of a file needs no fsync here,
+	 * later power failure would undo it. The content of a file is not fsynced here,
 	 * because it is always fsynced before the rename.
 	 */
 	private void fsyncDirectories() throws IOException {
