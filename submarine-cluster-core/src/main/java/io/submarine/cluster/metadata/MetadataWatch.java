@@ -106,8 +106,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	/**
 	 * Resets the tracked revisions after the cluster's data was replaced, so that every
-	 * entry of the new data set is reported. The keys are retained so that keys that are
-	 * missing from the new data set are reported as deleted.
+	 * entry of the new history is reported. The keys are retained so that keys that are
+	 * missing from the new history are reported as deleted.
 	 */
 	@Override
 	protected void forgetPresent() {
@@ -117,7 +117,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	private void reportDifferences(Map<String, Long> known, QueryReply found) {
-		enter(found.getDataSet());
+		enter(found.getHistory());
 		List<MetadataChange<T>> changes = new ArrayList<>();
 		Set<String> deleted = new HashSet<>(known.keySet());
 		List<Entry> entries = found.getList()

@@ -100,7 +100,7 @@ final class SimulatedCluster {
 	}
 
 	private ClusterState bootstrap() {
-		Command.Builder configure = Command.newBuilder().setConfigure(Configure.newBuilder().setDataSet(newDataSet()));
+		Command.Builder configure = Command.newBuilder().setConfigure(Configure.newBuilder().setHistory(newDataSet()));
 		return ClusterStateMachine
 			.apply(ClusterState.empty(NAME, LIMITS),
 					CommandBatch.newBuilder().setTimeMillis(this.time.wallMillis()).addCommands(configure).build())
@@ -240,7 +240,7 @@ final class SimulatedCluster {
 		crashAll(downtime);
 		if (backup != null && this.random.nextBoolean()) {
 			// A recovery names the data set that it replaces, and a restore does not.
-			this.replaced.add(committed().dataSet());
+			this.replaced.add(committed().history());
 		}
 		this.term = this.termsFrom;
 		install((backup != null) ? backup.restored(newDataSet(), this.time.wallMillis()) : bootstrap());

@@ -122,7 +122,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.logClock.loaded(state().timeMillis(), state().wallOffsetMillis());
 		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
 		this.rest = new RestState(clock(), this::tickSoon);
-		this.reader = new StateReader(this.replica, () -> state().dataSet(), this,
+		this.reader = new StateReader(this.replica, () -> state().history(), this,
 				(retry) -> this.loop.schedule(retry, Duration.ofMillis(100)), this.loop, this.loop,
 				Duration.ofSeconds(1), clock());
 		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
@@ -290,7 +290,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	private @Nullable Refusal otherData(long dataSet) {
-		return (dataSet != 0 && dataSet != state().dataSet()) ? RequestRefusals.unavailable("other data") : null;
+		return (dataSet != 0 && dataSet != state().history()) ? RequestRefusals.unavailable("other data") : null;
 	}
 
 	private long deadline(long timeoutMillis) {
@@ -351,7 +351,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 			.setStatus((known != null) ? "AVAILABLE" : "READ_ONLY")
 			.setLeader(Objects.toString(known, ""))
 			.setTerm(this.term)
-			.setDataSet(state().dataSet())
+			.setDataSet(state().history())
 			.addAllReplaces(this.cluster.replaced)
 			.setRevision(state().revision());
 		this.cluster.servers.forEach((peer) -> status.addPeers(peer.address.toString()));

@@ -28,6 +28,13 @@ interface DataSetChoice {
 	long chosen();
 
 	/**
+	 * Returns the ID of the history that the selected data set belongs to, or 0 if no
+	 * data set has been selected yet. Leases, sessions and revisions remain valid for as
+	 * long as this ID stays the same.
+	 */
+	long history();
+
+	/**
 	 * Returns how long the selected data set lets a holder trust a lock, or 0 if there is
 	 * no limit.
 	 */

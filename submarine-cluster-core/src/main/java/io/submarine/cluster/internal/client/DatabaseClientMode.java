@@ -20,7 +20,8 @@ record DatabaseClientMode(RegistryPoller poller) implements ClientMode {
 
 	@Override
 	public DataSetChoice newDataSetChoice() {
-		return new DatabaseDataSetChoice(this.poller.settings().displayName(), this.poller::tables);
+		return new DatabaseDataSetChoice(this.poller.settings().displayName(), this.poller::tables,
+				this.poller::pollSoon);
 	}
 
 	@Override

@@ -21,7 +21,11 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 
 	private final Supplier<@Nullable Tables> lastPoll;
 
+	private final Runnable requestPoll;
+
 	private volatile long chosen;
+
+	private long history;
 
 	private volatile long maxLockTrustMillis;
 
@@ -31,14 +35,24 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 	 */
 	private @Nullable Long doubtedSince;
 
-	DatabaseDataSetChoice(String cluster, Supplier<@Nullable Tables> lastPoll) {
+	/**
+	 * Creates an instance that has not selected a data set.
+	 * @param requestPoll makes the next poll of the database happen soon
+	 */
+	DatabaseDataSetChoice(String cluster, Supplier<@Nullable Tables> lastPoll, Runnable requestPoll) {
 		this.cluster = cluster;
 		this.lastPoll = lastPoll;
+		this.requestPoll = requestPoll;
 	}
 
 	@Override
 	public long chosen() {
 		return this.chosen;
+	}
+
+	@Override
+	public long history() {
+		return this.history;
 	}
 
 	@Override
@@ -68,7 +82,11 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 	public void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
 		ClusterRow row = row();
 		long dataSet = reply.getDataSet();
-		if (row == null || dataSet == 0 || dataSet != row.dataSet() || !serves) {
+		if (row != null && dataSet > row.dataSet()) {
+			// The locks of this instance may not last until the next regular poll.
+			this.requestPoll.run();
+		}
+		if (row == null || dataSet != row.dataSet() || !serves || reply.getHistory() == 0) {
 			return;
 		}
 		if (dataSet < this.chosen) {
@@ -78,7 +96,7 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 				return;
 			}
 		}
-		if (this.chosen != 0 && dataSet != this.chosen) {
+		if (this.history != 0 && reply.getHistory() != this.history) {
 			// Each lock, lease and listener that is affected logs its own warning.
 			logger
 				.info("Cluster '{}' continues after a takeover. Any locks and leases that this instance held are lost, "
@@ -88,6 +106,7 @@ final class DatabaseDataSetChoice implements DataSetChoice {
 		long announced = reply.getMaxLockTrustMillis();
 		this.maxLockTrustMillis = Math.max(1,
 				(announced != 0) ? Math.min(announced, row.lockMillis()) : row.lockMillis());
+		this.history = reply.getHistory();
 		this.chosen = dataSet;
 		this.doubtedSince = null;
 	}

@@ -387,6 +387,7 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	private void chooseDataSet(ServerRoute route, ReportedStatus status) {
+		long history = this.dataSets.history();
 		if (this.servers.chooseDataSet(route, status)) {
 			this.servers.leave(readServer());
 			this.leaders.reset();
@@ -394,7 +395,9 @@ final class Router implements StatusRequests.Listener {
 			// Close the other connections, because responses that are still in flight on
 			// them would refer to the old data set.
 			this.routes.dropAllBut(route);
-			this.listener.dataReplaced();
+			if (this.dataSets.history() != history) {
+				this.listener.dataReplaced();
+			}
 		}
 	}
 
@@ -500,7 +503,7 @@ final class Router implements StatusRequests.Listener {
 		void serverFound();
 
 		/**
-		 * Called when the client has switched to a different data set.
+		 * Called when the client has switched to a data set with a different history.
 		 */
 		void dataReplaced();
 

@@ -176,7 +176,7 @@ final class RunningClient implements Router.Listener, TopicTransport {
 
 	/**
 	 * Resets the known revision and marks the held leases as lost. The session and the
-	 * member registration detect the new data set on their next call, and change feeds
+	 * member registration detect the new history on their next call, and change feeds
 	 * detect it through a gap.
 	 */
 	@Override

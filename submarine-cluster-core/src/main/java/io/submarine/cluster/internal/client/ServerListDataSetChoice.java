@@ -63,6 +63,12 @@ final class ServerListDataSetChoice implements DataSetChoice {
 	}
 
 	@Override
+	public long history() {
+		// With a server list, every data set starts a new history.
+		return chosen();
+	}
+
+	@Override
 	public long maxLockTrustMillis() {
 		return this.maxLockTrustMillis;
 	}

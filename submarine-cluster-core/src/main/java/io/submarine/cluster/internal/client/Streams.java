@@ -171,7 +171,7 @@ final class Streams {
 			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
 			FeedRequest.Builder position = this.request.toBuilder()
 				.setFromRevision(Math.max(next, chunk.getReadTo() + 1));
-			this.request = ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
+			this.request = ((chunk.getHistory() != 0) ? position.setFromHistory(chunk.getHistory()) : position).build();
 			if (chunk.getItemsCount() == 0 || chunk.getItems(0).getRevision() >= next) {
 				return chunk;
 			}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.database;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,11 @@ public final class DatabaseDriver {
 
 	private final LoginBackup logins;
 
+	private final LostTakeovers lostTakeovers;
+
 	private final long maxSessionBytes;
+
+	private final AtomicBoolean workRequested = new AtomicBoolean();
 
 	private volatile @Nullable Loop loop;
 
@@ -63,6 +68,7 @@ public final class DatabaseDriver {
 		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock(),
 				this::savedLogins);
 		this.takeover = new Takeover(poller, host, this.backups, this::whileStopped);
+		this.lostTakeovers = new LostTakeovers(poller.scheduler.clock());
 		this.release = new Release(poller, host, this.backups, this::whileStopped);
 	}
 
@@ -91,6 +97,7 @@ public final class DatabaseDriver {
 				this.stopping = false;
 				Loop started = this.poller.scheduler.newLoop("database-backup-" + this.poller.settings().cluster());
 				this.loop = started;
+				this.workRequested.set(false);
 				started.repeat(this::work, this.poller.settings().shortIntervalNanos() / 2);
 			}
 		}
@@ -141,9 +148,35 @@ public final class DatabaseDriver {
 		DatabaseHost.Snapshot snapshot = this.host.leaderSnapshot();
 		boolean serves = snapshot != null && this.poller.lease().isHeld(snapshot.position().dataSet());
 		boolean leaving = serves && this.host.isLeaving();
-		this.backups.storeIfDue(serves ? snapshot : null, leaving, () -> this.stopping);
-		this.logins.storeIfDue(leaving ? snapshot : null,
-				(position, state) -> this.backups.store(position, state, DatabaseBackups.unless(() -> this.stopping)));
+		this.backups.storeIfDue(serves ? snapshot : null, leaving, this::isBackupCanceled);
+		this.logins.storeIfDue(leaving ? snapshot : null, (position, state) -> this.backups.store(position, state,
+				DatabaseBackups.unless(this::isBackupCanceled)));
+	}
+
+	/**
+	 * Returns whether a backup must end, because this thread has more urgent work.
+	 */
+	private boolean isBackupCanceled() {
+		return this.stopping || this.takeoverRequested;
+	}
+
+	/**
+	 * Records that the server is about to discard the given log, because another data set
+	 * has replaced it.
+	 */
+	public void discarding(LocalLog log) {
+		LocalLog usable = this.takeover.usable(log);
+		if (usable.isOneOfTwo() && usable.caughtUp()) {
+			this.lostTakeovers.add(usable.position().dataSet());
+		}
+	}
+
+	/**
+	 * Returns for how long this instance must respond promptly before it becomes the
+	 * second voter (see {@link LostTakeovers}).
+	 */
+	public long probationMillis() {
+		return this.lostTakeovers.probationMillis();
 	}
 
 	/**
@@ -167,6 +200,10 @@ public final class DatabaseDriver {
 	 */
 	public void requestTakeover() {
 		this.takeoverRequested = true;
+		Loop running = this.loop;
+		if (running != null) {
+			running.scheduleOnce(this.workRequested, this::work, 0);
+		}
 	}
 
 	/**

@@ -80,18 +80,23 @@ public interface DatabaseHost {
 		ClusterState state();
 
 		/**
+		 * Returns the current log time according to the clock of the stopped server.
+		 */
+		long logMillis();
+
+		/**
 		 * Returns the state of a new cluster, which is empty or comes from the backup
 		 * file that the user has configured.
 		 */
 		ClusterState initialState();
 
 		/**
-		 * Archives the files of the server, and makes the server the only voter of the
-		 * data set of the given state.
+		 * Archives the files of the server, and makes the server the only voter of a new
+		 * data set with the given state.
 		 * @param keepArchive whether the database does not know the archived data, so
 		 * that routine takeovers must not delete the archive
 		 */
-		void install(ClusterState state, boolean keepArchive);
+		void install(long dataSet, ClusterState state, boolean keepArchive);
 
 	}
 

@@ -9,15 +9,15 @@ import java.util.List;
  * @param inEveryQuorum whether the newest configuration in the log includes this server
  * and has at most two voters, in both halves if it is joint
  * @param onlyVoter whether that configuration contains no other server
- * @param leaderlessMillis for how long the server has neither been the leader nor
- * received a message from a leader
+ * @param caughtUp whether the server has caught up with its data set in this process, or
+ * has started without data. The log of any other server may be an old copy
  * @param serverId the ID of this server, or 0 if the position must not count toward a
  * quorum
  * @param voters the server IDs in the newest configuration, with one list for each half
  * if it is joint
  */
-public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean onlyVoter, long leaderlessMillis,
-		int serverId, List<List<Integer>> voters) {
+public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean onlyVoter, boolean caughtUp, int serverId,
+		List<List<Integer>> voters) {
 
 	public static final LocalLog EMPTY = withoutVote(LogPosition.NONE);
 
@@ -25,7 +25,7 @@ public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean only
 	 * Returns a log that does not count toward any quorum.
 	 */
 	static LocalLog withoutVote(LogPosition position) {
-		return new LocalLog(position, false, false, 0, 0, List.of());
+		return new LocalLog(position, false, false, false, 0, List.of());
 	}
 
 	/**
@@ -33,7 +33,22 @@ public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean only
 	 * cannot confirm that the log of another server is complete.
 	 */
 	public LocalLog possiblyLonger() {
-		return new LocalLog(this.position, this.inEveryQuorum, this.onlyVoter, this.leaderlessMillis, 0, this.voters);
+		return new LocalLog(this.position, this.inEveryQuorum, this.onlyVoter, this.caughtUp, 0, this.voters);
+	}
+
+	/**
+	 * Returns this description for a server that has caught up.
+	 */
+	public LocalLog afterCatchUp() {
+		return new LocalLog(this.position, this.inEveryQuorum, this.onlyVoter, true, this.serverId, this.voters);
+	}
+
+	/**
+	 * Returns whether there is another voter, which can neither commit a write nor
+	 * confirm a read or a lock without this server.
+	 */
+	public boolean isOneOfTwo() {
+		return this.inEveryQuorum && !this.onlyVoter;
 	}
 
 	/**

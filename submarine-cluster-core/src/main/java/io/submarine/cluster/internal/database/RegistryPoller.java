@@ -73,6 +73,8 @@ public final class RegistryPoller {
 
 	private final AtomicBoolean checkRequested = new AtomicBoolean();
 
+	private volatile boolean pollRequested;
+
 	private volatile @Nullable Loop loop;
 
 	private volatile @Nullable Tables tables;
@@ -184,6 +186,14 @@ public final class RegistryPoller {
 	}
 
 	/**
+	 * Shortens the interval until the next poll, because the row appears to have changed.
+	 */
+	public void pollSoon() {
+		this.pollRequested = true;
+		serverChanged();
+	}
+
+	/**
 	 * Renews the lease on the calling thread, so that the winner of a takeover can serve
 	 * without waiting for the next poll.
 	 */
@@ -256,7 +266,7 @@ public final class RegistryPoller {
 		if (server.renews() && this.lease.sessions.isChangePending()) {
 			return this.settings.admissionIntervalNanos();
 		}
-		boolean urgent = server.waits(last.row()) || this.admissions.hasPending()
+		boolean urgent = this.pollRequested || server.waits(last.row()) || this.admissions.hasPending()
 				|| (server.renews() && !this.lease.isHeld(server.dataSet()))
 				|| (isClient && last.row().idleMillis() > 0);
 		return urgent ? shortNanos : this.settings.intervalNanos();
@@ -265,6 +275,7 @@ public final class RegistryPoller {
 	private void tryPoll(Participation server) {
 		this.polledNanos = this.scheduler.clock().nanoTime();
 		this.polledFor = server;
+		this.pollRequested = false;
 		try {
 			poll(server, this.tables);
 			if (this.problem != null) {

@@ -21,6 +21,11 @@ import org.slf4j.Logger;
  * Takes over the cluster with a new data set, which starts from the local log or from the
  * newest backup. The first bootstrap is a takeover without any data.
  * <p>
+ * The survivor of two voters continues the history with its leases, sessions and change
+ * feed, as a new Raft leader does. That leader restarts the time to live of every lease,
+ * so a holder that cannot reach it gives up its lock before the lock is granted again.
+ * Every other takeover has waited for all locks, and starts a new history.
+ * <p>
  * The Raft node is stopped before the decisive read, because a running node could
  * acknowledge further writes or lock renewals. The data is loaded before the cluster row
  * is changed, so that an instance with unreadable data does not block the others. Only
@@ -60,6 +65,11 @@ final class Takeover {
 	 * The data set whose local log is known to lack acknowledged writes.
 	 */
 	private volatile long outdatedDataSet;
+
+	/**
+	 * The data set with which the server has caught up, possibly before it restarted.
+	 */
+	private volatile long caughtUpDataSet;
 
 	private volatile @Nullable Failure failure;
 
@@ -105,8 +115,11 @@ final class Takeover {
 		if (this.poller.lease().isBeingRenewed(dataSet)) {
 			this.outdatedDataSet = 0;
 		}
+		if (log.caughtUp()) {
+			this.caughtUpDataSet = dataSet;
+		}
 		if (dataSet != this.outdatedDataSet) {
-			return log;
+			return (dataSet == this.caughtUpDataSet) ? log.afterCatchUp() : log;
 		}
 		// After an election, an old copy can have a higher position than the final
 		// backup.
@@ -203,13 +216,9 @@ final class Takeover {
 		this.whileStopped
 			.accept(new Participation(dataSet, Participation.Duty.RENEW, claim.row.revision(), log.position()));
 		long now = this.clock.wallMillis();
-		ClusterState state = source.state().restored(dataSet, now, claim.complete()).startingAt(claim.row.revision());
-		if (!claim.complete() && claim.keepsLogins()) {
-			state = withLoginsOf(claim.row.sessionsAt(), state);
-		}
-		if (!claim.complete() || source.position().exists()) {
-			state = state.withIncident(claim.kind);
-		}
+		ClusterState state = claim.continues()
+				? source.state().continued(stopped.logMillis(), now).withIncident(claim.kind)
+				: newHistory(source, claim, now);
 		LogPosition archived = stopped.log().position();
 		boolean unknown = !this.poller.registry.isTemporary() && archived.exists()
 				&& !archived.equals(source.position())
@@ -220,14 +229,21 @@ final class Takeover {
 					+ "instances, delete the rows of this cluster from the database, and set "
 					+ "submarine.cluster.restore-from to a copy of the archive (before-...)");
 		}
-		if (claim.complete()) {
+		if (claim.continues()) {
+			logger
+				.warn("This instance continues as the only server of cluster '{}', because the other server has stopped "
+						+ "or does not respond. All data and locks are kept. Until another instance has become a server, "
+						+ "a crash of this instance can lose the writes since the last backup.",
+						this.poller.settings().displayName());
+		}
+		else if (claim.complete()) {
 			logger.info("This instance is {} cluster '{}'{}",
 					source.position().exists() ? "taking over" : "bootstrapping", this.poller.settings().displayName(),
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
 		try {
-			stopped.install(claim.complete() ? state : reportLoss(source.state(), state, backup != null, now, claim),
-					unknown);
+			stopped.install(dataSet,
+					claim.complete() ? state : reportLoss(source.state(), state, backup != null, now, claim), unknown);
 		}
 		catch (RuntimeException ex) {
 			logger.debug("Failed to write the files of the new data set", ex);
@@ -239,6 +255,16 @@ final class Takeover {
 			return;
 		}
 		this.poller.renewNow();
+	}
+
+	private ClusterState newHistory(DatabaseHost.Snapshot source, Claim claim, long now) {
+		ClusterState state = source.state()
+			.restored(claim.row.dataSet(), now, claim.complete())
+			.startingAt(claim.row.revision());
+		if (!claim.complete() && claim.keepsLogins()) {
+			state = withLoginsOf(claim.row.sessionsAt(), state);
+		}
+		return (!claim.complete() || source.position().exists()) ? state.withIncident(claim.kind) : state;
 	}
 
 	/**
@@ -264,19 +290,17 @@ final class Takeover {
 									? sent.get(tables.row().revision()) : null;
 				}
 				ClusterRow row = tables.row();
-				if (source.position().equals(log.position()) && source.state().revision() < row.revision()) {
+				boolean outdated = source.state().revision() < row.revision();
+				if (outdated && source.position().equals(log.position())) {
 					this.outdatedDataSet = log.position().dataSet();
 				}
 				TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, usable(log), leaving);
-				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, usable(log)).equals(source.position())) {
+				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, usable(log)).equals(source.position())
+						|| (outdated && verdict == TakeoverRules.Verdict.CONTINUE)) {
 					return null;
 				}
-				boolean complete = verdict == TakeoverRules.Verdict.COMPLETE
-						&& source.state().revision() >= row.revision();
-				Claim claim = new Claim(successor(row, dataSet, source.state()),
-						!complete ? Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS
-								: row.releasedAt().exists() ? Incident.Kind.RESTART : Incident.Kind.TAKEOVER,
-						complete ? 0 : activeUntilMillis(row, source.state()));
+				Claim claim = newClaim(row, dataSet, source.state(),
+						outdated ? TakeoverRules.Verdict.POSSIBLE_LOSS : verdict);
 				sent.merge(claim.row.revision(), claim, Claim::cautious);
 				boolean wasInDoubt = inDoubt;
 				inDoubt = true;
@@ -294,17 +318,30 @@ final class Takeover {
 		return null;
 	}
 
-	private ClusterRow successor(ClusterRow row, long dataSet, ClusterState state) {
-		// The second of two voters may still have its lease. If this instance crashed now
-		// and restarted its old Raft node after a stale read, that voter could serve
-		// again,
-		// so the next takeover must wait for that lease as well.
-		long remaining = row.releasedAt().exists() ? 0 : row.expiryMillis() - row.idleMillis();
-		long revision = Math.max(state.restoredRevision(this.clock.wallMillis()), row.unreachedRevision());
-		DatabaseSettings settings = this.poller.settings();
+	private Claim newClaim(ClusterRow row, long dataSet, ClusterState state, TakeoverRules.Verdict verdict) {
+		long leaseMillis = this.poller.settings().lease().toMillis();
+		long lockMillis = this.poller.settings().lockTime().toMillis();
+		if (verdict == TakeoverRules.Verdict.CONTINUE) {
+			// Nothing has expired, so a further takeover must wait at least as long as
+			// before. The locks are still trusted. The other voter may still have its
+			// lease, and could use it if this instance crashed now and restarted its old
+			// Raft node after a stale read.
+			return new Claim(
+					successor(row, dataSet, Math.max(leaseMillis, row.leaseMillis()),
+							Math.max(lockMillis, row.lockMillis()), state.revision()),
+					Incident.Kind.TAKEOVER_BY_SURVIVOR, 0);
+		}
+		ClusterRow next = successor(row, dataSet, leaseMillis, lockMillis,
+				Math.max(state.restoredRevision(this.clock.wallMillis()), row.unreachedRevision()));
+		if (verdict == TakeoverRules.Verdict.COMPLETE) {
+			return new Claim(next, row.releasedAt().exists() ? Incident.Kind.RESTART : Incident.Kind.TAKEOVER, 0);
+		}
+		return new Claim(next, Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS, activeUntilMillis(row, state));
+	}
+
+	private ClusterRow successor(ClusterRow row, long dataSet, long leaseMillis, long lockMillis, long revision) {
 		long version = this.poller.random.nextLong();
-		return new ClusterRow(dataSet, version, Math.max(settings.lease().toMillis(), remaining),
-				settings.lockTime().toMillis(), 0, LogPosition.NONE, revision, row.secret())
+		return new ClusterRow(dataSet, version, leaseMillis, lockMillis, 0, LogPosition.NONE, revision, row.secret())
 			.withRenewalTime(Math.max(plausible(row.renewedMillis()), this.clock.wallMillis()))
 			.withSessionsAt(version, row.sessionsAt());
 	}
@@ -376,6 +413,10 @@ final class Takeover {
 
 		boolean complete() {
 			return this.kind != Incident.Kind.TAKEOVER_WITH_POSSIBLE_LOSS;
+		}
+
+		boolean continues() {
+			return this.kind == Incident.Kind.TAKEOVER_BY_SURVIVOR;
 		}
 
 		boolean keepsLogins() {

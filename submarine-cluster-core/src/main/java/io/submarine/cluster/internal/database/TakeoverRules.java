@@ -25,8 +25,8 @@ public final class TakeoverRules {
 			return Verdict.WAIT;
 		}
 		LogPosition source = source(tables, log);
-		if (isSurvivorOfTwo(row, log) && source.equals(log.position()) && !row.releasedAt().exists()) {
-			return Verdict.COMPLETE;
+		if (isSurvivorOfTwo(row, log) && source.equals(log.position())) {
+			return Verdict.CONTINUE;
 		}
 		if (leaving) {
 			return Verdict.WAIT;
@@ -47,8 +47,9 @@ public final class TakeoverRules {
 	/**
 	 * Returns whether the log is at least as recent as the logs of a quorum were after
 	 * the lease had expired. The log then contains every acknowledged write, by the
-	 * election restriction in section 5.4.1 of the Raft paper. An only voter cannot
-	 * confirm itself, because it needs a takeover only if its files may be an old copy.
+	 * election restriction in section 5.4.1 of the Raft paper. One of two voters needs no
+	 * confirmation, because every commit needed its log. An only voter cannot confirm
+	 * itself, because it needs a takeover only if its files may be an old copy.
 	 */
 	private static boolean isMostRecentOfQuorum(Tables tables, LocalLog log) {
 		ClusterRow row = tables.row();
@@ -59,17 +60,18 @@ public final class TakeoverRules {
 			.map((other) -> other.expiry().serverId())
 			.toList();
 		return !log.onlyVoter() && !row.releasedAt().exists() && log.position().dataSet() == row.dataSet()
-				&& source(tables, log).equals(log.position()) && log.isQuorumWith(confirming);
+				&& source(tables, log).equals(log.position()) && (log.inEveryQuorum() || log.isQuorumWith(confirming));
 	}
 
 	/**
-	 * Returns whether every commit and every lock renewal needed this server, and all
-	 * locks have expired since it last took part. The idle time keeps an old copy of a
-	 * data directory from replacing a running cluster.
+	 * Returns whether the data set stops serving as soon as this server stops its Raft
+	 * node, so that the server can continue alone without waiting for any lease. The
+	 * database then acts as a third voter that only breaks the tie. An old copy of a data
+	 * directory could wrongly describe a running cluster that way.
 	 */
 	private static boolean isSurvivorOfTwo(ClusterRow row, LocalLog log) {
-		boolean essential = log.inEveryQuorum() && log.position().dataSet() == row.dataSet();
-		return essential && log.leaderlessMillis() >= row.lockMillis() && row.idleMillis() >= row.lockMillis();
+		return log.isOneOfTwo() && log.caughtUp() && log.position().dataSet() == row.dataSet()
+				&& !row.releasedAt().exists();
 	}
 
 	/**
@@ -125,6 +127,13 @@ public final class TakeoverRules {
 		DEFER,
 
 		/**
+		 * This instance may continue the history, including its leases, once it has
+		 * stopped its Raft node. That is safe at any time, but useful only if the other
+		 * voter is lost.
+		 */
+		CONTINUE,
+
+		/**
 		 * This instance may take over, and its data contains every acknowledged write.
 		 */
 		COMPLETE,
@@ -135,7 +144,7 @@ public final class TakeoverRules {
 		POSSIBLE_LOSS;
 
 		public boolean allowsTakeover() {
-			return this == COMPLETE || this == POSSIBLE_LOSS;
+			return this != WAIT && this != DEFER;
 		}
 
 	}

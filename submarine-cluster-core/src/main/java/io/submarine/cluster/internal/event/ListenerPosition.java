@@ -34,7 +34,7 @@ final class ListenerPosition {
 	private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
 	private static final Pattern CONTENT = Pattern
-		.compile("(format=1\ndata-set=(\\d{1,19})\nnext-revision=([1-9]\\d{0,18})\n)crc32c=(.+)\n");
+		.compile("(format=1\nhistory=(\\d{1,19})\nnext-revision=([1-9]\\d{0,18})\n)crc32c=(.+)\n");
 
 	private final String listener;
 
@@ -48,9 +48,9 @@ final class ListenerPosition {
 	private long next;
 
 	/**
-	 * The ID of the data set that the position refers to, or 0 if it is not yet known.
+	 * The ID of the history that the position refers to, or 0 if it is not yet known.
 	 */
-	private long dataSet;
+	private long history;
 
 	private @Nullable FeedCursor saved;
 
@@ -76,7 +76,7 @@ final class ListenerPosition {
 				this.saved = read(file(this.directory));
 				if (this.saved != null) {
 					this.next = this.saved.nextRevision();
-					this.dataSet = this.saved.dataSet();
+					this.history = this.saved.history();
 				}
 			}
 			catch (IOException | RuntimeException ex) {
@@ -105,7 +105,7 @@ final class ListenerPosition {
 
 	synchronized void restart(FeedCursor at) {
 		this.next = at.nextRevision();
-		this.dataSet = at.dataSet();
+		this.history = at.history();
 		this.unreadable = false;
 		save();
 	}
@@ -115,18 +115,18 @@ final class ListenerPosition {
 	}
 
 	synchronized FeedCursor cursor() {
-		return new FeedCursor(this.dataSet, this.next);
+		return new FeedCursor(this.history, this.next);
 	}
 
 	/**
 	 * Advances the position to the given cursor. A position that was determined before
-	 * the cluster applied its first command has no data set ID yet, so it adopts the
-	 * cursor's data set ID.
+	 * the cluster applied its first command has no history ID yet, so it adopts the
+	 * cursor's history ID.
 	 */
 	synchronized void moveTo(FeedCursor read) {
 		moveTo(read.nextRevision());
-		if (this.dataSet == 0 && read.dataSet() != 0) {
-			this.dataSet = read.dataSet();
+		if (this.history == 0 && read.history() != 0) {
+			this.history = read.history();
 			save();
 		}
 	}
@@ -147,7 +147,7 @@ final class ListenerPosition {
 			return;
 		}
 		try {
-			String content = "format=1\ndata-set=%s\nnext-revision=%s\n".formatted(this.dataSet, this.next);
+			String content = "format=1\nhistory=%s\nnext-revision=%s\n".formatted(this.history, this.next);
 			if (!Files.exists(file(this.directory))) {
 				DurableFile.fsyncAncestors(RetryingFiles.createDirectories(this.directory));
 			}

@@ -60,7 +60,7 @@ final class JobFeed implements FeedFollower.Reader {
 		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(Keys.JOBS + "revision")).build();
 		return this.jobs.client.query("watch the jobs", query, this.jobs.timeout).thenApply((reply) -> () -> {
 			refresh();
-			return FeedCursor.after(reply.getRevision()).in(reply.getDataSet());
+			return FeedCursor.after(reply.getRevision()).in(reply.getHistory());
 		});
 	}
 

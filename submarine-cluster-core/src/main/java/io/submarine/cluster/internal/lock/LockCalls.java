@@ -212,7 +212,7 @@ final class LockCalls implements Executor {
 				.getEntriesList()
 				.stream()
 				.sorted(Comparator.comparingLong(Entry::getCreateRevision))
-				.toList(), FeedCursor.after(reply.getRevision()).in(reply.getDataSet())));
+				.toList(), FeedCursor.after(reply.getRevision()).in(reply.getHistory())));
 	}
 
 	/**

@@ -369,7 +369,7 @@ final class LockQueue {
 			LockCalls calls = LockQueue.this.lockCalls;
 			calls.when(calls.listAfterDeletion(Ticket.prefixOf(LockQueue.this.name), listed.nextRevision() - 1,
 					predecessor), (listing) -> {
-						if (isWaiting() && listing.cursor().dataSet() == listed.dataSet()) {
+						if (isWaiting() && listing.cursor().history() == listed.history()) {
 							// Only remove tickets. If the subscription is open, it may
 							// already have reported deletions that are newer than this
 							// listing.

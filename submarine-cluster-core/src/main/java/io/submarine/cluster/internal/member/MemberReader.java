@@ -57,10 +57,10 @@ final class MemberReader {
 	private final Receiver receiver;
 
 	/**
-	 * The ID of the data set that the receiver's current members were read from. Guarded
+	 * The ID of the history that the receiver's current members were read from. Guarded
 	 * by "this".
 	 */
-	private long dataSet;
+	private long history;
 
 	private volatile @Nullable FeedFollower follower;
 
@@ -83,7 +83,7 @@ final class MemberReader {
 	}
 
 	private synchronized FeedCursor known() {
-		return FeedCursor.after(this.revision.getAsLong()).in(this.dataSet);
+		return FeedCursor.after(this.revision.getAsLong()).in(this.history);
 	}
 
 	synchronized void stop() {
@@ -105,14 +105,14 @@ final class MemberReader {
 
 	/**
 	 * Reads members that are at least as recent as the given position. The first read has
-	 * no minimum revision, because the server may hold a different data set that might
-	 * never reach that revision. Only if the server holds the same data set but lags
+	 * no minimum revision, because the server may hold a different history that might
+	 * never reach that revision. Only if the server holds the same history but lags
 	 * behind does a second read wait for the revision.
 	 */
 	private CompletableFuture<Members> readNotBefore(FeedCursor known) {
 		long minRevision = known.nextRevision() - 1;
 		return read(0)
-			.thenCompose((members) -> (members.dataSet() == known.dataSet() && members.table().revision() < minRevision)
+			.thenCompose((members) -> (members.history() == known.history() && members.table().revision() < minRevision)
 					? read(minRevision) : CompletableFuture.completedFuture(members));
 	}
 
@@ -142,7 +142,7 @@ final class MemberReader {
 				reports.put(entry.getKey(), Reported.of(status));
 			}
 		}
-		return new Members(reply.getDataSet(), new MemberTable(cluster, members, reply.getRevision()), reports);
+		return new Members(reply.getHistory(), new MemberTable(cluster, members, reply.getRevision()), reports);
 	}
 
 	/**
@@ -161,7 +161,7 @@ final class MemberReader {
 	 * The result of reading all members. The reports are keyed by the key of each
 	 * member's entry.
 	 */
-	record Members(long dataSet, MemberTable table, Map<String, Reported> reports) {
+	record Members(long history, MemberTable table, Map<String, Reported> reports) {
 
 	}
 
@@ -215,11 +215,11 @@ final class MemberReader {
 				this.failing = false;
 				synchronized (MemberReader.this) {
 					if (!this.follower.isStopped()) {
-						MemberReader.this.dataSet = members.dataSet();
+						MemberReader.this.history = members.history();
 						MemberReader.this.receiver.onMembers(members);
 					}
 				}
-				return FeedCursor.after(members.table().revision()).in(members.dataSet());
+				return FeedCursor.after(members.table().revision()).in(members.history());
 			});
 		}
 
@@ -249,7 +249,7 @@ final class MemberReader {
 					"The member directory missed revisions {} to {} of cluster {} because the change feed no "
 							+ "longer retains them. All members will be reloaded.",
 					gap.fromRevision(), gap.toRevision(), MemberReader.this.client.displayName());
-			readAgain(FeedCursor.after(gap.toRevision()).in(known().dataSet()));
+			readAgain(FeedCursor.after(gap.toRevision()).in(known().history()));
 		}
 
 		@Override

@@ -43,7 +43,7 @@ final class Backup {
 			awaitAcknowledgedChanges(server);
 		}
 		ClusterState state = server.replica.state();
-		if (state.dataSet() == 0) {
+		if (state.history() == 0) {
 			throw refused("this server has no data yet", null);
 		}
 		return SnapshotWriter.stream(state.forBackup());

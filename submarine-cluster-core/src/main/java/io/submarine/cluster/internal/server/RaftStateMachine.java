@@ -178,7 +178,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			return;
 		}
 		for (EndedSession session : applied.endedSessions()) {
-			this.server.relay.addPermanent(applied.state().dataSet(), session.number(),
+			this.server.relay.addPermanent(applied.state().history(), session.number(),
 					HttpSessionEvent.topic(session.entry().getKey()),
 					HttpSessionEvent.destination(session.entry().getQuota(), session.entry().getUse().getOwner()),
 					HttpSessionEvent.EXPIRED.message(session.entry().getValue()));
@@ -187,7 +187,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	private void skipEndedSessions(ClusterState state) {
 		if (state.endedSessionCount() > 0) {
-			this.server.relay.skipPermanent(state.dataSet(), state.endedSessionCount(),
+			this.server.relay.skipPermanent(state.history(), state.endedSessionCount(),
 					state.timeMillis() + state.wallOffsetMillis());
 		}
 	}
@@ -303,7 +303,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	/**
 	 * Proposes new cluster-wide limits and a new format level if they have changed. For a
-	 * new cluster, the first proposal also sets the data set ID.
+	 * new cluster, the first proposal also sets the history ID.
 	 * <p>
 	 * The format level is the highest level that all servers support, because a server
 	 * would have to stop if it did not support the level. If no size limit is configured
@@ -339,17 +339,17 @@ final class RaftStateMachine extends StateMachineAdapter {
 		int level = Math.max(state.formatLevel(),
 				Math.min((int) reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()),
 						this.server.voters.formatLevelOfInstances(state.formatLevel())));
-		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.dataSet() == 0) {
+		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)
 				.setFormatLevel(level)
-				.setDataSet(this.server.voters.dataSet())
+				.setHistory(this.server.voters.dataSet())
 				.build();
 			this.server.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
 				if (reply.hasFailure()) {
 					logger.error("Failed to update the limits of the cluster: {}", FailureText.of(reply.getFailure()));
 				}
-				else if (level != state.formatLevel() && state.dataSet() != 0) {
+				else if (level != state.formatLevel() && state.history() != 0) {
 					logger.info(
 							"All servers of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
 									+ "From now on, you can downgrade to an older release only by restoring a backup.",
@@ -367,6 +367,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		guarded(() -> {
 			if (reason.getRaftError() == RaftError.ERAFTTIMEDOUT) {
 				this.server.node.quorumLost();
+				this.server.status.quorumTimedOut();
 			}
 			this.server.status.leaderLost();
 			this.server.liveness.stopLeading();

@@ -63,13 +63,18 @@ final class RuntimeVoterHost implements VoterHost {
 		long bytes = state.storeBytes() + state.transientBytes();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(bytes, state.limits().getMaxStoreBytes()) : 0;
-		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision(), bytes,
+		return new Store(state.history() != 0, state.formatLevel(), neededBytes, state.revision(), bytes,
 				state.sessionCount(), state.list(Keys.LEAVING_CLIENTS, "", 0).getEntriesCount());
 	}
 
 	@Override
 	public long leaderlessMillis() {
 		return this.server.status.leaderlessMillis();
+	}
+
+	@Override
+	public boolean hasCaughtUp() {
+		return this.server.status.hasCaughtUp();
 	}
 
 	@Override

@@ -161,10 +161,10 @@ class ServerCalls implements ClusterService {
 
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		Command command = request.getCommand();
-		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
-			// Commit the data set ID first. A lease granted before that could get an ID
-			// that was already used in an earlier data set.
-			Configure.Builder first = Configure.newBuilder().setDataSet(server.voters.dataSet());
+		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().history() == 0) {
+			// Commit the history ID first. A lease granted before that could get an ID
+			// that was already used in an earlier history.
+			Configure.Builder first = Configure.newBuilder().setHistory(server.voters.dataSet());
 			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
 					(reply) -> submit(server, request, receiver),
 					(refusal) -> submit(server, request, refusal, receiver));
@@ -271,6 +271,7 @@ class ServerCalls implements ClusterService {
 			.setRole(view.role().name())
 			.setStatus(view.status().name())
 			.setDataSet(server.voters.dataSet())
+			.setHistory(server.replica.state().history())
 			.addAllReplaces(server.voters.replaces())
 			.setTerm(view.term())
 			.setRevision(view.revision())

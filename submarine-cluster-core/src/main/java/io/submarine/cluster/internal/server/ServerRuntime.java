@@ -55,6 +55,7 @@ import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.read.TopicRelay;
+import io.submarine.cluster.internal.server.storage.AppliedState;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
@@ -255,7 +256,7 @@ final class ServerRuntime implements ManagedRuntime {
 		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
 				this.ticker.timeoutExtension(), this.threads.raft, this.failure::report);
 		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
-		this.reader = new StateReader(this.replica, this::dataSet, this.node, retry, this.threads.readers,
+		this.reader = new StateReader(this.replica, this::history, this.node, retry, this.threads.readers,
 				this.threads.streams, settings.electionTimeout(), Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
@@ -410,6 +411,15 @@ final class ServerRuntime implements ManagedRuntime {
 
 	private long dataSet() {
 		return this.voters.dataSet();
+	}
+
+	/**
+	 * Returns the history ID. The state of a new cluster gets the ID of the data set with
+	 * its first command.
+	 */
+	private long history() {
+		long applied = this.replica.state().history();
+		return (applied != 0) ? applied : dataSet();
 	}
 
 	/**
@@ -617,11 +627,6 @@ final class ServerRuntime implements ManagedRuntime {
 	}
 
 	@Override
-	public boolean isLeading() {
-		return this.status.now().leading();
-	}
-
-	@Override
 	public boolean isSettled() {
 		return this.commits.isIdle() && this.node.leadsAlone();
 	}
@@ -688,7 +693,9 @@ final class ServerRuntime implements ManagedRuntime {
 			this.status.stopping(restarts);
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
 			this.relay.close();
-			snapshotBeforeStop();
+			if (!restarts) {
+				snapshotBeforeStop();
+			}
 		});
 		boolean hanging = this.failure.hasHappened() || this.watchdog.isDiskStalled();
 		Duration limit = this.settings.stallTimeout().multipliedBy(hanging ? 1 : STOP_TIMEOUTS);
@@ -705,13 +712,13 @@ final class ServerRuntime implements ManagedRuntime {
 	}
 
 	@Override
-	public ServerFiles openFiles(boolean keepState) {
+	public ServerFiles openFiles() {
 		// The directory cannot be locked unless the Raft node has really stopped.
 		DataDirectory locked = DataDirectory.open(this.settings.dataDirectory(), 0);
-		if (!keepState) {
-			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
-		}
-		return new StoppedRuntime(this, locked, keepState);
+		AppliedState applied = this.replica.withIndex(AppliedState::new);
+		// The next runtime needs the heap space.
+		this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
+		return new StoppedRuntime(this, locked, applied);
 	}
 
 	/**

@@ -145,6 +145,12 @@ final class StatusTracker {
 	 */
 	private volatile long lastLedNanos;
 
+	/**
+	 * For how long this server had been without a quorum when it last stopped being the
+	 * leader.
+	 */
+	private volatile long ledWithoutQuorumNanos;
+
 	private final SleepMonitor sleep;
 
 	private volatile List<ServerAddress> peers;
@@ -193,6 +199,7 @@ final class StatusTracker {
 	void becameLeader(long newTerm) {
 		update(() -> {
 			setLeader(true, this.self, newTerm);
+			this.ledWithoutQuorumNanos = 0;
 			setCaughtUp();
 		});
 	}
@@ -211,6 +218,13 @@ final class StatusTracker {
 	 */
 	long nodeTerm() {
 		return this.term;
+	}
+
+	/**
+	 * Records that this leader is stepping down because a majority has not responded.
+	 */
+	void quorumTimedOut() {
+		this.ledWithoutQuorumNanos = RaftSettings.QUORUM_TIMEOUTS * this.settings.electionTimeout().toNanos();
 	}
 
 	void leaderLost() {
@@ -495,10 +509,12 @@ final class StatusTracker {
 	}
 
 	/**
-	 * Returns for how long this server has neither been the leader nor heard from one.
+	 * Returns for how long this server has neither led a quorum nor heard from a leader.
 	 */
 	long leaderlessMillis() {
-		return this.status.leading() ? 0 : TimeUnit.NANOSECONDS.toMillis(sinceLeaderNanos());
+		long now = this.clock.nanoTime();
+		long nanos = Math.min(now - this.host.lastContactNanos(), now - this.lastLedNanos + this.ledWithoutQuorumNanos);
+		return this.status.leading() ? 0 : TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos));
 	}
 
 	private long raftStalenessMillis() {

@@ -5,6 +5,7 @@ import java.util.List;
 import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.storage.AppliedState;
 import io.submarine.cluster.internal.server.storage.Archives;
 import io.submarine.cluster.internal.server.storage.Archives.Content;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
@@ -12,13 +13,25 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredLog;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the lifecycle access to the files of a {@link ServerRuntime} that has stopped.
- *
- * @param wasLeader whether the server was the leader when it started to reject calls
+ * This class is not thread-safe.
  */
-record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean wasLeader) implements ServerFiles {
+final class StoppedRuntime implements ServerFiles {
+
+	private final ServerRuntime server;
+
+	private final DataDirectory directory;
+
+	private @Nullable AppliedState applied;
+
+	StoppedRuntime(ServerRuntime server, DataDirectory directory, AppliedState applied) {
+		this.server = server;
+		this.directory = directory;
+		this.applied = applied;
+	}
 
 	@Override
 	public LocalLog log() {
@@ -27,16 +40,17 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 			return LocalLog.EMPTY;
 		}
 		return new Voters(log.voters(), log.oldVoters()).describe(log.identity().peer(),
-				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()),
-				this.server.status.leaderlessMillis());
+				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()));
 	}
 
 	@Override
 	public ClusterState state() {
-		// The only voter has applied all writes that it has acknowledged, so its final
-		// backup does not have to wait for a replay of the log.
-		return (this.wasLeader && !this.server.failure.hasHappened() && log().onlyVoter()) ? this.server.replica.state()
-				: this.directory.replay();
+		return this.directory.replay(this.applied);
+	}
+
+	@Override
+	public long logMillis() {
+		return this.server.clock.getAsLong();
 	}
 
 	@Override
@@ -45,8 +59,8 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 	}
 
 	@Override
-	public void install(ClusterState state, boolean keepArchive) {
-		archive(keepArchive, () -> this.directory.takeOver(state));
+	public void install(long dataSet, ClusterState state, boolean keepArchive) {
+		archive(keepArchive, () -> this.directory.takeOver(dataSet, state));
 	}
 
 	@Override
@@ -63,9 +77,7 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 
 	private boolean mayHaveApplicationData() {
 		try {
-			// The state in memory is empty or behind if the Raft node has not caught up.
-			return Archives.hasApplicationData(this.server.replica.state())
-					|| Archives.hasApplicationData(this.directory.replay());
+			return Archives.hasApplicationData(state());
 		}
 		catch (ServerStartException ex) {
 			// Another release may be able to read the files.
@@ -75,11 +87,14 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory, boolean was
 
 	@Override
 	public void recover(List<Long> replaces) {
+		// The recovery loads the state from the files, and needs the heap space.
+		this.applied = null;
 		this.directory.recover(replaces, this.server::firstState);
 	}
 
 	@Override
 	public void close() {
+		this.applied = null;
 		this.directory.close();
 	}
 

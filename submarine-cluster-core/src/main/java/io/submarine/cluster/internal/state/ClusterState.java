@@ -47,7 +47,7 @@ public final class ClusterState {
 
 	private final int formatLevel;
 
-	private final long dataSet;
+	private final long history;
 
 	private final Limits limits;
 
@@ -83,7 +83,7 @@ public final class ClusterState {
 		this.wallOffsetMillis = draft.wallOffsetMillis;
 		this.revision = draft.revision;
 		this.formatLevel = draft.formatLevel;
-		this.dataSet = draft.dataSet;
+		this.history = draft.history;
 		this.limits = draft.limits;
 		this.entries = draft.entries;
 		this.expiries = draft.expiries;
@@ -114,30 +114,30 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the initial state of a new data set that is created from this state by a
+	 * Returns the initial state of a new history that is created from this state by a
 	 * restore or a recovery. Leases, sessions, the entries attached to them, transient
 	 * entries, and the change feed are dropped.
 	 * <p>
 	 * Revisions and lease IDs jump forward to the current time in microseconds. The old
 	 * cluster may have advanced beyond this state, and applications may still remember
 	 * its revisions and lease IDs, so those numbers must not be reused.
-	 * @param newDataSet the ID of the new data set, or 0 to let the first command set it
+	 * @param newHistory the ID of the new history, or 0 to let the first command set it
 	 * @param nowMillis the current system time
-	 * @return the initial state of the new data set
+	 * @return the initial state of the new history
 	 */
-	public ClusterState restored(long newDataSet, long nowMillis) {
-		return restored(newDataSet, nowMillis, false);
+	public ClusterState restored(long newHistory, long nowMillis) {
+		return restored(newHistory, nowMillis, false);
 	}
 
 	/**
 	 * Like {@link #restored(long, long)}, but can keep the transient entries.
-	 * @param newDataSet the ID of the new data set, or 0 to let the first command set it
+	 * @param newHistory the ID of the new history, or 0 to let the first command set it
 	 * @param nowMillis the current system time
 	 * @param complete whether this state is known to contain every acknowledged write.
 	 * Only then are transient entries kept, because an older state would undo logouts.
-	 * @return the initial state of the new data set
+	 * @return the initial state of the new history
 	 */
-	public ClusterState restored(long newDataSet, long nowMillis, boolean complete) {
+	public ClusterState restored(long newHistory, long nowMillis, boolean complete) {
 		Draft draft = new Draft(this.cluster);
 		draft.timeMillis = Math.max(this.timeMillis, nowMillis - this.wallOffsetMillis);
 		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
@@ -146,7 +146,7 @@ public final class ClusterState {
 		draft.nextLeaseId = Math.max(this.nextLeaseId, micros);
 		draft.feed = RetainedFeed.after(draft.revision);
 		draft.formatLevel = this.formatLevel;
-		draft.dataSet = newDataSet;
+		draft.history = newHistory;
 		draft.limits = this.limits;
 		draft.incidents = this.incidents;
 		draft.transients = complete ? this.transients.withEndedSessions(0) : TransientStore.EMPTY;
@@ -159,10 +159,24 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the revision at which a data set that is {@linkplain #restored restored}
+	 * Returns this state as the initial state of a data set that continues its history.
+	 * Only the time changes, as it does with the first log entry of a new leader.
+	 * @param logMillis the current log time
+	 * @param nowMillis the current system time
+	 * @return the initial state of the new data set
+	 */
+	public ClusterState continued(long logMillis, long nowMillis) {
+		Draft draft = new Draft(this);
+		draft.timeMillis = Math.max(this.timeMillis, logMillis);
+		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns the revision at which a history that is {@linkplain #restored restored}
 	 * from this state would start.
 	 * @param nowMillis the current system time
-	 * @return the first revision of the new data set
+	 * @return the first revision of the new history
 	 */
 	public long restoredRevision(long nowMillis) {
 		long millis = Math.max(this.timeMillis, Math.max(nowMillis - this.wallOffsetMillis, nowMillis));
@@ -170,9 +184,9 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns this initial state of a data set with revisions and lease IDs that do not
+	 * Returns this initial state of a history with revisions and lease IDs that do not
 	 * start below the given number.
-	 * @param minRevision a revision that no earlier data set has reached
+	 * @param minRevision a revision that no earlier history has reached
 	 * @return the initial state
 	 */
 	public ClusterState startingAt(long minRevision) {
@@ -184,7 +198,7 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns this initial state of a data set with an additional or replaced entry.
+	 * Returns this initial state of a history with an additional or replaced entry.
 	 * @param key the key of the entry
 	 * @param value the value of the entry
 	 * @return the initial state
@@ -203,7 +217,7 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns this initial state of a data set with the transient entries of an earlier
+	 * Returns this initial state of a history with the transient entries of an earlier
 	 * state of the same cluster.
 	 * @param earlier a state whose transient entries are known to be current
 	 * @return the initial state
@@ -336,7 +350,7 @@ public final class ClusterState {
 	/**
 	 * Returns the number of the most recent {@link EndedSession}.
 	 * @return the number, or 0 if no HTTP session has expired or been evicted in this
-	 * data set
+	 * history
 	 */
 	public long endedSessionCount() {
 		return this.transients.endedSessions();
@@ -395,11 +409,14 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the ID of the data set, which was chosen when the cluster was bootstrapped.
-	 * @return the data set ID, or 0 until all servers of a new cluster have become voters
+	 * Returns the ID of the history, within which revisions and lease IDs can be
+	 * compared. A bootstrap or a {@linkplain #restored restore} starts a history, which
+	 * gets the ID of the new data set. If the ID changes, clients treat the data as
+	 * replaced.
+	 * @return the history ID, or 0 until all servers of a new cluster have become voters
 	 */
-	public long dataSet() {
-		return this.dataSet;
+	public long history() {
+		return this.history;
 	}
 
 	/**
@@ -644,7 +661,7 @@ public final class ClusterState {
 
 	/**
 	 * Returns the chunk that tells a change feed reader that the data has been replaced,
-	 * because the reader's position belongs to a different data set.
+	 * because the reader's position belongs to a different history.
 	 * @return a chunk with a gap that covers all revisions up to the revision of this
 	 * state
 	 */

@@ -7,7 +7,7 @@ import io.submarine.cluster.internal.protocol.Limits;
 
 /**
  * Applies the command that sets the cluster-wide limits and, once for a new cluster, the
- * data set ID. A value of 0 leaves the corresponding limit unchanged, so a leader that
+ * history ID. A value of 0 leaves the corresponding limit unchanged, so a leader that
  * runs an older release does not reset limits that only newer releases know.
  * <p>
  * Lowering a limit does not delete existing data, except that the change feed is trimmed
@@ -58,10 +58,10 @@ final class ConfigureOperation {
 		// The format level never decreases, because the state may already use features
 		// of the current level.
 		draft.formatLevel = Math.max(draft.formatLevel, configure.getFormatLevel());
-		if (draft.dataSet == 0 && configure.getDataSet() != 0) {
-			draft.dataSet = configure.getDataSet();
+		if (draft.history == 0 && configure.getHistory() != 0) {
+			draft.history = configure.getHistory();
 			// Skip ahead to unused lease IDs, because instances may still hold leases
-			// and sessions from an earlier data set.
+			// and sessions from an earlier history.
 			draft.nextLeaseId = Math.max(draft.nextLeaseId, Math.min(draft.timeMillis, MAX_MILLIS) * 1000);
 		}
 	}

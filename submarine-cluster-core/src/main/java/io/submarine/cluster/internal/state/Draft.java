@@ -36,7 +36,7 @@ final class Draft {
 
 	int formatLevel;
 
-	long dataSet;
+	long history;
 
 	Limits limits;
 
@@ -160,7 +160,7 @@ final class Draft {
 		this.wallOffsetMillis = before.wallOffsetMillis();
 		this.revision = before.revision();
 		this.formatLevel = before.formatLevel();
-		this.dataSet = before.dataSet();
+		this.history = before.history();
 		this.limits = before.limits();
 		this.entries = before.entries;
 		this.expiries = before.expiries;
@@ -255,7 +255,7 @@ final class Draft {
 	private void copy(Draft source) {
 		this.revision = source.revision;
 		this.formatLevel = source.formatLevel;
-		this.dataSet = source.dataSet;
+		this.history = source.history;
 		this.limits = source.limits;
 		this.incidents = source.incidents;
 		this.entries = source.entries;

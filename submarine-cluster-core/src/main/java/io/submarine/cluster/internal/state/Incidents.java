@@ -9,9 +9,9 @@ import io.submarine.cluster.internal.protocol.MemberKeys;
 
 /**
  * Records crashes and takeovers for the console. The change feed cannot serve that
- * purpose, because a takeover drops the feed and a busy application overwrites it within
- * minutes. Incidents take no revision and do not count toward the store size, so their
- * number and size are limited.
+ * purpose, because most takeovers drop the feed and a busy application overwrites it
+ * within minutes. Incidents take no revision and do not count toward the store size, so
+ * their number and size are limited.
  */
 final class Incidents {
 

@@ -31,7 +31,7 @@ final class Queries {
 	}
 
 	static QueryReply answer(ClusterState state, Query query) {
-		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setDataSet(state.dataSet());
+		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setHistory(state.history());
 		try {
 			switch (query.getQueryCase()) {
 				case GET -> {
@@ -61,7 +61,7 @@ final class Queries {
 	}
 
 	static ScanPage scan(ClusterState state, ScanRequest request, String after) {
-		ScanPage.Builder page = ScanPage.newBuilder().setRevision(state.revision()).setDataSet(state.dataSet());
+		ScanPage.Builder page = ScanPage.newBuilder().setRevision(state.revision()).setHistory(state.history());
 		if (request.getMembers()) {
 			MembersResult found = members(state, request.getPrefix(), after, request.getPageSize());
 			return page.addAllMembers(found.getMembersList())

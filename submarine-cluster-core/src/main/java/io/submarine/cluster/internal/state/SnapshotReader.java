@@ -167,7 +167,7 @@ public final class SnapshotReader {
 		this.draft.nextLeaseId = head.getNextLeaseId();
 		this.draft.limits = head.getLimits();
 		this.draft.formatLevel = head.getFormatLevel();
-		this.draft.dataSet = head.getDataSet();
+		this.draft.history = head.getHistory();
 		this.draft.incidents = head.getIncidentsList();
 		this.draft.feed = RetainedFeed.after(head.getFeedTrimmedTo());
 		this.draft.transients = TransientStore.EMPTY.withEndedSessions(head.getEndedSessions());

@@ -145,7 +145,7 @@ public final class SnapshotWriter {
 				.setEndedSessions(state.endedSessionCount())
 				.addAllQuotas(counters(state.transients))
 				.addAllIncidents(state.incidents())
-				.setDataSet(state.dataSet())));
+				.setHistory(state.history())));
 		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
 			.stream()
 			.map((lease) -> SnapshotRecord.newBuilder()

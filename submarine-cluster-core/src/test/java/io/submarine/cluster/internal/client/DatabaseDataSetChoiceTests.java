@@ -15,7 +15,10 @@ class DatabaseDataSetChoiceTests {
 
 	private Tables tables;
 
-	private final DataSetChoice choice = new DatabaseDataSetChoice("shop", () -> this.tables);
+	private int requestedPolls;
+
+	private final DataSetChoice choice = new DatabaseDataSetChoice("shop", () -> this.tables,
+			() -> this.requestedPolls++);
 
 	private long now;
 
@@ -65,13 +68,44 @@ class DatabaseDataSetChoiceTests {
 		assertThat(this.choice.limitLockTrust(Duration.ofSeconds(6))).hasSeconds(6);
 	}
 
+	@Test
+	void clientKeepsItsHistoryWhenTheSurvivorOfTwoServersContinuesIt() {
+		read(7, 6000);
+		respond(7);
+		read(8, 6000);
+		assertThat(respond(8, 0)).as("the data set while the server has no state").isEqualTo(7);
+		assertThat(respond(8, 7)).isEqualTo(8);
+		assertThat(this.choice.history()).isEqualTo(7);
+		read(9, 6000);
+		respond(9);
+		assertThat(this.choice.history()).isEqualTo(9);
+	}
+
+	@Test
+	void clientPollsTheDatabaseEarlyOnlyIfAServerReportsANewerDataSet() {
+		read(7, 6000);
+		respond(6);
+		respond(7);
+		assertThat(this.requestedPolls).isZero();
+		respond(8, 7);
+		assertThat(this.requestedPolls).isOne();
+	}
+
 	private void read(long dataSet, long lockMillis) {
 		this.tables = new Tables(new ClusterRow(dataSet, 1, 30_000, lockMillis, 0, LogPosition.NONE, 0, ""), List.of(),
 				null);
 	}
 
 	private long respond(long dataSet) {
-		StatusReply reply = StatusReply.newBuilder().setDataSet(dataSet).setMaxLockTrustMillis(30_000).build();
+		return respond(dataSet, dataSet);
+	}
+
+	private long respond(long dataSet, long history) {
+		StatusReply reply = StatusReply.newBuilder()
+			.setDataSet(dataSet)
+			.setHistory(history)
+			.setMaxLockTrustMillis(30_000)
+			.build();
 		this.choice.answered(reply, true, true, (since) -> this.leaderless, this.now);
 		return this.choice.chosen();
 	}

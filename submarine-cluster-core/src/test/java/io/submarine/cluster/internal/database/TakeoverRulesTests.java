@@ -14,20 +14,24 @@ class TakeoverRulesTests {
 	private static final LogPosition END = new LogPosition(5, 2, 100);
 
 	@ParameterizedTest(name = "{0}")
-	@CsvSource({ "all conditions hold, 5, true, 6000, 6000, 100, COMPLETE",
-			"the row names a later data set, 6, true, 6000, 6000, 100, WAIT",
-			"a quorum exists without this voter, 5, false, 6000, 6000, 100, WAIT",
-			"a leader has sent a message recently, 5, true, 5999, 6000, 100, WAIT",
-			"a lease was renewed recently, 5, true, 6000, 5999, 100, WAIT",
-			"a backup is ahead of the log, 5, true, 6000, 6000, 101, WAIT",
-			"a lock may still be trusted, 5, false, 6000, 35999, 100, WAIT",
-			"all leases and locks have expired, 5, false, 6000, 36000, 100, POSSIBLE_LOSS" })
-	void survivingServerTakesOverBeforeLeaseExpiryOnlyIfAllSafetyConditionsHold(String situation, long dataSet,
-			boolean inEveryQuorum, long leaderlessMillis, long idleMillis, long backupIndex,
+	@CsvSource(textBlock = """
+			all conditions hold,                    5, true,  false, true,      0, 100, CONTINUE
+			all leases and locks have expired,      5, true,  false, true,  36000, 100, CONTINUE
+			the row names a later data set,         6, true,  false, true,      0, 100, WAIT
+			a quorum exists without this voter,     5, false, false, true,      0, 100, WAIT
+			the server is the only voter,           5, true,  true,  true,      0, 100, WAIT
+			a backup is ahead of the log,           5, true,  false, true,      0, 101, WAIT
+			the log may be an old copy,             5, true,  false, false, 35999, 100, WAIT
+			one of two voters returns alone,        5, true,  false, false, 36000, 100, COMPLETE
+			one of three voters has lost its peers, 5, false, false, true,  35999, 100, WAIT
+			that voter has waited for the lease,    5, false, false, true,  36000, 100, POSSIBLE_LOSS
+			""")
+	void survivorContinuesWithoutAWaitOnlyIfAllSafetyConditionsHold(String situation, long dataSet,
+			boolean inEveryQuorum, boolean onlyVoter, boolean caughtUp, long idleMillis, long backupIndex,
 			TakeoverRules.Verdict expected) {
 		Tables tables = new Tables(row(dataSet, idleMillis), List.of(), new LogPosition(5, 2, backupIndex));
-		assertThat(TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, false, leaderlessMillis, 1, List.of()),
-				false))
+		assertThat(
+				TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, onlyVoter, caughtUp, 1, List.of()), false))
 			.as(situation)
 			.isEqualTo(expected);
 	}
@@ -55,11 +59,11 @@ class TakeoverRulesTests {
 		List<List<Integer>> voters = joint ? List.of(List.of(1, 2, 3), List.of(1, 2, 3, 4)) : List.of(List.of(1, 2, 3));
 		LogPosition position = new LogPosition(otherDataSet, 2, 99);
 		ExpiryReport report = ExpiryReport.of(new Tables(row(5, 0).withIdleTime(reportedAtMillis), List.of(), null),
-				new LocalLog(position, false, false, 0, otherId, voters));
+				new LocalLog(position, false, false, false, otherId, voters));
 		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, position, report, null);
 		Tables tables = new Tables(renewed ? row(5, 36_000) : row(5, 0).withIdleTime(36_000), List.of(other),
 				LogPosition.NONE);
-		assertThat(TakeoverRules.judge(tables, new LocalLog(END, false, false, 0, 1, voters), false)).as(situation)
+		assertThat(TakeoverRules.judge(tables, new LocalLog(END, false, false, false, 1, voters), false)).as(situation)
 			.isEqualTo(expected);
 	}
 

@@ -39,7 +39,7 @@ class DatabaseMembershipTests {
 	@Test
 	void standbysReplaceVotersThatShutDownOrCrash() {
 		bootstrap("abc");
-		long dataSet = this.cluster.state('a').dataSet();
+		long dataSet = IdentityFile.read(this.cluster.directory('a')).dataSet();
 		this.cluster.startInstances("d");
 		this.cluster.awaitClients("d");
 		TestCluster.eventually()
@@ -55,7 +55,8 @@ class DatabaseMembershipTests {
 		this.cluster.handOver("cd");
 		this.cluster.awaitVoters("e");
 		assertThat(this.cluster.has('e', "first")).isTrue();
-		assertThat(this.cluster.state('e').dataSet()).as("the data set, which a takeover would replace")
+		assertThat(IdentityFile.read(this.cluster.directory('e')).dataSet())
+			.as("the data set, which a takeover would replace")
 			.isEqualTo(dataSet);
 	}
 
@@ -108,14 +109,15 @@ class DatabaseMembershipTests {
 	@Test
 	void lastVoterHandsOverToAnInstanceThatStartsDuringItsShutdown() {
 		bootstrap("a");
-		long dataSet = this.cluster.state('a').dataSet();
+		long dataSet = IdentityFile.read(this.cluster.directory('a')).dataSet();
 		this.cluster.server('a').applicationStopping();
 		this.cluster.put("while stopping");
 		this.cluster.startInstances("b");
 		this.cluster.awaitVoters("b");
 		this.cluster.handOver("a");
 		assertThat(this.cluster.has('b', "while stopping")).isTrue();
-		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace")
+		assertThat(IdentityFile.read(this.cluster.directory('b')).dataSet())
+			.as("the data set, which a takeover would replace")
 			.isEqualTo(dataSet);
 	}
 
@@ -125,7 +127,7 @@ class DatabaseMembershipTests {
 		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
 			.stallTimeout(Duration.ofMinutes(1));
 		bootstrap("a");
-		long dataSet = this.cluster.state('a').dataSet();
+		long dataSet = IdentityFile.read(this.cluster.directory('a')).dataSet();
 		JRaftClusterServer successor = this.cluster.startInstance('b');
 		faults.hang(successor, "onSnapshotLoad");
 		successor.applicationReady();
@@ -142,7 +144,8 @@ class DatabaseMembershipTests {
 		this.cluster.handOver("a");
 		this.cluster.awaitVoters("b");
 		assertThat(this.cluster.has('b', "first")).isTrue();
-		assertThat(this.cluster.state('b').dataSet()).as("the data set, which a takeover would replace")
+		assertThat(IdentityFile.read(this.cluster.directory('b')).dataSet())
+			.as("the data set, which a takeover would replace")
 			.isEqualTo(dataSet);
 	}
 

@@ -97,13 +97,13 @@ class DatabaseModeTests {
 		start("abc", SHORT_LEASE);
 		long revision = this.cluster.put("before");
 		assertThat(this.cluster.has('c', "before")).isTrue();
-		long dataSet = this.cluster.state('c').dataSet();
+		long dataSet = dataSet('c');
 		this.cluster.wipe("ab");
 		this.cluster.awaitVoters("c");
 		assertThat(this.cluster.server('c').dataLossReports()).isOne();
 		assertThat(this.cluster.put("after")).as("the revision, from which fencing tokens are derived")
 			.isGreaterThan(revision);
-		assertThat(this.cluster.state('c').dataSet()).isNotEqualTo(dataSet);
+		assertThat(dataSet('c')).isNotEqualTo(dataSet);
 		launch("de", SHORT_LEASE);
 		this.cluster.awaitVoters("cde");
 		assertThat(this.cluster.has('d', "before")).isTrue();
@@ -166,7 +166,7 @@ class DatabaseModeTests {
 	void serverThatFailsToRestartAfterATakeoverBacksUpItsDataAtShutdown() throws IOException {
 		start("ab", SHORT_LEASE);
 		this.cluster.put("before");
-		long replaced = this.cluster.state('b').dataSet();
+		long replaced = dataSet('b');
 		Files.createDirectories(this.cluster.directory('b').resolve("environment/obstacle"));
 		this.cluster.wipe("a");
 		eventually().until(() -> this.cluster.tables.readCluster().dataSet() > replaced);
@@ -190,10 +190,10 @@ class DatabaseModeTests {
 		assertThat(TestClient.await(TestClient.of(server).submit(TestClient.put("key", "v"))).getRefusal().getMessage())
 			.contains("no lease in the database", "Connection refused");
 		assertThat(this.cluster.state('a').hasLeaseEnded(lease)).isFalse();
-		long dataSet = this.cluster.state('a').dataSet();
+		long dataSet = dataSet('a');
 		this.cluster.disconnected = "";
 		this.cluster.put("after");
-		assertThat(this.cluster.state('a').dataSet()).isEqualTo(dataSet);
+		assertThat(dataSet('a')).isEqualTo(dataSet);
 	}
 
 	@Test
@@ -260,7 +260,7 @@ class DatabaseModeTests {
 		this.cluster.put("before");
 		long index = this.cluster.server('a').view().appliedIndex();
 		eventually().until(() -> this.cluster.tables.newestBackup().index() >= index);
-		long dataSet = this.cluster.state('a').dataSet();
+		long dataSet = dataSet('a');
 		Files.move(this.cluster.directory('a').resolve(file), this.cluster.file("deleted"));
 		eventually().until(() -> this.cluster.tables.newestBackup().dataSet() > dataSet);
 		this.cluster.awaitVoters(instances);
@@ -423,7 +423,7 @@ class DatabaseModeTests {
 	}
 
 	private void awaitBackup(char server) {
-		eventually().until(() -> this.cluster.tables.newestBackup().dataSet() == this.cluster.state(server).dataSet());
+		eventually().until(() -> this.cluster.tables.newestBackup().dataSet() == dataSet(server));
 	}
 
 	private static Put.Builder session(String id, Quota quota) {
@@ -432,6 +432,10 @@ class DatabaseModeTests {
 
 	private static Command sessionCommand(Command.Builder command) {
 		return command.setReservedKeys(true).setOwner(1).build();
+	}
+
+	private long dataSet(char server) {
+		return IdentityFile.read(this.cluster.directory(server)).dataSet();
 	}
 
 }

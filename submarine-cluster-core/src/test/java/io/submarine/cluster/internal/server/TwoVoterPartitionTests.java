@@ -66,7 +66,7 @@ class TwoVoterPartitionTests {
 		CompletableFuture<CallReply> write = client
 			.send(CallRequest.newBuilder().setCommand(TestClient.put("during", "v")).setDataSet(dataSet));
 		boolean mayTakeOver = second.node.loggedVoters()
-			.describe(second.node.node().getNodeId().getPeerId(), LogPosition.NONE, 0)
+			.describe(second.node.node().getNodeId().getPeerId(), LogPosition.NONE)
 			.inEveryQuorum();
 		assertThat(mayTakeOver).isEqualTo(before == 2 && stage != Stage.FINAL);
 		boolean written = TestClient.await(write).hasCommand();

@@ -16,7 +16,7 @@ class LeaseIdsTests {
 		ClusterStateMachine.Applied applied = ClusterStateMachine.apply(this.state,
 				CommandBatch.newBuilder()
 					.setTimeMillis(timeMillis)
-					.addCommands(Command.newBuilder().setConfigure(Configure.newBuilder().setDataSet(7)))
+					.addCommands(Command.newBuilder().setConfigure(Configure.newBuilder().setHistory(7)))
 					.addCommands(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(1)))
 					.build());
 		this.state = applied.state();

@@ -564,6 +564,7 @@ function quotasSection(app) {
 const INCIDENTS = {
 	MEMBER_LOST: ['Instance lost', 'bad', 'The instance crashed, or lost contact with the cluster.'],
 	RESTART: ['Restart', 'plain', 'All servers were shut down, and the cluster continued from the final backup.'],
+	TAKEOVER_BY_SURVIVOR: ['Server lost', 'warn', 'One of two servers stopped or did not respond. The other server continued with all data and locks.'],
 	TAKEOVER: ['Takeover', 'warn', 'An instance took over with all acknowledged writes after the cluster had lost its quorum. All locks were lost.'],
 	TAKEOVER_WITH_POSSIBLE_LOSS: ['Takeover', 'bad', 'An instance took over after the database lease had expired. The most recent writes may be lost.'],
 };

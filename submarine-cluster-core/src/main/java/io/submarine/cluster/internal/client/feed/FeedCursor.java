@@ -4,10 +4,10 @@ package io.submarine.cluster.internal.client.feed;
  * A position in the change feed. A cursor is valid on every server of the cluster and
  * remains valid after the reader restarts.
  *
- * @param dataSet the ID of the data set that the revision belongs to, or 0 if unknown
+ * @param history the ID of the history that the revision belongs to, or 0 if unknown
  * @param nextRevision the first revision that has not been read yet
  */
-public record FeedCursor(long dataSet, long nextRevision) {
+public record FeedCursor(long history, long nextRevision) {
 
 	/**
 	 * Validates the revision.
@@ -41,8 +41,8 @@ public record FeedCursor(long dataSet, long nextRevision) {
 	}
 
 	/**
-	 * Returns a cursor with the same revision as this cursor and the given data set ID.
-	 * @param other the data set ID of the new cursor
+	 * Returns a cursor with the same revision as this cursor and the given history ID.
+	 * @param other the history ID of the new cursor
 	 * @return the new cursor
 	 */
 	public FeedCursor in(long other) {

@@ -17,7 +17,7 @@ public final class FeedEnd {
 
 	/**
 	 * A query that returns as little data as possible, because only the revision and the
-	 * data set ID of the response are used.
+	 * history ID of the response are used.
 	 */
 	private static final Query END = Query.newBuilder()
 		.setList(ListQuery.newBuilder().setPrefix("_cluster/end").setLimit(1))
@@ -40,7 +40,7 @@ public final class FeedEnd {
 		String what = "find the end of the change feed";
 		return ReplyReader
 			.ofRead(what, client.query(what, END, timeout),
-					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getDataSet()))
+					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getHistory()))
 			.toFuture(client.callbacks(CallbackPool.SERVICE));
 	}
 

@@ -74,7 +74,7 @@ public final class FeedFilter {
 	}
 
 	FeedRequest request(FeedCursor cursor) {
-		return this.wanted.toBuilder().setFromDataSet(cursor.dataSet()).setFromRevision(cursor.nextRevision()).build();
+		return this.wanted.toBuilder().setFromHistory(cursor.history()).setFromRevision(cursor.nextRevision()).build();
 	}
 
 }

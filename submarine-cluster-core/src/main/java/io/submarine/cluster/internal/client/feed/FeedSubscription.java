@@ -145,11 +145,11 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	private void handle(FeedChunk chunk, List<List<FeedItem>> commands) {
-		long dataSet = (chunk.getDataSet() != 0) ? chunk.getDataSet() : this.cursor.dataSet();
+		long history = (chunk.getHistory() != 0) ? chunk.getHistory() : this.cursor.history();
 		if (isOpen() && chunk.hasGap()) {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision(),
 					chunk.getGap().getReplaced() ? FeedGap.Cause.DATA_REPLACED : FeedGap.Cause.NOT_RETAINED);
-			FeedCursor after = FeedCursor.after(gap.toRevision()).in(dataSet);
+			FeedCursor after = FeedCursor.after(gap.toRevision()).in(history);
 			if (chunk.getGap().getReplaced()) {
 				// Update the cursor first, so that the listener cannot observe a
 				// position that refers to the old data.
@@ -166,11 +166,11 @@ public final class FeedSubscription implements AutoCloseable {
 				return;
 			}
 			call(() -> this.listener.onItems(items));
-			this.cursor = FeedCursor.after(items.get(items.size() - 1).revision()).in(dataSet);
+			this.cursor = FeedCursor.after(items.get(items.size() - 1).revision()).in(history);
 		}
 		StreamCall opened = this.call;
 		if (isOpen() && opened != null) {
-			this.cursor = FeedCursor.after(chunk.getReadTo()).in(dataSet);
+			this.cursor = FeedCursor.after(chunk.getReadTo()).in(history);
 			opened.request(1);
 		}
 	}

@@ -50,9 +50,9 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	private volatile long revision;
 
 	/**
-	 * The ID of the data set that {@link #revision} belongs to, or 0 if unknown.
+	 * The ID of the history that {@link #revision} belongs to, or 0 if unknown.
 	 */
-	private volatile long dataSet;
+	private volatile long history;
 
 	private volatile boolean begun;
 
@@ -149,7 +149,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 			this.failedReads.set(0);
 			report.run();
 			this.begun = true;
-			return FeedCursor.after(Math.max(0, this.revision)).in(this.dataSet);
+			return FeedCursor.after(Math.max(0, this.revision)).in(this.history);
 		};
 	}
 
@@ -194,7 +194,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	protected final void restart() {
 		if (this.revision > 0) {
 			// Record the subscription's progress only if the revision is positive.
-			// Otherwise, nothing from this data set has been reported yet, regardless of
+			// Otherwise, nothing from this history has been reported yet, regardless of
 			// how far the subscription has read.
 			advance(revision());
 		}
@@ -209,7 +209,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	}
 
 	/**
-	 * Records the ID of the data set that subsequent revisions belong to. If the ID
+	 * Records the ID of the history that subsequent revisions belong to. If the ID
 	 * differs from the previously known ID, the remembered revisions are discarded. An ID
 	 * of 0 (unknown) is ignored.
 	 */
@@ -219,16 +219,16 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 			forgetPresent();
 		}
 		if (next != 0) {
-			this.dataSet = next;
+			this.history = next;
 		}
 	}
 
 	private boolean isOther(long other) {
-		return other != 0 && this.dataSet != 0 && other != this.dataSet;
+		return other != 0 && this.history != 0 && other != this.history;
 	}
 
 	private void moveTo(FeedCursor cursor) {
-		enter(cursor.dataSet());
+		enter(cursor.history());
 		advance(cursor.nextRevision() - 1);
 	}
 
@@ -246,7 +246,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	@Override
 	public final void onReplaced(FeedGap gap, FeedCursor cursor) {
 		synchronized (this) {
-			this.dataSet = cursor.dataSet();
+			this.history = cursor.history();
 			this.revision = 0;
 			forgetPresent();
 		}
@@ -264,7 +264,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	 */
 	public final long revision() {
 		FeedCursor read = this.follower.cursor();
-		return Math.max((read != null && !isOther(read.dataSet())) ? read.nextRevision() - 1 : 0, this.revision);
+		return Math.max((read != null && !isOther(read.history())) ? read.nextRevision() - 1 : 0, this.revision);
 	}
 
 	/**

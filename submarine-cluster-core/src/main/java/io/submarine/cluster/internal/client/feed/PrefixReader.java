@@ -129,7 +129,7 @@ public final class PrefixReader {
 		@Override
 		public void onNext(ScanPage page) {
 			// The data may have been replaced since the initial query.
-			this.all.setRevision(page.getRevision()).setDataSet(page.getDataSet());
+			this.all.setRevision(page.getRevision()).setHistory(page.getHistory());
 			if (this.query.hasMembers()) {
 				this.all.getMembersBuilder().addAllMembers(page.getMembersList());
 			}

@@ -21,7 +21,7 @@
  * {@code EventWatch} decide how a gap is presented to the application.</li>
  * <li><b>Replaced data</b>: If the data of the cluster has been replaced,
  * {@code FeedListener.onReplaced} is called, followed by the subsequent changes. The
- * server detects the replacement from the data set ID in the reader's cursor.</li>
+ * server detects the replacement from the history ID in the reader's cursor.</li>
  * <li><b>Client stop</b>: {@code FeedListener.onEnd} is called with the position from
  * which to resume. {@link io.submarine.cluster.internal.client.feed.FeedWatch} resumes
  * the application's watches from that position when the client is restarted.</li>

@@ -364,7 +364,7 @@ public final class LeaseKeeper {
 		ENDED,
 
 		/**
-		 * The cluster has switched to a different data set, in which the lease does not
+		 * The cluster has switched to a different history, in which the lease does not
 		 * exist.
 		 */
 		REPLACED,

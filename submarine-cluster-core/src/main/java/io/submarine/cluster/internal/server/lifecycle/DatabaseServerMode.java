@@ -77,8 +77,12 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 			// it.
 			logger
 				.info("This instance replaces its outdated copy of the data of cluster '{}', because {}. This is normal "
-						+ "after a restart of all instances. No data was lost, unless an instance has logged an error about the takeover.",
+						+ "after a restart of all instances, and after one of two servers has lost contact with the other. "
+						+ "No data was lost, unless an instance has logged an error about the takeover.",
 						this.poller.settings().displayName(), reason);
+		}
+		if (reason != null) {
+			this.driver.discarding(runtime.voters().serverState().log());
 		}
 		return (files) -> files.archive(unknown, () -> files.switchDataSet(dataSet, reason != null));
 	}
@@ -86,9 +90,8 @@ public final class DatabaseServerMode implements ServerMode, DatabaseHost {
 	@Override
 	public Runnable prepareRelease(ManagedRuntime runtime) {
 		ServerState last = server();
-		boolean leading = last != null && runtime.isLeading();
 		return () -> {
-			try (ServerFiles files = runtime.openFiles(leading)) {
+			try (ServerFiles files = runtime.openFiles()) {
 				this.driver.release(last, files);
 			}
 			catch (ServerStartException ex) {

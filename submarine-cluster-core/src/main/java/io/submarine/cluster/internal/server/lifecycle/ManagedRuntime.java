@@ -13,8 +13,6 @@ public interface ManagedRuntime extends Supervisor.Server {
 
 	VoterDriver voters();
 
-	boolean isLeading();
-
 	/**
 	 * Returns whether the server is the leader and the only voter, and has applied every
 	 * write that it has accepted.
@@ -28,12 +26,11 @@ public interface ManagedRuntime extends Supervisor.Server {
 	DatabaseHost.@Nullable Snapshot leaderSnapshot();
 
 	/**
-	 * Locks the files of the server after {@link #stop}.
-	 * @param keepState whether the applied state may still be needed. Otherwise, its heap
-	 * space is freed for the state that the caller loads
+	 * Locks the files of the server after {@link #stop}. The applied state moves to the
+	 * result, so that its heap space is freed when the files are closed.
 	 * @throws ServerStartException if the files cannot be locked, for example because the
 	 * Raft node hangs and could still change them
 	 */
-	ServerFiles openFiles(boolean keepState);
+	ServerFiles openFiles();
 
 }

@@ -201,7 +201,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 			this.restarting = true;
 			stopRuntime();
 			this.predecessor = runtime;
-			try (ServerFiles files = runtime.openFiles(false)) {
+			try (ServerFiles files = runtime.openFiles()) {
 				change.accept(files);
 			}
 			finally {

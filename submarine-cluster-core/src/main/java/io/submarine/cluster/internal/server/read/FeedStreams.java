@@ -65,8 +65,8 @@ final class FeedStreams {
 	 * Opens a stream that does not send anything until {@link FeedStream#begin} is
 	 * called.
 	 */
-	FeedStream open(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
-		FeedStream stream = new FeedStream(request, dataSet, receiver);
+	FeedStream open(FeedRequest request, LongSupplier history, StreamReceiver<FeedChunk> receiver) {
+		FeedStream stream = new FeedStream(request, history, receiver);
 		this.open.add(stream);
 		return stream;
 	}
@@ -119,13 +119,13 @@ final class FeedStreams {
 		 */
 		private final ByteString filter;
 
-		private final LongSupplier dataSet;
+		private final LongSupplier history;
 
 		private volatile boolean begun;
 
 		/**
 		 * The first chunk to send if the reader's position does not belong to this
-		 * server's data set. The chunk tells the reader that the data has been replaced.
+		 * server's history. The chunk tells the reader that the data has been replaced.
 		 */
 		private volatile @Nullable FeedChunk replaced;
 
@@ -138,21 +138,21 @@ final class FeedStreams {
 		 */
 		private volatile long sentTo = -1;
 
-		private FeedStream(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
+		private FeedStream(FeedRequest request, LongSupplier history, StreamReceiver<FeedChunk> receiver) {
 			super(receiver, FeedStreams.this.executor);
 			this.request = request;
-			this.filter = request.toBuilder().clearFromRevision().clearFromDataSet().build().toByteString();
-			this.dataSet = dataSet;
+			this.filter = request.toBuilder().clearFromRevision().clearFromHistory().build().toByteString();
+			this.history = history;
 			this.position = request.getFromRevision();
 		}
 
 		/**
-		 * Returns whether the requested start position belongs to a different data set or
+		 * Returns whether the requested start position belongs to a different history or
 		 * is ahead of the given state.
 		 */
 		boolean isUnknownTo(ClusterState state) {
-			long from = this.request.getFromDataSet();
-			return (from != 0 && from != this.dataSet.getAsLong())
+			long from = this.request.getFromHistory();
+			return (from != 0 && from != this.history.getAsLong())
 					|| this.request.getFromRevision() > state.revision() + 1;
 		}
 
@@ -193,7 +193,7 @@ final class FeedStreams {
 				FeedChunk first = Objects.requireNonNullElseGet(this.replaced, () -> read(state));
 				this.position = first.getReadTo() + 1;
 				this.sentTo = first.getReadTo();
-				send(first.toBuilder().setDataSet(this.dataSet.getAsLong()).build());
+				send(first.toBuilder().setHistory(this.history.getAsLong()).build());
 				return true;
 			}
 			if (state.revision() < this.position) {

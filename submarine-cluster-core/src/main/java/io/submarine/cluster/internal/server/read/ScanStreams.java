@@ -23,7 +23,7 @@ final class ScanStreams {
 
 	private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-	private final LongSupplier dataSet;
+	private final LongSupplier history;
 
 	private final Executor executor;
 
@@ -31,8 +31,8 @@ final class ScanStreams {
 
 	private final Set<ScanStream> open = ConcurrentHashMap.newKeySet();
 
-	ScanStreams(LongSupplier dataSet, Executor executor, Clock clock) {
-		this.dataSet = dataSet;
+	ScanStreams(LongSupplier history, Executor executor, Clock clock) {
+		this.history = history;
 		this.clock = clock;
 		this.executor = executor;
 	}
@@ -107,8 +107,8 @@ final class ScanStreams {
 				return false;
 			}
 			ScanPage page = read.scan(this.request, this.after);
-			send((page.getDataSet() != 0) ? page
-					: page.toBuilder().setDataSet(ScanStreams.this.dataSet.getAsLong()).build());
+			send((page.getHistory() != 0) ? page
+					: page.toBuilder().setHistory(ScanStreams.this.history.getAsLong()).build());
 			this.after = page.getNext();
 			if (this.after.isEmpty()) {
 				end();

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Serves reads from the state that this server has applied. Each read is delayed until
  * the state is recent enough for the requested consistency level and minimum revision.
  * <p>
- * Every result names the data set that its revision belongs to, so that a reader can
+ * Every result names the history that its revision belongs to, so that a reader can
  * detect a later replacement of the data. The state of a new cluster does not contain
- * that ID until the first command has been applied, so results use the server's own data
- * set ID until then.
+ * that ID until the first command has been applied, so results use the ID that the
+ * history is about to get until then.
  */
 public final class StateReader {
 
@@ -39,7 +39,7 @@ public final class StateReader {
 
 	private final Replica replica;
 
-	private final LongSupplier dataSet;
+	private final LongSupplier history;
 
 	private final ReadIndexSource node;
 
@@ -63,7 +63,7 @@ public final class StateReader {
 	/**
 	 * Creates a reader for the given replica.
 	 * @param replica holds the applied state
-	 * @param dataSet supplies the ID of this server's data set
+	 * @param history supplies the ID of this server's history
 	 * @param node the Raft node that is used to obtain the commit index
 	 * @param retry an executor that runs tasks after a delay of a few milliseconds
 	 * @param executor the executor that runs the reads that had to wait
@@ -71,10 +71,10 @@ public final class StateReader {
 	 * @param electionTimeout how long to wait for a ReadIndex response before the request
 	 * is retried
 	 */
-	public StateReader(Replica replica, LongSupplier dataSet, ReadIndexSource node, Executor retry, Executor executor,
+	public StateReader(Replica replica, LongSupplier history, ReadIndexSource node, Executor retry, Executor executor,
 			Executor streams, Duration electionTimeout, Clock clock) {
 		this.replica = replica;
-		this.dataSet = dataSet;
+		this.history = history;
 		this.node = node;
 		this.clock = clock;
 		this.indexes = new ApplyWaiters("log index",
@@ -88,7 +88,7 @@ public final class StateReader {
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, immediately, retry, executor,
 				electionTimeout.toNanos(), clock);
 		this.feeds = new FeedStreams(replica, streams);
-		this.scans = new ScanStreams(dataSet, streams, clock);
+		this.scans = new ScanStreams(history, streams, clock);
 	}
 
 	/**
@@ -166,7 +166,7 @@ public final class StateReader {
 	 */
 	public QueryReply query(Query query) {
 		QueryReply reply = this.replica.state().query(query);
-		return (reply.getDataSet() != 0) ? reply : reply.toBuilder().setDataSet(this.dataSet.getAsLong()).build();
+		return (reply.getHistory() != 0) ? reply : reply.toBuilder().setHistory(this.history.getAsLong()).build();
 	}
 
 	/**
@@ -193,7 +193,7 @@ public final class StateReader {
 	 */
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver, long deadlineNanos,
 			Supplier<@Nullable Refusal> refusal) {
-		FeedStreams.FeedStream stream = this.feeds.open(request, this.dataSet, receiver);
+		FeedStreams.FeedStream stream = this.feeds.open(request, this.history, receiver);
 		// Two cases require a linearizable read. A stream without a start revision must
 		// start after every write that any server has already acknowledged. A start
 		// position that this server does not know may still be valid if this server is

@@ -314,7 +314,8 @@ public final class DataDirectory implements AutoCloseable {
 		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
-		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster())) : withoutLog.get();
+		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster()), null)
+				: withoutLog.get();
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;
@@ -322,20 +323,21 @@ public final class DataDirectory implements AutoCloseable {
 
 	/**
 	 * Returns the state that results from all log entries of the stopped server.
+	 * @param applied the state that the server had in memory, if it is available
 	 */
-	public ClusterState replay() {
+	public ClusterState replay(@Nullable AppliedState applied) {
 		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
-		return read(identity, new SnapshotFiles(identity.cluster()));
+		return read(identity, new SnapshotFiles(identity.cluster()), applied);
 	}
 
 	/**
-	 * Rewrites the files of the stopped server so that it becomes the only voter of the
-	 * data set of the given initial state.
+	 * Rewrites the files of the stopped server so that it becomes the only voter of a new
+	 * data set with the given initial state.
 	 */
-	public void takeOver(ClusterState state) {
+	public void takeOver(long dataSet, ClusterState state) {
 		this.hasData = hasLog();
-		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(state.dataSet()), state);
+		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(dataSet), state);
 	}
 
 	/**
@@ -369,16 +371,16 @@ public final class DataDirectory implements AutoCloseable {
 		IdentityFile moved = identity.moved(self);
 		// The log of the only server contains every acknowledged write.
 		Path old = replaceFiles(moved,
-				read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
+				read(identity, snapshots, null).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
 		Path kept = this.root.resolve(BEFORE_MOVE);
 		RetryingFiles.deleteRecursively(kept);
 		logKept(RetryingFiles.rename(old, kept));
 		return moved;
 	}
 
-	private ClusterState read(IdentityFile identity, SnapshotFiles snapshots) {
+	private ClusterState read(IdentityFile identity, SnapshotFiles snapshots, @Nullable AppliedState applied) {
 		try {
-			return LogReplay.read(identity, this, snapshots);
+			return LogReplay.read(identity, this, snapshots, applied);
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "reading the directory failed with " + ex, ex);

@@ -66,7 +66,8 @@ final class DataReplacement {
 		Path next = root.resolve(FOLDER);
 		RetryingFiles.deleteRecursively(next);
 		try {
-			write(next, identity, state);
+			// Within one history, clients and listeners never see the term decrease.
+			write(next, identity, state, (state != null) ? Math.max(1, DataDirectory.term(root)) : 0);
 		}
 		finally {
 			// Delete incomplete files. They may have filled the disk, which would make
@@ -77,8 +78,9 @@ final class DataReplacement {
 		}
 	}
 
-	private static void write(Path next, IdentityFile identity, @Nullable ClusterState state) throws IOException {
-		new RaftMetaFile(identity.id(), (state != null) ? 1 : 0, PeerId.emptyPeer())
+	private static void write(Path next, IdentityFile identity, @Nullable ClusterState state, long term)
+			throws IOException {
+		new RaftMetaFile(identity.id(), term, PeerId.emptyPeer())
 			.write(RetryingFiles.createDirectories(next.resolve(DataDirectory.META)));
 		LogDirectory folder = new DiskLogDirectory(RetryingFiles.createDirectories(next.resolve(DataDirectory.LOG)));
 		Path snapshots = RetryingFiles.createDirectories(next.resolve(DataDirectory.SNAPSHOT));

@@ -31,7 +31,8 @@ public final class OldDirectory {
 	}
 
 	public static ClusterState state(Path root, String cluster, boolean databaseMode) {
-		return read(root, cluster, databaseMode, LogReplay::read);
+		return read(root, cluster, databaseMode,
+				(identity, opened, snapshots) -> LogReplay.read(identity, opened, snapshots, null));
 	}
 
 	/**

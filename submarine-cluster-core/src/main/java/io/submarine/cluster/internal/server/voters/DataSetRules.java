@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,18 @@ record DataSetRules(DatabaseStep step) {
 	 * outage at slightly different times, and a transfer would not help in that case.
 	 */
 	private static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/**
+	 * The number of election timeouts without a leader after which one of two voters
+	 * continues alone. Holders must be able to renew their locks afterward, for which
+	 * they have about 4.5 seconds by default.
+	 */
+	private static final int SURVIVOR_TIMEOUTS = 3;
+
+	/**
+	 * The lower limit for that time, because a takeover costs more than an election.
+	 */
+	private static final Duration MIN_SURVIVOR_WAIT = Duration.ofSeconds(2);
 
 	private static DatabaseStatus status(Round round) {
 		return Objects.requireNonNull(round.survey().database());
@@ -146,6 +159,22 @@ record DataSetRules(DatabaseStep step) {
 	}
 
 	/**
+	 * Returns whether this server is one of two voters, and should stop waiting for the
+	 * other one. Both voters can reach this conclusion at the same time, because the
+	 * database lets only one of them continue.
+	 */
+	boolean hasLostOtherVoter(Survey survey) {
+		if (!Objects.requireNonNull(survey.database()).log().isOneOfTwo() || !survey.data().nodeStarted()
+				|| this.step.leading() || survey.status().leader() != null) {
+			return false;
+		}
+		long waitNanos = Math.max(MIN_SURVIVOR_WAIT.toNanos(),
+				SURVIVOR_TIMEOUTS * this.step.run.electionTimeout().toNanos());
+		return survey.leaderless().minus(survey.timeoutExtension()).toNanos() >= waitNanos
+				|| this.step.voters().all().stream().anyMatch((voter) -> this.step.isPortClosed(survey, voter));
+	}
+
+	/**
 	 * Requests a takeover if one is allowed, and returns what this instance is waiting
 	 * for.
 	 */
@@ -176,6 +205,9 @@ record DataSetRules(DatabaseStep step) {
 		}
 		TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, status.log(),
 				this.step.lifecycle.application().isLeaving());
+		if (verdict == TakeoverRules.Verdict.CONTINUE && !hasLostOtherVoter(round.survey())) {
+			return Reason.AWAITING_ELECTION.with();
+		}
 		if (verdict.allowsTakeover()) {
 			this.step.actions.add(Plain.TAKE_OVER);
 			String problem = round.own().getDiskProblem().isEmpty() ? status.takeoverProblem()

@@ -24,15 +24,14 @@ import org.jspecify.annotations.Nullable;
  * Decides which membership change the Raft leader makes next in database mode, where
  * instances can appear and disappear at any time.
  * <p>
- * A voter is <i>lost</i> if it has not responded for the heartbeat timeout,
- * <i>leaving</i> if it reports that it is shutting down, and <i>staying</i> otherwise. A
- * standby is <i>eligible</i> if it can hold the data and its application has finished
- * starting. A voter whose port is closed is lost as soon as an eligible standby exists or
- * another voter is leaving. The leader makes the first of the following changes that
- * applies:
+ * A voter is <i>lost</i> if its port refuses connections or it has not responded for the
+ * heartbeat timeout, <i>leaving</i> if it reports that it is shutting down, and
+ * <i>staying</i> otherwise. A standby is <i>eligible</i> if it can hold the data, its
+ * application has finished starting, and it is not {@linkplain Probations on probation}.
+ * The leader makes the first of the following changes that applies:
  * <ol>
- * <li>Remove a lost voter. That is safe even if only two voters remain, because either of
- * them can take over without a loss of data.</li>
+ * <li>Remove a lost voter. Two voters are safer than three of which one is lost, because
+ * either of the two can continue alone.</li>
  * <li>Remove a leaving voter, unless it is the only voter. The leader does not wait for a
  * replacement to start, because the leaving process may be killed soon. If an eligible
  * standby is already running, the leader {@linkplain #removalCanWait may add that standby
@@ -69,16 +68,16 @@ final class DatabaseRules {
 
 	private final List<PeerId> staying;
 
-	private final List<PeerId> exited;
+	private final Predicate<ServerReport> isOnProbation;
 
 	/**
 	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param reports the recent reports of all instances, including this instance
-	 * @param isLost tests whether a voter has been unresponsive for the heartbeat timeout
-	 * @param isPortClosed tests whether a voter's port refuses connections
+	 * @param isLost tests whether a voter that is not responding counts as lost
+	 * @param isOnProbation tests whether a standby must not be promoted yet
 	 */
 	DatabaseRules(PromotionSettings settings, Voters voters, long dataSet, VoterHost.Store store,
-			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<PeerId> isPortClosed) {
+			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<ServerReport> isOnProbation) {
 		this.settings = settings;
 		this.voters = voters;
 		this.store = store;
@@ -88,7 +87,7 @@ final class DatabaseRules {
 		this.lost = voters((voter) -> !isPresent(voter) && isLost.test(voter));
 		this.leaving = voters((voter) -> report(voter).getLeaving());
 		this.staying = voters((voter) -> !this.lost.contains(voter) && !this.leaving.contains(voter));
-		this.exited = voters((voter) -> !isPresent(voter) && isPortClosed.test(voter));
+		this.isOnProbation = isOnProbation;
 	}
 
 	/**
@@ -142,9 +141,6 @@ final class DatabaseRules {
 		if (!this.lost.isEmpty()) {
 			after.remove(this.lost.get(0));
 		}
-		else if (!this.exited.isEmpty() && (!fit.isEmpty() || !this.leaving.isEmpty())) {
-			after.remove(this.exited.get(0));
-		}
 		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
 			after.remove(firstToLeave(leader));
 		}
@@ -184,7 +180,7 @@ final class DatabaseRules {
 	/**
 	 * Returns whether the leader may postpone the removal of a leaving voter until the
 	 * data has been copied to its replacement. Removing the voter first could leave two
-	 * voters, which lose their quorum if either of them fails.
+	 * voters, which need a takeover if either of them fails.
 	 * <p>
 	 * The staying voters must form a majority on their own, in case the leaving voter is
 	 * killed early. The removal is postponed for at most half of the handover timeout.
@@ -240,11 +236,19 @@ final class DatabaseRules {
 		if (canHoldData(standby) instanceof Wait lack) {
 			return lack;
 		}
+		if (this.isOnProbation.test(standby)) {
+			return probation(standby);
+		}
 		// If a new release crashed during startup after its promotion, the old release
 		// could lose its quorum. Even for the last voter, a final backup is safer than a
 		// standby that may fail to start.
 		return (standby.getReady() || sharesLongStartup(standby)) ? Decision.proceed()
 				: Reason.APPLICATION_STARTING.with(standby.getAddress());
+	}
+
+	static Decision probation(ServerReport standby) {
+		return Reason.ON_PROBATION.with(standby.getAddress(),
+				Duration.ofMillis(standby.getProbationMillis()).toSeconds());
 	}
 
 	/**

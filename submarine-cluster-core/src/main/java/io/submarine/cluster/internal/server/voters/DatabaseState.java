@@ -20,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  * @param contact what this instance knows about the Raft leader
  * @param progress the progress towards running with a data set
  * @param lifecycle the startup and shutdown of the application
+ * @param probations on the only voter, the standbys that have lost a takeover
  * @param transferWantedNanos since when this leader has failed to renew its lease while
  * another voter has succeeded
  */
 record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderContact contact, Progress progress,
-		Lifecycle lifecycle, @Nullable Long transferWantedNanos) implements VoterState.Mode {
+		Lifecycle lifecycle, Probations probations, @Nullable Long transferWantedNanos) implements VoterState.Mode {
 
 	static DatabaseState initial(PromotionSettings settings, long nanos) {
 		return new DatabaseState(settings, KnownInstances.NONE, new LeaderContact(List.of(), false, false, null, nanos),
 				new Progress(null, false, false), new Lifecycle(Application.STARTING, nanos, List.of(), Handover.NONE),
-				null);
+				Probations.NONE, null);
 	}
 
 	@Override

@@ -91,6 +91,8 @@ final class DatabaseStep extends VoterStep {
 
 	DatabaseState.Lifecycle lifecycle;
 
+	private Probations probations;
+
 	@Nullable Long transferWantedNanos;
 
 	DatabaseStep(VoterState state, DatabaseState mode, Moment now) {
@@ -100,13 +102,14 @@ final class DatabaseStep extends VoterStep {
 		this.contact = mode.contact();
 		this.progress = mode.progress();
 		this.lifecycle = mode.lifecycle();
+		this.probations = mode.probations();
 		this.transferWantedNanos = mode.transferWantedNanos();
 	}
 
 	@Override
 	DatabaseState mode() {
 		return new DatabaseState(this.settings, this.known, this.contact, this.progress, this.lifecycle,
-				this.transferWantedNanos);
+				this.probations, this.transferWantedNanos);
 	}
 
 	@Override
@@ -166,10 +169,11 @@ final class DatabaseStep extends VoterStep {
 			return;
 		}
 		Map<ServerAddress, ServerReport> reports = recent(survey, this.now.nanos() - ServerReports.VALID_NANOS);
-		ServerReport leader = leader(reports.values());
+		DataSetRules dataSets = new DataSetRules(this);
+		// The last report of a lost leader remains valid for too long.
+		ServerReport leader = dataSets.hasLostOtherVoter(survey) ? null : leader(reports.values());
 		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		DataSetRules dataSets = new DataSetRules(this);
 		DataSetRules.Round round = new DataSetRules.Round(survey, reports, leader, led);
 		if (dataSets.switchesDataSet(round)) {
 			return;
@@ -182,7 +186,8 @@ final class DatabaseStep extends VoterStep {
 			Decision following = (leader != null) ? follow(leader, survey.answers().own()) : Decision.proceed();
 			if (following.isRoutine() && awaitsPromotion()
 					&& this.now.nanos() - this.lifecycle.sinceNanos() >= USUAL_PROMOTION_NANOS) {
-				following = Reason.READY_AFTER_PROMOTION.with();
+				following = (round.own().getProbationMillis() > 0) ? DatabaseRules.probation(round.own())
+						: Reason.READY_AFTER_PROMOTION.with();
 			}
 			waitingFor = led ? Decision.all(List.of(following, dataSets.withLeader(round))) : withoutLeader(round);
 			this.actions.add(new Action.HoldElections(dataSets.holdsElections(round)
@@ -259,6 +264,11 @@ final class DatabaseStep extends VoterStep {
 			.map(ServerAddress::parse)
 			.toList(), nanos);
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
+		// A voter that is shutting down prefers an unreliable successor to none.
+		boolean needsSecondVoter = leading() && voters().all().size() == 1 && this.settings.voters() > 1
+				&& !this.lifecycle.application().isLeaving();
+		this.probations = needsSecondVoter ? this.probations.after(survey.answers(), this.run.electionTimeout(), nanos)
+				: Probations.NONE;
 		this.contact = this.contact.withLeader(led, nanos);
 		Long ledNanos = this.contact.leaderNanos();
 		boolean asksAll = leading() || !survey.data().nodeStarted() || ledNanos == null
@@ -475,8 +485,16 @@ final class DatabaseStep extends VoterStep {
 	private DatabaseRules rules(Survey survey, Collection<ServerReport> reports) {
 		long lostNanos = this.settings.heartbeatTimeout().plus(survey.timeoutExtension()).toNanos();
 		return new DatabaseRules(this.settings, voters(), dataSet(), survey.store(), reports,
-				(voter) -> this.known.silenceNanos(voter, this.now.nanos()) >= lostNanos,
-				(voter) -> survey.closed().contains(this.known.address(voter)));
+				(voter) -> this.known.silenceNanos(voter, this.now.nanos()) >= lostNanos || isPortClosed(survey, voter),
+				(standby) -> this.probations.holdsBack(standby, this.now.nanos()));
+	}
+
+	/**
+	 * Returns whether the machine of a voter refuses connections. That is a reason to act
+	 * immediately, but no proof that the process has ended.
+	 */
+	boolean isPortClosed(Survey survey, PeerId voter) {
+		return survey.closed().contains(this.known.address(voter));
 	}
 
 	/**
@@ -502,7 +520,8 @@ final class DatabaseStep extends VoterStep {
 
 	@Override
 	boolean isStable(VoterHost.Status status) {
-		return this.before.isStable(status) && !this.lifecycle.application().isLeaving();
+		// A probation needs about as many requests as a voter receives heartbeats.
+		return this.before.isStable(status) && !this.lifecycle.application().isLeaving() && this.probations.isEmpty();
 	}
 
 	@Override

@@ -62,7 +62,12 @@ final class Messages {
 					+ "instance is not meant to store data, set submarine.cluster.role=client";
 			case APPLICATION_STARTING ->
 				"%s will be promoted to server when its application has finished " + "starting";
-			case VOTERS_LOST -> "%s did not respond to the Raft leader within the heartbeat timeout. "
+			case ON_PROBATION ->
+				"%s was one of two servers and lost contact with the other one, so it becomes a server "
+						+ "again only after it has responded promptly for %s s. Until then, the data is stored on a single "
+						+ "server. If this persists, check the network and the CPU load of both instances, or increase "
+						+ "submarine.cluster.election-timeout";
+			case VOTERS_LOST -> "%s has stopped or did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it";
 
 			// Database mode: the database and the takeover

@@ -110,6 +110,8 @@ sealed interface Observation {
 	 * @param connected the number of other servers that this server is connected to
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
+	 * @param leaderless for how long this server has neither led a quorum nor received a
+	 * message from a leader
 	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
@@ -118,7 +120,7 @@ sealed interface Observation {
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed,
 			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
-			int connected, @Nullable String unlistedCaller, Duration timeoutExtension, int random,
+			int connected, @Nullable String unlistedCaller, Duration leaderless, Duration timeoutExtension, int random,
 			@Nullable DatabaseStatus database) implements Observation {
 	}
 

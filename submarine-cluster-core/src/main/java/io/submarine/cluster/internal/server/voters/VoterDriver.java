@@ -330,9 +330,11 @@ public final class VoterDriver {
 				this.logEnd = current;
 			}
 		}
-		LocalLog log = present.voters()
-			.describe(present.identity().peer(), (current != null) ? current : this.logEnd,
-					this.host.data().nodeStarted() ? this.host.leaderlessMillis() : 0);
+		LocalLog log = present.voters().describe(present.identity().peer(), (current != null) ? current : this.logEnd);
+		// Two old copies can elect a leader, but they get no lease.
+		if (!this.host.data().stored() || (this.host.hasCaughtUp() && poller.lease().wasHeld(dataSet()))) {
+			log = log.afterCatchUp();
+		}
 		return (current != null) ? log : log.possiblyLonger();
 	}
 
@@ -466,8 +468,9 @@ public final class VoterDriver {
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
 		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
 		step(new Observation.Survey(down, absent, closed, this.reports.answers(), this.host.data(), this.host.store(),
-				this.host.status(), this.host.connected(), this.reports.unlistedCaller(), this.host.timeoutExtension(),
-				this.random.nextInt(), (this.database != null) ? this.database.status(localLog()) : null), now);
+				this.host.status(), this.host.connected(), this.reports.unlistedCaller(),
+				Duration.ofMillis(this.host.leaderlessMillis()), this.host.timeoutExtension(), this.random.nextInt(),
+				(this.database != null) ? this.database.status(localLog()) : null), now);
 	}
 
 	private List<ServerAddress> down() {
@@ -696,6 +699,7 @@ public final class VoterDriver {
 		if (this.database != null) {
 			RegistryPoller poller = this.database.poller();
 			report.setProcessId(poller.processId()).setRenewsLease(poller.lease().isBeingRenewed(identity.dataSet()));
+			report.setProbationMillis(this.database.probationMillis());
 			report.setPaused(poller.lease().wasHeld(identity.dataSet()) && !poller.lease().isHeld(identity.dataSet()));
 		}
 		if (this.host.isLeader()) {

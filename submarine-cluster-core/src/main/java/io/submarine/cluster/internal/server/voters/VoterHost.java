@@ -31,10 +31,16 @@ public interface VoterHost {
 	Store store();
 
 	/**
-	 * Returns for how long this server has neither been the leader nor received a message
+	 * Returns for how long this server has neither led a quorum nor received a message
 	 * from a leader.
 	 */
 	long leaderlessMillis();
+
+	/**
+	 * Returns whether this voter has been elected, or has completed a linearizable read,
+	 * since it started.
+	 */
+	boolean hasCaughtUp();
 
 	/**
 	 * Returns whether the local Raft node is the leader. This can be true before the

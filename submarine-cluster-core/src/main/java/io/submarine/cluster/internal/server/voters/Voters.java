@@ -45,14 +45,14 @@ public record Voters(List<PeerId> current, List<PeerId> previous) {
 	/**
 	 * Describes a log whose newest configuration is this one, for database mode.
 	 */
-	public LocalLog describe(PeerId self, LogPosition position, long leaderlessMillis) {
+	public LocalLog describe(PeerId self, LogPosition position) {
 		boolean essential = isOneOfTwo(this.current, self)
 				&& (this.previous.isEmpty() || isOneOfTwo(this.previous, self));
 		List<List<Integer>> ids = Stream.of(this.current, this.previous)
 			.filter((half) -> !half.isEmpty())
 			.map((half) -> half.stream().map(PeerId::getIdx).toList())
 			.toList();
-		return new LocalLog(position, essential, all().equals(List.of(self)), leaderlessMillis, self.getIdx(), ids);
+		return new LocalLog(position, essential, all().equals(List.of(self)), false, self.getIdx(), ids);
 	}
 
 	private static boolean isOneOfTwo(List<PeerId> voters, PeerId self) {

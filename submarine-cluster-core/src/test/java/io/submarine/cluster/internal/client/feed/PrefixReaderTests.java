@@ -20,7 +20,7 @@ class PrefixReaderTests {
 	@Test
 	void listingDescribesTheNewDataIfTheClusterIsRestoredDuringTheRead() {
 		QueryReply tooLarge = QueryReply.newBuilder()
-			.setDataSet(1)
+			.setHistory(1)
 			.setRevision(27)
 			.setList(ListResult.newBuilder().setMore(true))
 			.build();
@@ -33,7 +33,7 @@ class PrefixReaderTests {
 				});
 		Query all = Query.newBuilder().setList(ListQuery.getDefaultInstance()).build();
 		QueryReply result = reader.read("list", all, Duration.ofSeconds(1)).join();
-		assertThat(result.getDataSet()).isEqualTo(2);
+		assertThat(result.getHistory()).isEqualTo(2);
 		assertThat(result.getRevision()).isEqualTo(replacement.revision());
 	}
 

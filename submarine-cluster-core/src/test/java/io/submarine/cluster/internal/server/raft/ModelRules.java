@@ -42,7 +42,7 @@ class ModelRules {
 	/** Returns whether database mode lets the server take over with its log alone. */
 	boolean mayTakeOver(int server, ModelLog log) {
 		return new Voters(log.summary.newest().getConf().listPeers(), log.summary.newest().getOldConf().listPeers())
-			.describe(ModelLog.id(server), LogPosition.NONE, 0)
+			.describe(ModelLog.id(server), LogPosition.NONE)
 			.inEveryQuorum();
 	}
 

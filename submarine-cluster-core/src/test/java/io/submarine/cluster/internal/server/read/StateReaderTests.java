@@ -23,32 +23,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class StateReaderTests {
 
-	private static final long DATA_SET = 7;
+	private static final long HISTORY = 7;
 
 	private final StateReader reader = new StateReader(new Replica(ClusterState.empty("test", DefaultLimits.limits())),
-			() -> DATA_SET, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1),
+			() -> HISTORY, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1),
 			new SimulatedScheduler().clock());
 
 	@Test
-	void queryReplyContainsTheDataSetIdEvenBeforeTheFirstCommandIsApplied() {
+	void queryReplyContainsTheHistoryIdEvenBeforeTheFirstCommandIsApplied() {
 		Query all = Query.newBuilder().setList(ListQuery.getDefaultInstance()).build();
-		assertThat(this.reader.query(all).getDataSet()).isEqualTo(DATA_SET);
+		assertThat(this.reader.query(all).getHistory()).isEqualTo(HISTORY);
 	}
 
 	@Test
-	void scanPageContainsTheDataSetIdEvenBeforeTheFirstCommandIsApplied() {
+	void scanPageContainsTheHistoryIdEvenBeforeTheFirstCommandIsApplied() {
 		List<ScanPage> pages = new ArrayList<>();
 		ScanRequest all = ScanRequest.newBuilder().setConsistency(Query.Consistency.LOCAL).build();
 		this.reader.scan(all, new PageCollector(pages), Long.MAX_VALUE, () -> null).request(1);
-		assertThat(pages).extracting(ScanPage::getDataSet).containsExactly(DATA_SET);
+		assertThat(pages).extracting(ScanPage::getHistory).containsExactly(HISTORY);
 	}
 
 	@Test
 	void queryThatAwaitsADeletionProceedsAfterALimitedTime() {
 		SimulatedScheduler time = new SimulatedScheduler();
 		ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).withInitialEntry("k", ByteString.EMPTY);
-		StateReader delaying = new StateReader(new Replica(state), () -> DATA_SET, new UnresponsiveNode(),
-				Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1), time.clock());
+		StateReader delaying = new StateReader(new Replica(state), () -> HISTORY, new UnresponsiveNode(), Runnable::run,
+				Runnable::run, Runnable::run, Duration.ofSeconds(1), time.clock());
 		List<String> outcomes = new ArrayList<>();
 		delaying.await(Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setAwaitDeletion("k").build(), null,
 				new PendingRead(Long.MAX_VALUE, () -> outcomes.add("proceeded"),

@@ -289,7 +289,7 @@ class DataDirectoryCorruptionTests {
 			if (snapshot != null) {
 				table.loadFromFile(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString());
 			}
-			byte[] state = SnapshotWriter.stream(LogReplay.read(identity, directory, snapshots)).readAllBytes();
+			byte[] state = SnapshotWriter.stream(LogReplay.read(identity, directory, snapshots, null)).readAllBytes();
 			return new Content(identity, RaftMetaFile.read(directory.metaDirectory()), directory.lastIndex(),
 					table.getMeta(), table.listFiles().stream().sorted().toList(),
 					new String(state, StandardCharsets.ISO_8859_1));

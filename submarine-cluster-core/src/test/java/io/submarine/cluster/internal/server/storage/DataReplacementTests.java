@@ -58,7 +58,7 @@ class DataReplacementTests {
 		try (DataDirectory directory = DataDirectory.open(folder, 0)) {
 			SnapshotFiles snapshots = new SnapshotFiles(CLUSTER);
 			assertThat(directory.check(CLUSTER, SELF, List.of(SELF), false, SELF, snapshots)).isEqualTo(identity);
-			assertThat(LogReplay.read(identity, directory, snapshots).dataSet()).isEqualTo(identity.dataSet());
+			assertThat(LogReplay.read(identity, directory, snapshots, null).history()).isEqualTo(identity.dataSet());
 		}
 		assertThat(folder.resolve(DataReplacement.FOLDER)).doesNotExist();
 	}

@@ -214,7 +214,7 @@ class PowerFailureTests {
 
 	private void takeOver(Content archived, String keys) {
 		Archives.add(this.server.directory.root(), archived,
-				() -> this.server.directory.takeOver(state(keys).restored(keys.charAt(0), 1)));
+				() -> this.server.directory.takeOver(keys.charAt(0), state(keys).restored(keys.charAt(0), 1)));
 	}
 
 	@Test
@@ -360,7 +360,7 @@ class PowerFailureTests {
 		void saveSnapshot() throws IOException {
 			SnapshotMeta description = description(StoredLog.read(this.directory).end());
 			SnapshotWriter writer = Objects.requireNonNull(this.snapshots.create());
-			this.files.write(this.directory.replay(), this.directory.root().resolve(writer.getPath()), description,
+			this.files.write(this.directory.replay(null), this.directory.root().resolve(writer.getPath()), description,
 					this.identity.dataSet());
 			SnapshotFiles.NAMES.forEach(writer::addFile);
 			writer.saveMeta(description);
@@ -383,7 +383,7 @@ class PowerFailureTests {
 		/** Describes the data as a takeover or a recovery would find it. */
 		String describeData() {
 			LogId end = StoredLog.read(this.directory).end();
-			return "%s up to %s@%s".formatted(keys(this.directory.replay()), end.getIndex(), end.getTerm());
+			return "%s up to %s@%s".formatted(keys(this.directory.replay(null)), end.getIndex(), end.getTerm());
 		}
 
 		String describeSnapshot() {

@@ -171,24 +171,19 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	}
 
 	@Override
-	public boolean isLeading() {
-		return status().leading();
-	}
-
-	@Override
 	public boolean isSettled() {
 		throw new UnsupportedOperationException("The simulation has no logins to save");
 	}
 
 	@Override
 	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
-		return !isLeading() ? null : new DatabaseHost.Snapshot(
+		return !status().leading() ? null : new DatabaseHost.Snapshot(
 				new LogPosition(this.driver.dataSet(), status().term(), appliedIndex()), state());
 	}
 
 	@Override
-	public ServerFiles openFiles(boolean keepState) {
-		return this.process.openFiles(this);
+	public ServerFiles openFiles() {
+		return this.process.openFiles();
 	}
 
 	@Override

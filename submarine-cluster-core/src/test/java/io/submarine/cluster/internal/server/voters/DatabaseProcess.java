@@ -197,7 +197,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 	}
 
-	ServerFiles openFiles(DatabaseNode stopped) {
+	ServerFiles openFiles() {
 		if (this.node != null) {
 			throw new ServerStartException(Problem.DIRECTORY_LOCKED, "the data directory is in use", null);
 		}
@@ -205,8 +205,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY
 				: this.disk.voters()
 					.describe(this.disk.identity.peer(),
-							new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
-							stopped.leaderlessMillis()));
+							new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex())));
 	}
 
 	/** Makes the server fail, as a stalled disk does. The process keeps running. */
@@ -447,17 +446,22 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 
 		@Override
+		public long logMillis() {
+			return wallMillis() - state().wallOffsetMillis();
+		}
+
+		@Override
 		public ClusterState initialState() {
 			return ClusterState.empty("test", DefaultLimits.limits());
 		}
 
 		@Override
-		public void install(ClusterState state, boolean keepArchive) {
+		public void install(long dataSet, ClusterState state, boolean keepArchive) {
 			note("takes over");
 			DatabaseProcess.this.beforeInstall.run();
 			block(Duration.ZERO);
 			maybeBlock(2);
-			DatabaseProcess.this.simulation.install(DatabaseProcess.this.disk, state);
+			DatabaseProcess.this.simulation.install(DatabaseProcess.this.disk, dataSet, state);
 		}
 
 		@Override

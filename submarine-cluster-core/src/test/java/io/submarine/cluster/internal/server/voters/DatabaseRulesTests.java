@@ -23,7 +23,7 @@ class DatabaseRulesTests {
 	private DatabaseRules rules(String voters) {
 		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9)),
 				Voters.of(peers(voters)), InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0, 0, 0, 0),
-				this.reports.build().values(), (voter) -> true, (voter) -> false);
+				this.reports.build().values(), (voter) -> true, (standby) -> false);
 	}
 
 	private @Nullable List<PeerId> next(String voters) {
@@ -59,7 +59,7 @@ class DatabaseRulesTests {
 		this.reports.answer("ab");
 		assertThat(next("abc")).isEqualTo(peers("ab"));
 		assertThat(message(rules("abc").waitingFor(KnownInstances.NONE.heard(earlier.build(), List.of(), 0))))
-			.isEqualTo("c:1 did not respond to the Raft leader within the heartbeat timeout. "
+			.isEqualTo("c:1 has stopped or did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it");
 		this.reports.answer("d");
 		assertThat(next("abc")).isEqualTo(peers("ab"));

@@ -321,9 +321,9 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 		return this.history.get(this.random.nextInt(1 + this.random.nextInt(this.history.size())));
 	}
 
-	void install(Disk disk, ClusterState state) {
+	void install(Disk disk, long dataSet, ClusterState state) {
 		IdentityFile created = newIdentity(disk.identity.server());
-		disk.identity = created.joining(state.dataSet(), List.of()).withVoters(List.of(created.peer()));
+		disk.identity = created.joining(dataSet, List.of()).withVoters(List.of(created.peer()));
 		disk.term = 1;
 		disk.log.clear();
 		disk.log.add(new Entry(1, Voters.of(disk.identity.voters())));
@@ -391,9 +391,9 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	/** Records that a leader with a lease and a quorum is serving the given state. */
 	void serves(ClusterState state, long lockMillis) {
-		if (state.dataSet() != current()) {
+		if (state.history() != current()) {
 			note("the next data set serves");
-			require(state.dataSet() > current(), () -> "two data sets serve");
+			require(state.history() > current(), () -> "two data sets serve");
 			require(wallMillis() >= this.locksTrustedUntil, () -> "a lock has two holders");
 			require(state.revision() > this.highestRevision, () -> "fencing tokens decrease");
 			List<String> lost = this.acknowledged.stream().filter((key) -> state.get(key) == null).toList();
@@ -407,7 +407,7 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 			this.jobsRanUntil = 0;
 			this.lostWrites += lost.size();
 			lost.forEach(this.acknowledged::remove);
-			this.served.add(state.dataSet());
+			this.served.add(state.history());
 		}
 		long trusted = LockTrust.of(Duration.ofMillis(state.longestInternalLeaseMillis())).toMillis();
 		this.locksTrustedUntil = Math.max(this.locksTrustedUntil, wallMillis() + Math.min(lockMillis, trusted));

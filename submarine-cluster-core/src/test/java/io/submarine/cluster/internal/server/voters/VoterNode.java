@@ -556,6 +556,11 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	@Override
+	public boolean hasCaughtUp() {
+		return status().leader() != null && appliedIndex() >= this.network.dataSet(this.disk).committed.size();
+	}
+
+	@Override
 	public boolean isLeader() {
 		return this.leader;
 	}
