@@ -24,7 +24,7 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} is not fully available to instance {{ $labels.instance }}"
       - alert: SubmarineClusterLeaderChangesOften
-        # The term restarts after a takeover, so the rule uses the current term instead of the highest one.
+        # The term can decrease after a takeover, so the rule uses the current term instead of the highest one.
         expr: >
           max by (cluster) (submarine_cluster_term)
           - min by (cluster) (min_over_time(submarine_cluster_term[15m]) > 0) > 4

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param status the availability of the cluster from the perspective of this instance
  * @param leader the address of the Raft leader, or {@code null} if this instance does not
  * know of a leader
- * @param term the Raft term, or 0 before the first election. The term restarts when the
- * data set is replaced, for example after a takeover in database mode, so do not use it
- * as a fencing token
+ * @param term the Raft term, or 0 before the first election. The term can decrease when
+ * the data is replaced, for example after a restore, so do not use it as a fencing token
  * @param revision the revision of the most recent change that this instance knows about
  * @param appliedIndex the index of the last Raft log entry that this instance's server
  * has applied, or 0 for a client

@@ -97,7 +97,8 @@
  * {@code internal.server.lifecycle.ServerLifecycle} stops the server, lets
  * {@code Takeover} claim the cluster's row and install the data, and starts the server
  * again. If the data may lack acknowledged writes, {@code Takeover} reports a possible
- * loss.
+ * loss. The survivor of two servers takes the same path, but keeps the history ID, so
+ * that {@code internal.client.Router} does not treat the data as replaced.
  * <p>
  * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
  * instance, and starts, drains and stops them in the required order. Before that,

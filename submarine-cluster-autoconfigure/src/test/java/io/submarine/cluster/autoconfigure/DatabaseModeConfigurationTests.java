@@ -126,9 +126,9 @@ class DatabaseModeConfigurationTests {
 	@Test
 	void evenServerCountIsAcceptedWithAWarning(CapturedOutput log) {
 		application().withUserConfiguration(Qualified.class)
-			.withPropertyValues("submarine.cluster.server-count=2")
+			.withPropertyValues("submarine.cluster.server-count=4")
 			.run((context) -> assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.AVAILABLE));
-		assertThat(log).contains("submarine.cluster.server-count is 2", "Use an odd number");
+		assertThat(log).contains("submarine.cluster.server-count is 4", "Use an odd number");
 	}
 
 	@Test

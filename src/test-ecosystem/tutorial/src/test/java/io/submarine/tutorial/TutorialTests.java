@@ -41,7 +41,7 @@ class TutorialTests {
 
 	@Test
 	@Timeout(value = 10, unit = TimeUnit.MINUTES)
-	void shopMovesToThreeInstancesAndSurvivesTheKillOfOne(@TempDir Path directory) throws Exception {
+	void shopMovesToTwoInstancesAndSurvivesTheKillOfOne(@TempDir Path directory) throws Exception {
 		String options = find("org.h2.tools.Server (.*) -baseDir", section(CONNECT)).get(0);
 		Server database = Server.createTcpServer((options.replace(' ', '\n') + "\n-baseDir\n" + directory).split("\n"))
 			.start();
@@ -53,23 +53,24 @@ class TutorialTests {
 			await().until(() -> two.stream().noneMatch((instance) -> instance.process().isAlive()));
 
 			edit(shop, REPORT);
-			List<Instance> three = start(shop, "Run three instances");
-			this.alice.logIn(three.get(0));
-			for (Instance instance : three) {
+			List<Instance> shared = start(shop, "Run the shop on two instances");
+			this.alice.logIn(shared.get(0));
+			for (Instance instance : shared) {
 				await().untilAsserted(() -> assertThat(cluster(instance, "/submarine-server/local-state"))
 					.hasToString("{\"checked\":true,\"findings\":[]}"));
 				assertThat(instance.log()).doesNotContain(WARNING);
 				await().untilAsserted(
 						() -> assertThat(cluster(instance, "/submarine-server/servers").findValuesAsString("voter"))
-							.containsExactly("true", "true", "true"));
+							.containsExactly("true", "true"));
 			}
-			assertThatAnOrderReachesAll(three, 1);
+			assertThatAnOrderReachesAll(shared, 1);
 
-			Instance runner = awaitJobOnOnlyOne(three, 1);
+			Instance runner = awaitJobOnOnlyOne(shared, 1);
 			runner.process().destroyForcibly().waitFor();
-			List<Instance> survivors = three.stream().filter((instance) -> !instance.equals(runner)).toList();
+			List<Instance> survivors = shared.stream().filter((instance) -> !instance.equals(runner)).toList();
 			assertThatAnOrderReachesAll(survivors, 2);
 			awaitJobOnOnlyOne(survivors, 2);
+			assertThat(survivors.get(0).log()).contains("continues as the only server");
 		}
 		finally {
 			database.stop();

@@ -128,7 +128,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			return;
 		}
 		int count = this.properties.serverCount();
-		if (count % 2 == 0) {
+		// With two servers, the database breaks the tie.
+		if (count % 2 == 0 && count > 2) {
 			log.warn(
 					"{} is {}, but that many servers tolerate no more failures than {} would, because a "
 							+ "quorum requires more than half of the servers. Use an odd number.",

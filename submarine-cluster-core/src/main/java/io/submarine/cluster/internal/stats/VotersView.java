@@ -29,11 +29,13 @@ public record VotersView(List<Server> servers, @Nullable String waitingFor) {
 
 	/**
 	 * Returns how many more of the currently reachable voters can fail before the cluster
-	 * loses its quorum.
+	 * stops serving.
+	 * @param databaseMode whether the database lets one of two voters continue alone
 	 */
-	public int failuresTolerated() {
+	public int failuresTolerated(boolean databaseMode) {
 		List<Server> voters = voters();
-		return Math.max(0, (int) voters.stream().filter(Server::reachable).count() - (voters.size() / 2 + 1));
+		int needed = (databaseMode && voters.size() == 2) ? 1 : voters.size() / 2 + 1;
+		return Math.max(0, (int) voters.stream().filter(Server::reachable).count() - needed);
 	}
 
 	/**

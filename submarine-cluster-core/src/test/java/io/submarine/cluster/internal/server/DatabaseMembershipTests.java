@@ -199,7 +199,7 @@ class DatabaseMembershipTests {
 	void instancesThatRestartWithExchangedAddressesKeepTheirVotes() throws IOException {
 		bootstrap("abc");
 		IdentityFile before = IdentityFile.read(this.cluster.directory('a'));
-		this.cluster.stop("abc");
+		this.cluster.crashTogether("abc");
 		Files.move(this.cluster.directory('c'), this.cluster.directory('d'));
 		Files.move(this.cluster.directory('b'), this.cluster.directory('c'));
 		Files.move(this.cluster.directory('a'), this.cluster.directory('b'));

@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.MovedServers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.submarine.cluster.internal.server.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,16 +69,32 @@ class DatabaseModeTests {
 			.withMessageContaining("not possible in database mode");
 	}
 
-	@Test
-	void survivorTakesOverWhenOneOfTwoServersCrashesAndTheCrashedServerRejoinsLater() {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void survivorOfTwoServersContinuesTheHistoryAndTheCrashedServerRejoinsLater(boolean leaderCrashes) {
 		start("ab", LONG_LEASE);
-		this.cluster.put("before");
-		this.cluster.stop("a");
-		this.cluster.awaitVoters("b");
-		assertThat(this.cluster.server('b').dataLossReports()).isZero();
-		launch("a", LONG_LEASE);
+		char crashed = ((this.cluster.leaderName() == 'a') == leaderCrashes) ? 'a' : 'b';
+		char survivor = (crashed == 'a') ? 'b' : 'a';
+		TestClient client = TestClient.of(this.cluster.leader());
+		long lease = client.grant(LONG_LEASE);
+		long session = client.openSession(LONG_LEASE);
+		long revision = this.cluster.put("before");
+		long dataSet = dataSet(survivor);
+		long term = this.cluster.leader().view().term();
+		this.cluster.stop(String.valueOf(crashed));
+		this.cluster.awaitVoters(String.valueOf(survivor));
+		assertThat(this.cluster.put("after")).isEqualTo(revision + 1);
+		ClusterState state = this.cluster.state(survivor);
+		assertThat(dataSet(survivor)).isGreaterThan(dataSet);
+		assertThat(state.history()).isEqualTo(dataSet);
+		assertThat(state.leaseIds()).containsExactly(lease, session);
+		assertThat(state.feedFirstRevision()).isLessThanOrEqualTo(revision);
+		assertThat(state.incidents()).extracting(Incident::getKind).containsExactly(Incident.Kind.TAKEOVER_BY_SURVIVOR);
+		assertThat(this.cluster.server(survivor).view().term()).isGreaterThan(term);
+		assertThat(this.cluster.server(survivor).dataLossReports()).isZero();
+		launch(String.valueOf(crashed), LONG_LEASE);
 		this.cluster.awaitVoters("ab");
-		assertThat(this.cluster.has('a', "before")).isTrue();
+		assertThat(this.cluster.has(crashed, "before")).isTrue();
 	}
 
 	@Test
@@ -98,7 +116,7 @@ class DatabaseModeTests {
 		long revision = this.cluster.put("before");
 		assertThat(this.cluster.has('c', "before")).isTrue();
 		long dataSet = dataSet('c');
-		this.cluster.wipe("ab");
+		this.cluster.crashTogether("ab");
 		this.cluster.awaitVoters("c");
 		assertThat(this.cluster.server('c').dataLossReports()).isOne();
 		assertThat(this.cluster.put("after")).as("the revision, from which fencing tokens are derived")

@@ -59,6 +59,11 @@ public final class DroppableLinks {
 		this.cut.add(server);
 	}
 
+	/** Ends the isolation of a server. */
+	void reconnect(ServerAddress server) {
+		this.cut.remove(server);
+	}
+
 	/**
 	 * Drops the outgoing calls of a server, but not its responses to calls from other
 	 * servers.

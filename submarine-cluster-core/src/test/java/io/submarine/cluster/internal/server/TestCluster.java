@@ -264,6 +264,18 @@ public final class TestCluster implements AutoCloseable {
 		each(names).map(this.servers::remove).filter(Objects::nonNull).forEach(JRaftClusterServer::halt);
 	}
 
+	/**
+	 * Stops instances in database mode like {@link #stop}, but at the same moment. The
+	 * remaining voters would otherwise remove each instance before the next one stops.
+	 */
+	void crashTogether(String names) {
+		addresses(names).forEach(links()::isolate);
+		List<Thread> threads = each(names).map(this.servers::remove).map((server) -> new Thread(server::halt)).toList();
+		threads.forEach(Thread::start);
+		eventually().until(() -> threads.stream().noneMatch(Thread::isAlive));
+		addresses(names).forEach(links()::reconnect);
+	}
+
 	/** Stops servers and deletes their files. */
 	void wipe(String names) {
 		stop(names);

@@ -69,7 +69,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			builder.withDetail("server", describe(view, server.stats()))
 				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
 			if (view.leader() != null) {
-				builder.withDetail("failuresTolerated", voters.failuresTolerated());
+				builder.withDetail("failuresTolerated", voters.failuresTolerated(this.database != null));
 			}
 			String zone = voters.criticalZone();
 			if (zone != null) {

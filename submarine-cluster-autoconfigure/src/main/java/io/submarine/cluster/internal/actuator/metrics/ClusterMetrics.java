@@ -135,7 +135,7 @@ public final class ClusterMetrics implements MeterBinder {
 				() -> this.leaderChanges.getOrDefault(cluster.name(), 0));
 		meters.time("leader.contact", "Time since this instance last had contact with a Raft leader",
 				() -> cluster.view().staleness());
-		meters.gauge("term", "Current Raft term, which restarts after a takeover", () -> cluster.view().term());
+		meters.gauge("term", "Current Raft term, which can decrease after a takeover", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
 		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().servers().size());
 	}

@@ -339,7 +339,7 @@ function verdict(status, jobs, quotas, localState, incidents) {
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.`
-				: status.databaseMode && quorum.voters === 2 ? '. If one of them fails, the other server takes over after a short pause.' : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
+				: status.databaseMode && quorum.voters === 2 ? '. If one of them fails, the other server continues alone with all data and locks.' : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
 	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : incidents ? 'a failure occurred recently'
 		: localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),

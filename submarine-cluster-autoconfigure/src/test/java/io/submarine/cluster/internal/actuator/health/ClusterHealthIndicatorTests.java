@@ -100,6 +100,16 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
+	void twoServersTolerateAFailureOnlyInDatabaseMode() {
+		VotersView voters = new VotersView(
+				List.of(new VotersView.Server(ServerAddress.parse("a:1"), 1, true, true, 0L, false, null),
+						new VotersView.Server(ServerAddress.parse("b:1"), 2, true, true, 0L, false, null)),
+				null);
+		assertThat(voters.failuresTolerated(true)).isOne();
+		assertThat(voters.failuresTolerated(false)).isZero();
+	}
+
+	@Test
 	void detailsExplainWhyTheClusterIsReadOnly() {
 		Health health = health(ClusterStatus.READ_ONLY, null, "2 of 3 servers are down");
 		assertThat(health.getDetails()).containsEntry("leader", "none")
