@@ -43,6 +43,12 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 		if (this.library.runs().repeated() > 0) {
 			violations.add("%s repeated runs".formatted(this.library.runs().repeated()));
 		}
+		// A restart of the database aborts whichever transactions are open at that
+		// moment.
+		long rolledBack = this.library.runs().rolledBackOnHealthy();
+		if (rolledBack > 0 && this.event != Event.DATABASE_RESTART) {
+			violations.add("%s runs were rolled back on a healthy instance".formatted(rolledBack));
+		}
 		return violations.stream().map((violation) -> this.event.title + ": " + violation).toList();
 	}
 

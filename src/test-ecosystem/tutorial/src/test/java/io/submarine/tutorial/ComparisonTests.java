@@ -25,10 +25,20 @@ class ComparisonTests {
 	@Test
 	void interruptedRequestsAndLostRunsAreOnlyReported() {
 		Measurement library = new Measurement(new RequestCounts(100, 0, 4, 0, 0, 0, 0), 0, 0,
-				new RunCounts(7, 0, 1, 2));
+				new RunCounts(7, 0, 0, 2));
 		assertThat(violations(library, UNAFFECTED)).isEmpty();
 		assertThat(Report.summary(List.of(new Comparison(Event.CRASH, library, UNAFFECTED))))
-			.endsWith("| Crash | 7 missed, 2 killed, 1 rolled back | No effect |\n");
+			.endsWith("| Crash | 7 missed, 2 killed | No effect |\n");
+	}
+
+	@Test
+	void runThatIsRolledBackOnAHealthyInstanceIsAViolationUnlessTheDatabaseRestarts() {
+		Measurement library = new Measurement(UNAFFECTED.requests(), 0, 0, new RunCounts(0, 0, 1, 0));
+		assertThat(violations(library, UNAFFECTED))
+			.containsExactly("Crash: 1 runs were rolled back on a healthy instance");
+		Comparison restart = new Comparison(Event.DATABASE_RESTART, library, UNAFFECTED);
+		assertThat(restart.violations()).isEmpty();
+		assertThat(Report.summary(List.of(restart))).endsWith("| Database restart | 1 rolled back | No effect |\n");
 	}
 
 	@Test
