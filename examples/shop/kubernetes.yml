@@ -3,7 +3,7 @@ kind: Deployment
 metadata:
   name: shop
 spec:
-  replicas: 3
+  replicas: 2
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   selector:
