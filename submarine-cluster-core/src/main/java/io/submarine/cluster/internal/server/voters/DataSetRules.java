@@ -11,6 +11,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.DatabaseStatus;
 import io.submarine.cluster.internal.database.InstanceRow;
+import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.database.TakeoverRules;
@@ -161,11 +162,13 @@ record DataSetRules(DatabaseStep step) {
 	/**
 	 * Returns whether this server is one of two voters, and should stop waiting for the
 	 * other one. Both voters can reach this conclusion at the same time, because the
-	 * database lets only one of them continue.
+	 * database lets only one of them continue. A server that has not caught up may have
+	 * an old copy of the log, and must still follow a leader that has removed it.
 	 */
 	boolean hasLostOtherVoter(Survey survey) {
-		if (!Objects.requireNonNull(survey.database()).log().isOneOfTwo() || !survey.data().nodeStarted()
-				|| this.step.leading() || survey.status().leader() != null) {
+		LocalLog log = Objects.requireNonNull(survey.database()).log();
+		if (!log.isOneOfTwo() || !log.caughtUp() || !survey.data().nodeStarted() || this.step.leading()
+				|| survey.status().leader() != null) {
 			return false;
 		}
 		long waitNanos = Math.max(MIN_SURVIVOR_WAIT.toNanos(),
