@@ -101,6 +101,13 @@ class AdviceSimulationTests {
 				added.becomesReady = false;
 				yield () -> added.becomesReady = true;
 			}
+			case ON_PROBATION -> {
+				cluster.cutOff(List.of(leader.address));
+				cluster.await(() -> cluster.served.size() == 2);
+				cluster.responseDelay = Duration.ofMillis(1_500);
+				cluster.cutOff(List.of());
+				yield () -> cluster.responseDelay = Duration.ZERO;
+			}
 			case VOTERS_LOST -> {
 				cluster.start(1);
 				follower.crash();

@@ -9,7 +9,22 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 
 	/** Injects faults for five minutes, and then requires that the service resumes. */
 	static void run(DatabaseSimulation simulation) {
-		DatabaseFaults faults = new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4));
+		run(simulation, 1 + simulation.random.nextInt(4));
+	}
+
+	/**
+	 * Like {@link #run(DatabaseSimulation)}, but the cluster usually has two voters. In
+	 * some runs it has a standby, or a third voter that comes and goes.
+	 */
+	static void runWithTwoVoters(DatabaseSimulation simulation) {
+		simulation.voters = (simulation.random.nextInt(3) == 0) ? 2 : 3;
+		simulation.copyTime = Duration.ofSeconds(simulation.random.nextInt(3));
+		run(simulation, (simulation.random.nextInt(4) == 0) ? 3 : 2);
+	}
+
+	private static void run(DatabaseSimulation simulation, int replicas) {
+		DatabaseFaults faults = new DatabaseFaults(simulation, replicas);
+		simulation.closesPorts = simulation.random.nextBoolean();
 		simulation.usesLocks = simulation.random.nextInt(4) > 0;
 		simulation.hasWrongClocks = simulation.random.nextInt(3) == 0;
 		simulation.lockTtl = Duration.ofSeconds(simulation.random.nextBoolean() ? 9 : 60);
@@ -47,7 +62,7 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 		DatabaseProcess one = all.get(random(all.size()));
 		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
 		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
-		switch (random(13)) {
+		switch (random(15)) {
 			case 0 -> some.forEach(DatabaseProcess::crash);
 			case 1 -> some.forEach((process) -> {
 				process.crash();
@@ -75,6 +90,16 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 				partition(List.of(all.get(random(all.size()))), duration);
 			}
 			case 11 -> some.forEach(DatabaseProcess::failServer);
+			case 12 -> {
+				this.simulation.note(some + " have a lossy link for " + duration);
+				this.simulation.disrupt(some, Duration.ofMillis(500L + random(4_000)),
+						Duration.ofMillis(500L + random(8_000)), duration);
+			}
+			case 13 -> {
+				Duration delay = Duration.ofMillis(400L + random(2_000));
+				during(duration, "responses take " + delay,
+						(on) -> this.simulation.responseDelay = on ? delay : Duration.ZERO);
+			}
 			default -> during(duration, some + " read stale rows",
 					(on) -> some.forEach((process) -> process.readsFromReplica = on));
 		}

@@ -72,9 +72,10 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	void confirmed() {
 		if (this.process.serves() && this.process.tables == this.simulation.tables) {
 			ClusterRow row = this.process.poller.tables().row();
-			this.simulation.serves(state(), (row.dataSet() == this.driver.dataSet()) ? row.lockMillis() : 0);
+			long dataSet = this.driver.dataSet();
+			this.simulation.serves(dataSet, state(), (row.dataSet() == dataSet) ? row.lockMillis() : 0);
 			this.simulation.runsJobs(this.process);
-			if (this.simulation.wallMillis() - this.writtenMillis >= 1_000) {
+			if (this.simulation.writes && this.simulation.wallMillis() - this.writtenMillis >= 1_000) {
 				this.writtenMillis = this.simulation.wallMillis();
 				this.loop.add(() -> {
 					if (this.process.serves() && write()) {
@@ -86,8 +87,13 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	}
 
 	@Override
+	boolean hasLease() {
+		return this.process.poller.lease().isHeld(this.driver.dataSet());
+	}
+
+	@Override
 	void acknowledge(Entry write, int disks) {
-		if (this.process.poller.lease().isHeld(this.driver.dataSet())) {
+		if (hasLease()) {
 			this.simulation.acknowledged(this.disk, write);
 		}
 	}

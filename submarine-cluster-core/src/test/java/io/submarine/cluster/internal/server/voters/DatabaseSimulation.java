@@ -14,6 +14,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
@@ -31,9 +32,11 @@ import org.jspecify.annotations.Nullable;
  * Runs the real code of database mode on models of Raft, the network and the database,
  * and checks the following invariants:
  * <ul>
- * <li>A data set never serves after a later one has served, or while a lock of an earlier
- * one is trusted.</li>
- * <li>Revisions, which are the fencing tokens, increase from one data set to the
+ * <li>A data set never serves after a later one has served.</li>
+ * <li>A data set that continues a history has every acknowledged write, every lease, and
+ * a change feed without a gap.</li>
+ * <li>A new history never serves while a lock of any earlier data set is trusted.</li>
+ * <li>Revisions, which are the fencing tokens, increase from one history to the
  * next.</li>
  * <li>A takeover loses no acknowledged write unless it reports a possible loss.</li>
  * <li>Such a report covers the latest time at which an instance could have started a job,
@@ -46,7 +49,7 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	static final Duration ROUND = Duration.ofMillis(250);
 
-	private static final int HISTORY_ROUNDS = 240;
+	private static final int REPLICA_LAG_ROUNDS = 240;
 
 	final InMemoryRegistry tables = new InMemoryRegistry();
 
@@ -54,6 +57,12 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	/** The data sets that have served, in order. */
 	final List<Long> served = new ArrayList<>();
+
+	/** The histories that have served, in order. */
+	final List<Long> histories = new ArrayList<>();
+
+	/** Whether the clients write. */
+	boolean writes = true;
 
 	/** Whether a client that outlives all servers holds a lock. */
 	boolean usesLocks = true;
@@ -127,11 +136,17 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 
 	private final Set<String> acknowledged = new TreeSet<>();
 
-	private final List<InMemoryRegistry> history = new ArrayList<>();
+	/** The leases that their holder has given up, even if that write is uncommitted. */
+	private final Set<Long> releasedLeases = new TreeSet<>();
+
+	private final List<InMemoryRegistry> dumps = new ArrayList<>();
 
 	private final List<Timer> timers = new ArrayList<>();
 
 	private @Nullable Object lossRecord;
+
+	/** The state that a leader has served most recently. */
+	private ClusterState servedState;
 
 	private long locksTrustedUntil;
 
@@ -285,9 +300,9 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	void run(Duration duration) {
 		long end = wallMillis() + duration.toMillis();
 		while (wallMillis() < end) {
-			this.history.add(0, this.tables.dump());
-			if (this.history.size() > HISTORY_ROUNDS) {
-				this.history.remove(HISTORY_ROUNDS);
+			this.dumps.add(0, this.tables.dump());
+			if (this.dumps.size() > REPLICA_LAG_ROUNDS) {
+				this.dumps.remove(REPLICA_LAG_ROUNDS);
 			}
 			this.faults.run();
 			List<Timer> due = this.timers.stream().filter((timer) -> timer.millis <= wallMillis()).toList();
@@ -316,9 +331,22 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 		after(duration, () -> leftBehind.forEach((process) -> process.formerPrimary = null));
 	}
 
+	/**
+	 * Makes the link to the given processes lose all messages for the given outage, and
+	 * again after each interval, until the duration has elapsed.
+	 */
+	void disrupt(List<DatabaseProcess> side, Duration outage, Duration interval, Duration duration) {
+		List<ServerAddress> addresses = side.stream().map((process) -> process.address).toList();
+		Duration period = outage.plus(interval);
+		for (Duration start = Duration.ZERO; start.compareTo(duration) < 0; start = start.plus(period)) {
+			after(start, () -> cutOff(addresses));
+			after(start.plus(outage), () -> cutOff(List.of()));
+		}
+	}
+
 	/** Returns the tables of a read replica that lags by up to a minute. */
 	InMemoryRegistry replica() {
-		return this.history.get(this.random.nextInt(1 + this.random.nextInt(this.history.size())));
+		return this.dumps.get(this.random.nextInt(1 + this.random.nextInt(this.dumps.size())));
 	}
 
 	void install(Disk disk, long dataSet, ClusterState state) {
@@ -359,6 +387,7 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 			long ttlMillis = this.lockTtls.get(entry);
 			if (ttlMillis != state.longestInternalLeaseMillis()) {
 				state.leaseIds().forEach((id) -> batch.addCommandsBuilder().getLeaseExpireBuilder().addLeaseIds(id));
+				state.leaseIds().forEach(this.releasedLeases::add);
 				if (ttlMillis > 0) {
 					batch.addCommandsBuilder()
 						.setReservedKeys(true)
@@ -390,30 +419,75 @@ final class DatabaseSimulation extends VoterNetwork<DatabaseNode> {
 	}
 
 	/** Records that a leader with a lease and a quorum is serving the given state. */
-	void serves(ClusterState state, long lockMillis) {
-		if (state.history() != current()) {
-			note("the next data set serves");
-			require(state.history() > current(), () -> "two data sets serve");
-			require(wallMillis() >= this.locksTrustedUntil, () -> "a lock has two holders");
-			require(state.revision() > this.highestRevision, () -> "fencing tokens decrease");
-			List<String> lost = this.acknowledged.stream().filter((key) -> state.get(key) == null).toList();
-			if (Objects.equals(this.lossRecord, state.get(Keys.POSSIBLE_DATA_LOSS))) {
-				require(lost.isEmpty(), () -> "the loss of " + lost + " is not reported");
+	void serves(long dataSet, ClusterState state, long lockMillis) {
+		if (dataSet != current()) {
+			boolean continues = this.histories.contains(state.history());
+			note(continues ? "the next data set continues the history" : "the next data set serves");
+			require(dataSet > current(), () -> "two data sets serve");
+			checkLocks(state);
+			if (continues) {
+				checkContinuation(state);
 			}
 			else {
-				this.lossRecord = state.get(Keys.POSSIBLE_DATA_LOSS);
-				checkJobs(DataLoss.parse(state.get(Keys.POSSIBLE_DATA_LOSS).getValue().toStringUtf8()));
+				startHistory(state);
 			}
-			this.jobsRanUntil = 0;
-			this.lostWrites += lost.size();
-			lost.forEach(this.acknowledged::remove);
-			this.served.add(state.history());
+			this.served.add(dataSet);
 		}
+		this.servedState = state;
 		long trusted = LockTrust.of(Duration.ofMillis(state.longestInternalLeaseMillis())).toMillis();
 		this.locksTrustedUntil = Math.max(this.locksTrustedUntil, wallMillis() + Math.min(lockMillis, trusted));
 		this.longestPauseMillis = (this.servedMillis == 0) ? 0
 				: Math.max(this.longestPauseMillis, wallMillis() - this.servedMillis);
 		this.servedMillis = wallMillis();
+	}
+
+	/**
+	 * Checks that the next data set cannot grant a lock that a holder still trusts. A new
+	 * leader restarts the time to live of each lease that it knows, so such a lease
+	 * outlasts the trust.
+	 */
+	private void checkLocks(ClusterState next) {
+		require(wallMillis() >= this.locksTrustedUntil
+				|| (next.history() == this.servedState.history() && keepsLeases(next)), () -> "a lock has two holders");
+	}
+
+	private boolean keepsLeases(ClusterState next) {
+		return StreamSupport.stream(this.servedState.leaseIds().spliterator(), false)
+			.allMatch((id) -> this.releasedLeases.contains(id)
+					|| next.leaseTtlMillis(id) == this.servedState.leaseTtlMillis(id));
+	}
+
+	/** Checks that clients cannot tell the next data set from a new leader. */
+	private void checkContinuation(ClusterState next) {
+		ClusterState last = this.servedState;
+		require(next.history() == last.history(), () -> "a replaced history returns");
+		require(lostIn(next).isEmpty(), () -> "the continued history lacks " + lostIn(next));
+		require(keepsLeases(next), () -> "the continued history lacks a lease");
+		require(next.revision() >= Math.max(last.revision(), this.highestRevision), () -> "fencing tokens decrease");
+		require(next.feedFirstRevision() <= Math.max(last.feedFirstRevision(), last.revision()),
+				() -> "the change feed of the continued history has a gap");
+		require(Objects.equals(this.lossRecord, next.get(Keys.POSSIBLE_DATA_LOSS)),
+				() -> "the continued history reports a loss");
+	}
+
+	private void startHistory(ClusterState state) {
+		require(state.revision() > this.highestRevision, () -> "fencing tokens decrease");
+		List<String> lost = lostIn(state);
+		if (Objects.equals(this.lossRecord, state.get(Keys.POSSIBLE_DATA_LOSS))) {
+			require(lost.isEmpty(), () -> "the loss of " + lost + " is not reported");
+		}
+		else {
+			this.lossRecord = state.get(Keys.POSSIBLE_DATA_LOSS);
+			checkJobs(DataLoss.parse(state.get(Keys.POSSIBLE_DATA_LOSS).getValue().toStringUtf8()));
+		}
+		this.jobsRanUntil = 0;
+		this.lostWrites += lost.size();
+		lost.forEach(this.acknowledged::remove);
+		this.histories.add(state.history());
+	}
+
+	private List<String> lostIn(ClusterState state) {
+		return this.acknowledged.stream().filter((key) -> state.get(key) == null).toList();
 	}
 
 	/** Records that an instance can start the runs that are due by its clock. */

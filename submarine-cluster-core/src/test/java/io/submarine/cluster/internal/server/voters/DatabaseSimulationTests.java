@@ -151,7 +151,7 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
-	void takeoverWaitsForLocksThatTheOldLeaderRenewedWhileThePartitionBrieflyHealed() {
+	void survivorKeepsTheWritesAndLocksOfAPartitionThatBrieflyHealedBeforeItsNodeStopped() {
 		scenario((cluster) -> {
 			cluster.start(2);
 			DatabaseProcess leader = cluster.leader();
@@ -167,6 +167,7 @@ class DatabaseSimulationTests {
 			});
 			cluster.await(() -> cluster.served.size() == 2);
 			assertNothingLost(cluster, 2);
+			assertThat(cluster.histories).hasSize(1);
 		});
 	}
 
@@ -883,9 +884,9 @@ class DatabaseSimulationTests {
 			visitor.stop();
 			cluster.runSeconds(75);
 			assertThat(cluster.tables.readCluster().expiryMillis()).isEqualTo(36_000);
-			cluster.leader().crash();
-			cluster.settle();
-			assertThat(cluster.longestPauseMillis).isLessThan(10_000);
+			List.copyOf(cluster.processes).forEach(DatabaseProcess::crash);
+			cluster.start(1);
+			assertThat(cluster.longestPauseMillis).isLessThan(45_000);
 		});
 	}
 
@@ -959,7 +960,7 @@ class DatabaseSimulationTests {
 		return process;
 	}
 
-	private static Disk copyOfDisk(DatabaseProcess process) {
+	static Disk copyOfDisk(DatabaseProcess process) {
 		Disk copy = new Disk(process.disk.identity);
 		copy.log.addAll(process.disk.log);
 		copy.term = process.disk.term;
@@ -984,7 +985,7 @@ class DatabaseSimulationTests {
 		};
 	}
 
-	private static Runnable once(Runnable task) {
+	static Runnable once(Runnable task) {
 		AtomicBoolean done = new AtomicBoolean();
 		return () -> {
 			if (!done.getAndSet(true)) {

@@ -373,10 +373,12 @@ class PromotionSimulationTests {
 			DatabaseProcess leader = cluster.add();
 			leader.lockTime = Duration.ofSeconds(30);
 			cluster.settle();
-			cluster.start(1);
+			DatabaseProcess follower = cluster.start(1).get(1);
 			leader.crash();
+			follower.crash();
+			cluster.add(follower.disk);
 			cluster.settle();
-			assertThat(cluster.longestPauseMillis).isGreaterThanOrEqualTo(30_000);
+			assertThat(cluster.longestPauseMillis).isGreaterThanOrEqualTo(60_000);
 		});
 	}
 

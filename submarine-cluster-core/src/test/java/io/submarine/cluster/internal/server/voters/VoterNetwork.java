@@ -36,6 +36,9 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	/** The number of report requests that all servers have sent. */
 	int reportRequests;
 
+	/** How long every response to a report request is delayed. */
+	Duration responseDelay = Duration.ZERO;
+
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();
 
@@ -47,7 +50,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	private final List<Runnable> delayed = new ArrayList<>();
 
-	/** The responses that are delayed for longer than a report is valid. */
+	/** The responses that are delayed for longer than a round. */
 	private final List<Overdue> overdue = new ArrayList<>();
 
 	private List<ServerAddress> cutOff = List.of();
@@ -178,6 +181,9 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 				};
 				if (mishap(20)) {
 					this.overdue.add(new Overdue(this.millis + this.random.nextInt(3_000, 6_000), response));
+				}
+				else if (!this.responseDelay.isZero()) {
+					this.overdue.add(new Overdue(this.millis + this.responseDelay.toMillis(), response));
 				}
 				else {
 					send(response);

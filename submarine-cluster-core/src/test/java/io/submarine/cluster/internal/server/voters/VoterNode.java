@@ -17,6 +17,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.raft.RaftSettings;
+import io.submarine.cluster.internal.server.raft.ReadGuard;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
@@ -41,6 +43,8 @@ abstract class VoterNode implements VoterHost {
 
 	private static final DiskMonitor DISK_SPACE = new DiskMonitor(Path.of("data"), 0, () -> 0,
 			(path) -> Long.MAX_VALUE);
+
+	private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
 	private static final String INJECTED = "injected failure";
 
@@ -101,8 +105,11 @@ abstract class VoterNode implements VoterHost {
 
 	private boolean deciding;
 
-	/** When this node was last the leader or received a message from one. */
+	/** When this node last led a quorum or received a message from a leader. */
 	private long leaderMillis;
+
+	/** Remains set without a leader, until this server becomes a client. */
+	private boolean caughtUp;
 
 	VoterNode(VoterNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed,
 			@Nullable PromotionSettings settings, @Nullable DatabaseDriver database) {
@@ -117,7 +124,7 @@ abstract class VoterNode implements VoterHost {
 		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
-				new VoterDriver.Run(address, listed, false, false, Duration.ofSeconds(1), this.createdNanos, settings),
+				new VoterDriver.Run(address, listed, false, false, ELECTION_TIMEOUT, this.createdNanos, settings),
 				disk.identity, disk.knowsDataNanos != null, this, database, this.reports, this.loop::add,
 				this.loop::add, network, network.random);
 	}
@@ -145,6 +152,11 @@ abstract class VoterNode implements VoterHost {
 	 * Called when a quorum has confirmed this leader, which can therefore renew locks.
 	 */
 	void confirmed() {
+	}
+
+	/** Returns whether this server may serve as far as the database is concerned. */
+	boolean hasLease() {
+		return true;
 	}
 
 	/** Returns the number of log entries that this node has applied. */
@@ -336,7 +348,9 @@ abstract class VoterNode implements VoterHost {
 			}
 			if (follower != null) {
 				alive.add(id);
-				follower.leaderMillis = this.network.wallMillis();
+				if (follower != this) {
+					follower.leaderMillis = this.network.wallMillis();
+				}
 				if (follower == this || (delivers(follower) && !this.network.mishap(5))) {
 					if (follower != this) {
 						follower.copy(this);
@@ -345,11 +359,22 @@ abstract class VoterNode implements VoterHost {
 				}
 			}
 		}
+		// JRaft confirms a read with the new voters alone, and can do so before it
+		// notices that the quorum is lost.
+		if (Voters.of(voters.current()).isQuorum(alive::contains)
+				&& ReadGuard.canConfirmReads(this.peer, voters, isConfigurationCommitted())) {
+			confirmed();
+			if (this.status.leading()) {
+				matching.forEach((id) -> Objects.requireNonNull(node(id)).catchUp());
+			}
+		}
 		if (!voters.isQuorum(alive::contains)) {
-			stepDown();
+			loseQuorum();
 			return false;
 		}
-		confirmed();
+		if (this.status.leading()) {
+			this.leaderMillis = this.network.wallMillis();
+		}
 		if (!voters.isQuorum(matching::contains)) {
 			return false;
 		}
@@ -357,6 +382,29 @@ abstract class VoterNode implements VoterHost {
 			commit(matching);
 		}
 		return append(voters, alive, matching);
+	}
+
+	private boolean isConfigurationCommitted() {
+		return this.disk.log.subList(this.commitIndex, this.disk.log.size())
+			.stream()
+			.allMatch((entry) -> entry.voters == null);
+	}
+
+	/** Completes the linearizable read with which a voter detects that it has caught up. */
+	private void catchUp() {
+		this.caughtUp = this.caughtUp || (this.driver.hasVote() && hasLease());
+	}
+
+	/**
+	 * Steps down without the delay of a real leader, which then counts that delay as time
+	 * without a leader. It does not count more than that after a pause.
+	 */
+	private void loseQuorum() {
+		long timeoutMillis = RaftSettings.QUORUM_TIMEOUTS * ELECTION_TIMEOUT.toMillis();
+		long lastQuorumMillis = this.status.leading()
+				? Math.max(this.leaderMillis, this.network.wallMillis() - timeoutMillis) : this.leaderMillis;
+		stepDown();
+		this.leaderMillis = lastQuorumMillis;
 	}
 
 	private void copy(VoterNode from) {
@@ -405,6 +453,8 @@ abstract class VoterNode implements VoterHost {
 	private boolean append(Voters voters, List<PeerId> alive, List<PeerId> matching) {
 		if (!this.status.leading() && this.driver.isBootstrapped()) {
 			this.status = new Status(true, this.address, this.disk.term);
+			this.leaderMillis = this.network.wallMillis();
+			this.caughtUp = true;
 			return write();
 		}
 		if (!voters.previous().isEmpty()) {
@@ -453,7 +503,9 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	void stepDown() {
-		this.leaderMillis = this.network.wallMillis();
+		if (this.status.leading()) {
+			this.leaderMillis = this.network.wallMillis();
+		}
 		this.leader = false;
 		this.status = new Status(false, null, this.status.term());
 		endChange("the leader has stepped down");
@@ -462,8 +514,7 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {
-		if (!this.leader || this.change != null || !Voters.of(before).equals(this.disk.voters())
-				|| this.disk.log.stream().skip(this.commitIndex).anyMatch((entry) -> entry.voters != null)) {
+		if (!this.leader || this.change != null || !Voters.of(before).equals(this.disk.voters()) || !isConfigurationCommitted()) {
 			done.accept("the Raft node is busy");
 			return;
 		}
@@ -515,6 +566,7 @@ abstract class VoterNode implements VoterHost {
 			note("is a client");
 		}
 		this.asClient = new Status(false, reported, term);
+		this.caughtUp = false;
 	}
 
 	@Override
@@ -552,12 +604,12 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public long leaderlessMillis() {
-		return this.leader ? 0 : this.network.wallMillis() - this.leaderMillis;
+		return this.status.leading() ? 0 : this.network.wallMillis() - this.leaderMillis;
 	}
 
 	@Override
 	public boolean hasCaughtUp() {
-		return status().leader() != null && appliedIndex() >= this.network.dataSet(this.disk).committed.size();
+		return this.caughtUp;
 	}
 
 	@Override
