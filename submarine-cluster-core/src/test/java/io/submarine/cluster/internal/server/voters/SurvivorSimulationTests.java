@@ -340,8 +340,11 @@ class SurvivorSimulationTests {
 			cluster.delivers = (from, to) -> from != leader.node || from.disk.voters().previous().isEmpty();
 			followers.get(0).stopAfterWork(Duration.ofSeconds(20));
 			cluster.await(() -> !leader.disk.voters().previous().isEmpty());
+			// A newer backup or revision in the database would also stop the leader.
+			followers.forEach((process) -> process.reachesDatabase = false);
 			cluster.cutOff(List.of(leader.address));
 			cluster.runSeconds(15);
+			followers.forEach((process) -> process.reachesDatabase = true);
 			cluster.delivers = (from, to) -> true;
 			cluster.cutOff(List.of());
 			assertContinued(cluster, 0);
