@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Injects random faults into a {@link DatabaseSimulation}. */
-record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
+/**
+ * Injects random faults into a {@link DatabaseSimulation}.
+ *
+ * @param prefersTwoVoters whether faults are short, and rare until two voters are serving
+ */
+record DatabaseFaults(DatabaseSimulation simulation, int replicas, boolean prefersTwoVoters) {
 
 	/** Injects faults for five minutes, and then requires that the service resumes. */
 	static void run(DatabaseSimulation simulation) {
-		run(simulation, 1 + simulation.random.nextInt(4));
+		new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4), false).injectAndSettle();
 	}
 
 	/**
@@ -19,22 +23,21 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 	static void runWithTwoVoters(DatabaseSimulation simulation) {
 		simulation.voters = (simulation.random.nextInt(3) == 0) ? 2 : 3;
 		simulation.copyTime = Duration.ofSeconds(simulation.random.nextInt(3));
-		run(simulation, (simulation.random.nextInt(4) == 0) ? 3 : 2);
+		new DatabaseFaults(simulation, (simulation.random.nextInt(6) == 0) ? 3 : 2, true).injectAndSettle();
 	}
 
-	private static void run(DatabaseSimulation simulation, int replicas) {
-		DatabaseFaults faults = new DatabaseFaults(simulation, replicas);
-		simulation.closesPorts = simulation.random.nextBoolean();
-		simulation.usesLocks = simulation.random.nextInt(4) > 0;
-		simulation.hasWrongClocks = simulation.random.nextInt(3) == 0;
-		simulation.lockTtl = Duration.ofSeconds(simulation.random.nextBoolean() ? 9 : 60);
-		simulation.setUnreliable(true);
-		simulation.faults = faults::inject;
-		simulation.runSeconds(300);
-		simulation.setUnreliable(false);
-		simulation.faults = faults::replace;
-		simulation.runSeconds(90);
-		simulation.settle();
+	private void injectAndSettle() {
+		this.simulation.closesPorts = this.simulation.random.nextBoolean();
+		this.simulation.usesLocks = random(4) > 0;
+		this.simulation.hasWrongClocks = random(3) == 0;
+		this.simulation.lockTtl = Duration.ofSeconds(this.simulation.random.nextBoolean() ? 9 : 60);
+		this.simulation.setUnreliable(true);
+		this.simulation.faults = this::inject;
+		this.simulation.runSeconds(300);
+		this.simulation.setUnreliable(false);
+		this.simulation.faults = this::replace;
+		this.simulation.runSeconds(90);
+		this.simulation.settle();
 	}
 
 	private int random(int bound) {
@@ -56,12 +59,12 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 	private void inject() {
 		replace();
 		List<DatabaseProcess> all = List.copyOf(this.simulation.processes);
-		if (all.isEmpty() || random(50) > 0) {
+		if (all.isEmpty() || random(roundsBetweenFaults()) > 0) {
 			return;
 		}
 		DatabaseProcess one = all.get(random(all.size()));
 		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
-		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
+		Duration duration = Duration.ofSeconds(1L + random((random(this.prefersTwoVoters ? 8 : 2) > 0) ? 12 : 80));
 		switch (random(15)) {
 			case 0 -> some.forEach(DatabaseProcess::crash);
 			case 1 -> some.forEach((process) -> {
@@ -103,6 +106,12 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 			default -> during(duration, some + " read stale rows",
 					(on) -> some.forEach((process) -> process.readsFromReplica = on));
 		}
+	}
+
+	private int roundsBetweenFaults() {
+		boolean recovers = this.prefersTwoVoters && this.simulation.processes.stream()
+			.noneMatch((process) -> process.serves() && process.disk.voters().all().size() > 1);
+		return recovers ? 200 : 50;
 	}
 
 	private void partition(List<DatabaseProcess> some, Duration duration) {

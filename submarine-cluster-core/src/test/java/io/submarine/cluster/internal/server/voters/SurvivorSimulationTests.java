@@ -377,7 +377,9 @@ class SurvivorSimulationTests {
 		return standby;
 	}
 
-	/** Separates two voters until one of them has continued, and returns the other one. */
+	/**
+	 * Separates two voters until one of them has continued, and returns the other one.
+	 */
 	private static DatabaseProcess partitionUntilTakeover(DatabaseSimulation cluster) {
 		int dataSets = cluster.served.size();
 		cluster.cutOff(List.of(cluster.leader().address));

@@ -390,7 +390,9 @@ abstract class VoterNode implements VoterHost {
 			.allMatch((entry) -> entry.voters == null);
 	}
 
-	/** Completes the linearizable read with which a voter detects that it has caught up. */
+	/**
+	 * Completes the linearizable read with which a voter detects that it has caught up.
+	 */
 	private void catchUp() {
 		this.caughtUp = this.caughtUp || (this.driver.hasVote() && hasLease());
 	}
@@ -514,7 +516,8 @@ abstract class VoterNode implements VoterHost {
 
 	@Override
 	public void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {
-		if (!this.leader || this.change != null || !Voters.of(before).equals(this.disk.voters()) || !isConfigurationCommitted()) {
+		if (!this.leader || this.change != null || !Voters.of(before).equals(this.disk.voters())
+				|| !isConfigurationCommitted()) {
 			done.accept("the Raft node is busy");
 			return;
 		}
