@@ -4,22 +4,40 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Injects random faults into a {@link DatabaseSimulation}. */
-record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
+/**
+ * Injects random faults into a {@link DatabaseSimulation}.
+ *
+ * @param prefersTwoVoters whether faults are short, and rare until two voters are serving
+ */
+record DatabaseFaults(DatabaseSimulation simulation, int replicas, boolean prefersTwoVoters) {
 
 	/** Injects faults for five minutes, and then requires that the service resumes. */
 	static void run(DatabaseSimulation simulation) {
-		DatabaseFaults faults = new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4));
-		simulation.usesLocks = simulation.random.nextInt(4) > 0;
-		simulation.hasWrongClocks = simulation.random.nextInt(3) == 0;
-		simulation.lockTtl = Duration.ofSeconds(simulation.random.nextBoolean() ? 9 : 60);
-		simulation.setUnreliable(true);
-		simulation.faults = faults::inject;
-		simulation.runSeconds(300);
-		simulation.setUnreliable(false);
-		simulation.faults = faults::replace;
-		simulation.runSeconds(90);
-		simulation.settle();
+		new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4), false).injectAndSettle();
+	}
+
+	/**
+	 * Like {@link #run(DatabaseSimulation)}, but the cluster usually has two voters. In
+	 * some runs it has a standby, or a third voter that comes and goes.
+	 */
+	static void runWithTwoVoters(DatabaseSimulation simulation) {
+		simulation.voters = (simulation.random.nextInt(3) == 0) ? 2 : 3;
+		simulation.copyTime = Duration.ofSeconds(simulation.random.nextInt(3));
+		new DatabaseFaults(simulation, (simulation.random.nextInt(6) == 0) ? 3 : 2, true).injectAndSettle();
+	}
+
+	private void injectAndSettle() {
+		this.simulation.closesPorts = this.simulation.random.nextBoolean();
+		this.simulation.usesLocks = random(4) > 0;
+		this.simulation.hasWrongClocks = random(3) == 0;
+		this.simulation.lockTtl = Duration.ofSeconds(this.simulation.random.nextBoolean() ? 9 : 60);
+		this.simulation.setUnreliable(true);
+		this.simulation.faults = this::inject;
+		this.simulation.runSeconds(300);
+		this.simulation.setUnreliable(false);
+		this.simulation.faults = this::replace;
+		this.simulation.runSeconds(90);
+		this.simulation.settle();
 	}
 
 	private int random(int bound) {
@@ -41,13 +59,13 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 	private void inject() {
 		replace();
 		List<DatabaseProcess> all = List.copyOf(this.simulation.processes);
-		if (all.isEmpty() || random(50) > 0) {
+		if (all.isEmpty() || random(roundsBetweenFaults()) > 0) {
 			return;
 		}
 		DatabaseProcess one = all.get(random(all.size()));
 		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
-		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
-		switch (random(13)) {
+		Duration duration = Duration.ofSeconds(1L + random((random(this.prefersTwoVoters ? 8 : 2) > 0) ? 12 : 80));
+		switch (random(15)) {
 			case 0 -> some.forEach(DatabaseProcess::crash);
 			case 1 -> some.forEach((process) -> {
 				process.crash();
@@ -75,9 +93,25 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 				partition(List.of(all.get(random(all.size()))), duration);
 			}
 			case 11 -> some.forEach(DatabaseProcess::failServer);
+			case 12 -> {
+				this.simulation.note(some + " have a lossy link for " + duration);
+				this.simulation.disrupt(some, Duration.ofMillis(500L + random(4_000)),
+						Duration.ofMillis(500L + random(8_000)), duration);
+			}
+			case 13 -> {
+				Duration delay = Duration.ofMillis(400L + random(2_000));
+				during(duration, "responses take " + delay,
+						(on) -> this.simulation.responseDelay = on ? delay : Duration.ZERO);
+			}
 			default -> during(duration, some + " read stale rows",
 					(on) -> some.forEach((process) -> process.readsFromReplica = on));
 		}
+	}
+
+	private int roundsBetweenFaults() {
+		boolean recovers = this.prefersTwoVoters && this.simulation.processes.stream()
+			.noneMatch((process) -> process.serves() && process.disk.voters().all().size() > 1);
+		return recovers ? 200 : 50;
 	}
 
 	private void partition(List<DatabaseProcess> some, Duration duration) {
