@@ -41,13 +41,14 @@ public final class PostgresServer implements DatabaseServer {
 				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH."));
 		this.password = password;
 		this.fsync = fsync;
-		this.shell = openShell();
+		this.shell = openShell(signal("CONT") + "; " + CRASH);
 		this.shell.run("bin='%s'; export PGHOST=127.0.0.1 PGUSER=test PGPASSWORD=%s".formatted(programs, password));
 		this.shell.run(createData);
 		restart();
 	}
 
-	private static ServerShell openShell() {
+	/** Opens a shell in a new directory, as a user that may run PostgreSQL. */
+	static ServerShell openShell(String stop) {
 		try {
 			Path directory = Files.createTempDirectory("postgres").toAbsolutePath();
 			List<String> prefix = List.of();
@@ -56,7 +57,7 @@ public final class PostgresServer implements DatabaseServer {
 						directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
 				prefix = List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups");
 			}
-			return new ServerShell(prefix, directory, signal("CONT") + "; " + CRASH);
+			return new ServerShell(prefix, directory, stop);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -76,7 +77,7 @@ public final class PostgresServer implements DatabaseServer {
 		return programs().isPresent();
 	}
 
-	private static Optional<Path> programs() {
+	static Optional<Path> programs() {
 		Stream<Path> debian = Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
 			.flatMap(Stream::of)
 			.map((version) -> version.toPath().resolve("bin"))

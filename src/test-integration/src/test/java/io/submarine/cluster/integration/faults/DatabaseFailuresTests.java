@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Reproduces the table of failures in {@code docs/database.md} with real processes and
  * PostgreSQL, and prints how long writes pause. The long form uses the default lease.
+ * {@link SurvivorOfTwoTests} covers the failures of one of two servers.
  */
 @EnabledIf(value = "io.submarine.cluster.testing.PostgresServer#isInstalled",
 		disabledReason = "PostgreSQL is not installed")
@@ -57,30 +58,6 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 		this.deployment.awaitServers(2);
 		measurePause("one of three servers crashes", 5);
 		assertLocksKept();
-		assertEntriesKeptWithoutReport();
-	}
-
-	@Test
-	void crashOfOneOfTwoServersKeepsEntries() throws IOException {
-		kill(startCluster(2).subList(0, 1));
-		awaitNewLockHolders();
-		measurePause("one of two servers crashes", 15);
-		assertEntriesKeptWithoutReport();
-	}
-
-	@Test
-	@LongFormOnly
-	void exactlyOneOfTwoPartitionedServersBecomesAvailable() throws IOException {
-		this.deployment.useClusterProxies();
-		List<Instance> servers = startCluster(2);
-		servers.forEach((server) -> server.clusterPort().set(State.STALLED));
-		awaitNewLockHolders();
-		// The other server must not take over when a whole lease has elapsed either.
-		await("exactly one available server").during(Duration.ofSeconds(40))
-			.until(() -> servers.stream().filter(Instance::isAvailable).count() == 1);
-		servers.forEach((server) -> server.clusterPort().set(State.OPEN));
-		this.deployment.awaitServers(2);
-		measurePause("two servers are partitioned", 20);
 		assertEntriesKeptWithoutReport();
 	}
 
@@ -191,7 +168,7 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 
 	@Test
 	@LongFormOnly
-	void survivorDelaysRecoveryForPartitionedLockHoldersWithLongerHeartbeatTimeouts() throws IOException {
+	void survivorKeepsTheLocksOfPartitionedHoldersForTheirLongerHeartbeatTimeouts() throws IOException {
 		this.deployment.useClusterProxies();
 		Instance survivor = startCluster(1).get(0);
 		List<Instance> isolated = new ArrayList<>(start(1, "submarine.cluster.heartbeat-timeout=30s"));
@@ -201,9 +178,12 @@ class DatabaseFailuresTests extends DatabaseClusterUnderLoad {
 		this.load.awaitProgress();
 		beginEvent();
 		setLinks(survivor, isolated, State.STALLED);
-		awaitNewLockHolders();
-		assertThat(measurePause("a server with a heartbeat timeout of 30 s is isolated", 35))
+		// The workload fails if the survivor acquires a lock that its holder still
+		// trusts.
+		this.load.awaitService(List.of(survivor));
+		assertThat(Duration.ofNanos(System.nanoTime() - this.eventNanos)).as("time until all locks were released")
 			.isGreaterThan(Duration.ofSeconds(19));
+		measurePause("a server with a heartbeat timeout of 30 s is isolated", 35);
 		setLinks(survivor, isolated, State.OPEN);
 		this.deployment.awaitServers(2);
 		isolated.forEach(Instance::awaitAvailable);

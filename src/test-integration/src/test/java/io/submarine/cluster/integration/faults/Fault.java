@@ -62,7 +62,37 @@ enum Fault {
 	 * A partition separates the old primary and a majority of the servers from the
 	 * promoted standby and one server, until that server has taken over.
 	 */
-	ZONE_FAILOVER(Trait.ESSENTIAL, Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.NEEDS_HEALTHY_CLUSTER);
+	ZONE_FAILOVER(Trait.ESSENTIAL, Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.NEEDS_HEALTHY_CLUSTER),
+
+	/** One of two servers is killed, and later restarts with or without its disk. */
+	CRASH_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/**
+	 * The machine of one of two servers disappears without closing its connections, and
+	 * later returns with an empty disk.
+	 */
+	SILENT_LOSS_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/** One of two servers is paused. */
+	PAUSE_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/** Two servers are partitioned from each other, and both reach the database. */
+	PARTITION_OF_TWO(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/**
+	 * A firewall refuses all connections between two running servers, so that each of
+	 * them appears to the other to have crashed.
+	 */
+	REFUSED_CONNECTIONS(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/** The traffic between two servers takes 400 to 700 ms in each direction. */
+	SLOW_LINK(Trait.TWO_SERVERS, Trait.LASTS),
+
+	/**
+	 * One of two servers is killed or partitioned. While the takeover is in progress, the
+	 * primary of the database crashes, and its standby is promoted.
+	 */
+	FAILOVER_DURING_TAKEOVER(Trait.ESSENTIAL, Trait.TWO_SERVERS, Trait.DATABASE, Trait.NEEDS_STANDBY);
 
 	// List.of returns an immutable list.
 	@SuppressWarnings("ImmutableEnumChecker")
@@ -78,7 +108,7 @@ enum Fault {
 
 	/** Returns whether this fault can be injected while the given fault is in effect. */
 	boolean canOverlap(Fault first) {
-		return this != first && !has(Trait.NEEDS_HEALTHY_CLUSTER)
+		return this != first && !has(Trait.NEEDS_HEALTHY_CLUSTER) && !has(Trait.TWO_SERVERS)
 				&& !(has(Trait.DATABASE) && first.has(Trait.DATABASE));
 	}
 
@@ -98,6 +128,13 @@ enum Fault {
 
 		/** No other fault may be in effect when the fault is injected. */
 		NEEDS_HEALTHY_CLUSTER,
+
+		/**
+		 * The fault is injected into a healthy cluster of two instances. Unless another
+		 * fault overlaps it, the cluster must keep its entries, its revisions and its
+		 * change feed.
+		 */
+		TWO_SERVERS,
 
 		/** The guide promises that the fault alone does not lose any write. */
 		KEEPS_ENTRIES

@@ -3,6 +3,7 @@ package io.submarine.cluster.integration.faults;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -13,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.faults.Fault.Trait;
 import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import io.submarine.cluster.integration.processes.OwnedProcess;
+import io.submarine.cluster.integration.processes.TcpProxy;
+import io.submarine.cluster.integration.processes.TcpProxy.Latency;
 import io.submarine.cluster.integration.processes.TcpProxy.State;
 import io.submarine.cluster.testing.DatabaseServer;
 
@@ -62,7 +66,14 @@ final class FaultInjector {
 
 	private final Random random = new Random();
 
-	FaultInjector(DatabaseDeployment deployment, FaultyDatabase database, InstanceWorkload load) {
+	private final TwoServerCoverage coverage;
+
+	/** When the first fault of the current round was fully in effect. */
+	private Instant injected = Instant.MIN;
+
+	FaultInjector(DatabaseDeployment deployment, FaultyDatabase database, InstanceWorkload load,
+			TwoServerCoverage coverage) {
+		this.coverage = coverage;
 		this.deployment = deployment;
 		this.database = database;
 		this.load = load;
@@ -78,9 +89,16 @@ final class FaultInjector {
 
 	void startCluster() throws IOException {
 		this.deployment.useClusterProxies();
-		scaleTo(MAX_SERVERS);
-		awaitRecovery(false);
+		resize(2);
 		this.deployment.dump(this.database.adminUrl());
+	}
+
+	/** Scales a healthy cluster, and waits until it has all of its servers. */
+	void resize(int count) throws IOException {
+		if (count != this.instances.size()) {
+			scaleTo(count);
+			awaitRecovery(false);
+		}
 	}
 
 	/**
@@ -93,17 +111,41 @@ final class FaultInjector {
 			log("Dumping the database");
 			this.deployment.dump(this.database.adminUrl());
 		}
+		Fault first = round.first();
+		if (first.has(Trait.TWO_SERVERS)) {
+			assertThat(this.deployment.running()).hasSize(2);
+			log("The Raft leader is " + this.deployment.awaitServers(2).get(0));
+		}
+		Map<Instance, Long> tokens = new HashMap<>();
+		if (first == Fault.CRASH_OF_ONE && round.keepsRevisions()) {
+			this.instances.forEach((instance) -> tokens.put(instance, this.load.tokenOfOwnLock(instance)));
+		}
+		this.injected = Instant.now();
 		List<Repair> repairs = new ArrayList<>();
 		for (FaultRound.Step step : round.steps()) {
 			log("Injecting " + step);
 			repairs.add(inject(step.fault()));
 			observe(step.duration());
 		}
+		tokens.keySet().removeIf((instance) -> !instance.process().isAlive());
 		log("Repairing the faults");
 		for (Repair repair : shuffled(repairs)) {
 			repair.run();
 		}
 		awaitRecovery(round.has(Trait.DATABASE));
+		tokens.forEach((survivor, token) -> assertThat(this.load.tokenOfOwnLock(survivor))
+			.as("token of the lock that %s held before the crash", survivor)
+			.isEqualTo(token));
+		if (round.keepsRevisions()) {
+			long takeovers = survivorTakeoversSince(this.injected);
+			assertThat(first != Fault.SLOW_LINK || takeovers <= 1).as("a slow link has caused %s takeovers", takeovers)
+				.isTrue();
+			this.coverage.add(first, takeovers);
+		}
+	}
+
+	private long survivorTakeoversSince(Instant time) throws IOException {
+		return this.deployment.survivorTakeovers().stream().filter(time::isBefore).count();
 	}
 
 	/** Leaves the faults in effect, but fails as soon as the load detects a violation. */
@@ -115,9 +157,9 @@ final class FaultInjector {
 
 	private Repair inject(Fault fault) throws Exception {
 		return switch (fault) {
-			case CRASH -> crash(false);
-			case LOST_DISKS -> crash(true);
-			case PAUSE -> pause();
+			case CRASH -> crash(someInstances(), false);
+			case LOST_DISKS -> crash(someInstances(), true);
+			case PAUSE -> pause(someInstances());
 			case PARTITION -> partition();
 			case ALL_MACHINES_LOST -> loseAllMachines();
 			case ROLLING_UPDATE -> rollOut(true);
@@ -137,17 +179,29 @@ final class FaultInjector {
 			}
 			case PARTIAL_FAILOVER -> failOver(someInstances());
 			case ZONE_FAILOVER -> failOverToOtherZone();
+			case CRASH_OF_ONE -> crash(List.of(oneInstance()), this.random.nextInt(3) == 0);
+			case SILENT_LOSS_OF_ONE -> loseSilently(oneInstance());
+			case PAUSE_OF_ONE -> pause(List.of(oneInstance()));
+			case PARTITION_OF_TWO -> isolate(oneInstance());
+			case REFUSED_CONNECTIONS -> refuseConnections();
+			case SLOW_LINK -> slowDownLinks();
+			case FAILOVER_DURING_TAKEOVER -> failOverDuringTakeover();
 		};
 	}
 
-	private Repair crash(boolean loseDisks) throws IOException {
-		List<Instance> victims = someInstances();
-		victims.forEach((victim) -> victim.process().kill());
+	private Repair crash(List<Instance> victims, boolean loseDisks) throws IOException {
+		for (Instance victim : victims) {
+			victim.crash();
+		}
 		if (loseDisks) {
 			for (Instance victim : victims) {
 				victim.deleteDisk();
 			}
 		}
+		return restartOf(victims);
+	}
+
+	private Repair restartOf(List<Instance> victims) {
 		return () -> {
 			for (Instance victim : victims) {
 				// An overlapping fault may have replaced or restarted the instance.
@@ -159,8 +213,65 @@ final class FaultInjector {
 		};
 	}
 
-	private Repair pause() {
-		List<OwnedProcess> victims = someInstances().stream().map(Instance::process).toList();
+	private Repair loseSilently(Instance victim) throws IOException {
+		Repair partition = isolate(victim);
+		victim.process().kill();
+		victim.deleteDisk();
+		return partition.andThen(restartOf(List.of(victim)));
+	}
+
+	private Repair isolate(Instance victim) {
+		this.deployment.partition(Map.of(victim, 1));
+		return () -> this.deployment.partition(Map.of());
+	}
+
+	private Repair refuseConnections() throws IOException {
+		List<TcpProxy> ports = this.instances.stream().map(Instance::clusterPort).toList();
+		for (TcpProxy port : ports) {
+			port.closePort();
+		}
+		ports.forEach((port) -> port.set(State.REJECTING));
+		return () -> {
+			for (TcpProxy port : ports) {
+				port.set(State.OPEN);
+				port.openPort();
+			}
+		};
+	}
+
+	private Repair slowDownLinks() {
+		List<TcpProxy> ports = this.instances.stream().map(Instance::clusterPort).toList();
+		ports.forEach((port) -> port.set(Latency.SLOW_LINK));
+		// A slow link takes longer than an outage to have any effect.
+		observe(LEASE.dividedBy(3));
+		return () -> ports.forEach((port) -> port.set(Latency.NONE));
+	}
+
+	/**
+	 * Crashes the primary at about the time at which a server claims the cluster's row.
+	 * That is immediately after a crash, and about two seconds into a partition.
+	 */
+	private Repair failOverDuringTakeover() throws IOException, InterruptedException {
+		Instant begun = this.injected;
+		long takeovers = this.load.takeovers();
+		boolean crashes = this.random.nextBoolean();
+		Repair instance = crashes ? crash(List.of(oneInstance()), false) : isolate(oneInstance());
+		long offset = crashes ? this.random.nextLong(300) : this.random.nextLong(1_900, 2_400);
+		TimeUnit.MILLISECONDS.sleep(offset);
+		// A takeover that has already finished does not count as an overlap.
+		this.injected = Instant.now();
+		this.database.primary().crash();
+		log("The primary has crashed %s ms after the %s".formatted(offset,
+				crashes ? "server" : "start of the partition"));
+		Repair failover = failOver(List.of());
+		log("The failover is complete");
+		await("a takeover").failFast(this.load::assertNoFailures)
+			.until(() -> survivorTakeoversSince(begun) > 0 || this.load.takeovers() > takeovers);
+		return instance.andThen(failover);
+	}
+
+	private static Repair pause(List<Instance> instances) {
+		List<OwnedProcess> victims = instances.stream().map(Instance::process).toList();
 		victims.forEach((victim) -> victim.signalIfAlive("STOP"));
 		return () -> victims.forEach((victim) -> victim.signalIfAlive("CONT"));
 	}
@@ -241,12 +352,11 @@ final class FaultInjector {
 	}
 
 	private Repair failOver(List<Instance> leftBehind) {
-		DatabaseServer old = this.database.primary();
-		postgres().failOver();
+		Runnable replaceOldPrimary = this.database.failOver();
 		redirectAllExcept(leftBehind);
 		return () -> {
 			redirectAllExcept(List.of());
-			old.close();
+			replaceOldPrimary.run();
 		};
 	}
 
@@ -257,8 +367,6 @@ final class FaultInjector {
 	}
 
 	private Repair failOverToOtherZone() throws IOException {
-		scaleTo(Math.max(this.instances.size(), MAX_SERVERS));
-		awaitRecovery(false);
 		Instance follower = this.deployment.awaitServers(MAX_SERVERS).get(this.random.nextInt(1, MAX_SERVERS));
 		log("The zone of the new primary contains " + follower);
 		long takeovers = this.load.takeovers();
@@ -287,6 +395,7 @@ final class FaultInjector {
 			instance.remove();
 		}
 		this.stopping.clear();
+		reportSize();
 		if (this.instances.isEmpty()) {
 			scaleTo(this.random.nextInt(1, MAX_INSTANCES + 1));
 		}
@@ -313,6 +422,7 @@ final class FaultInjector {
 		this.instances.add(instance);
 		this.launched.add(instance);
 		this.load.add(instance);
+		reportSize();
 		return instance;
 	}
 
@@ -320,7 +430,19 @@ final class FaultInjector {
 		log("Stopping " + instance);
 		this.instances.remove(instance);
 		this.stopping.add(instance);
+		reportSize();
 		instance.process().signalIfAlive("TERM");
+	}
+
+	/** A crashed instance still counts, because the platform is going to restart it. */
+	private void reportSize() {
+		this.coverage.sizeChanged(this.instances.size() == 2 && this.stopping.isEmpty());
+	}
+
+	private Instance oneInstance() {
+		Instance chosen = shuffled(this.instances).get(0);
+		log("The fault affects " + chosen);
+		return chosen;
 	}
 
 	/** Chooses between one and all instances, including those that are shutting down. */
@@ -340,6 +462,13 @@ final class FaultInjector {
 	private interface Repair {
 
 		void run() throws IOException, SQLException;
+
+		default Repair andThen(Repair next) {
+			return () -> {
+				run();
+				next.run();
+			};
+		}
 
 	}
 

@@ -11,6 +11,7 @@ import java.util.UUID;
 
 import io.submarine.cluster.testing.DatabaseServer;
 import io.submarine.cluster.testing.MySqlServer;
+import io.submarine.cluster.testing.PatroniCluster;
 import io.submarine.cluster.testing.PostgresServer;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,6 +51,14 @@ abstract class FaultyDatabase implements AutoCloseable {
 	abstract void revoke(String privileges) throws SQLException;
 
 	abstract void grantAll() throws SQLException;
+
+	/**
+	 * Makes a standby the primary, and returns the action that disposes of the old
+	 * primary.
+	 */
+	Runnable failOver() {
+		throw new UnsupportedOperationException("The database has no standby");
+	}
 
 	final long readClusterRow(String column) throws SQLException {
 		try (Connection connection = connect();
@@ -110,11 +119,14 @@ abstract class FaultyDatabase implements AutoCloseable {
 		/**
 		 * Promotes the standby, gives it a new standby, and leaves the old primary alone.
 		 */
-		void failOver() {
+		@Override
+		Runnable failOver() {
+			DatabaseServer old = primary();
 			this.standby.promote();
 			this.servers.remove(this.standby);
 			this.servers.add(0, this.standby);
 			addStandby(this.standby);
+			return old::close;
 		}
 
 		/**
@@ -130,6 +142,32 @@ abstract class FaultyDatabase implements AutoCloseable {
 		@Override
 		void grantAll() throws SQLException {
 			execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO app", "DROP SCHEMA app RESTRICT");
+		}
+
+	}
+
+	/** PostgreSQL servers whose failovers Patroni decides and performs. */
+	static final class Patroni extends FaultyDatabase {
+
+		Patroni() throws SQLException {
+			super(new PatroniCluster());
+			execute("CREATE USER app PASSWORD '" + this.password + "'", "GRANT ALL ON SCHEMA public TO app");
+		}
+
+		@Override
+		Runnable failOver() {
+			((PatroniCluster) primary()).awaitPrimary();
+			return primary()::restart;
+		}
+
+		@Override
+		void revoke(String privileges) {
+			throw new UnsupportedOperationException("Patroni is tested only with failovers");
+		}
+
+		@Override
+		void grantAll() {
+			throw new UnsupportedOperationException("Patroni is tested only with failovers");
 		}
 
 	}

@@ -43,7 +43,8 @@ final class InstanceWorkload {
 
 	/**
 	 * A takeover skips more revisions than this, and no data set of a test has as many
-	 * changes.
+	 * changes. The survivor of two servers skips no revision, so this class treats its
+	 * data set as a continuation of the previous one.
 	 */
 	private static final long TAKEOVER_GAP = 1_000_000;
 
@@ -67,6 +68,9 @@ final class InstanceWorkload {
 
 	private final Set<String> lockNames = ConcurrentHashMap.newKeySet();
 
+	/** The lock that each instance was given most recently. */
+	private final Map<Instance, String> ownLocks = new HashMap<>();
+
 	private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
 	private final List<Thread> threads = new ArrayList<>();
@@ -89,9 +93,10 @@ final class InstanceWorkload {
 
 	/** Makes an instance acquire a lock, for which all other instances then wait. */
 	void addLockHeldBy(Instance instance) {
-		String name = instance.toString();
+		String name = instance + "-lock-" + this.numbers.incrementAndGet();
 		await("the lock of " + name).until(() -> instance.call("locks " + name).contains(name + "="));
 		this.lockNames.add(name);
+		this.ownLocks.put(instance, name);
 		observeLocks(instance);
 	}
 
@@ -101,12 +106,22 @@ final class InstanceWorkload {
 	}
 
 	/**
-	 * Gives each new instance a lock, and drops the locks of all instances not listed.
+	 * Gives a new lock to each instance that does not hold its own lock, and drops the
+	 * locks of all instances not listed.
 	 */
 	void keepOneLockFor(List<Instance> instances) {
-		List<String> names = instances.stream().map(Instance::toString).toList();
-		this.lockNames.removeIf((name) -> !name.equals(BRIEF_LOCK) && !names.contains(name));
-		instances.stream().filter((each) -> !this.lockNames.contains(each.toString())).forEach(this::addLockHeldBy);
+		this.ownLocks.entrySet()
+			.removeIf(
+					(own) -> !instances.contains(own.getKey()) || !observeLocks(own.getKey()).contains(own.getValue()));
+		this.lockNames.removeIf((name) -> !name.equals(BRIEF_LOCK) && !this.ownLocks.containsValue(name));
+		instances.stream().filter((each) -> !this.ownLocks.containsKey(each)).forEach(this::addLockHeldBy);
+	}
+
+	/** Returns the fencing token of the instance's own lock, and fails if it is lost. */
+	long tokenOfOwnLock(Instance instance) {
+		String name = this.ownLocks.get(instance);
+		assertThat(observeLocks(instance)).as("locks of %s", instance).contains(name);
+		return this.holders.get(name).token();
 	}
 
 	/** Waits until every instance has written and every lock has had a holder. */
@@ -175,13 +190,25 @@ final class InstanceWorkload {
 		}
 	}
 
-	/** Returns the number of takeovers whose data set has served a call. */
+	/**
+	 * Returns the number of takeovers that have skipped revisions and whose data set has
+	 * served a call. This excludes the takeovers by the survivor of two servers.
+	 */
 	long takeovers() {
 		return this.takeovers.get();
 	}
 
 	long acknowledgedWrites() {
 		return this.writes.get();
+	}
+
+	/** Returns the revisions of the acknowledged writes that were sent after a time. */
+	List<Long> revisionsSince(long nanos) {
+		return this.acknowledged.values()
+			.stream()
+			.filter((write) -> write.sent() > nanos)
+			.map(Write::revision)
+			.toList();
 	}
 
 	long highestRevision() {

@@ -3,7 +3,6 @@ package io.submarine.cluster.integration.faults;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -20,6 +19,7 @@ import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.testing.MySqlServer;
+import io.submarine.cluster.testing.PatroniCluster;
 import io.submarine.cluster.testing.PostgresServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * Injects a seeded random sequence of faults into real processes in database mode and
  * into their database. {@link InstanceWorkload} constantly checks for a second cluster
  * and for second holders of locks. After each {@link FaultRound}, this class checks the
- * history, the lost writes and the runs of a job.
+ * history, the lost writes, a watch on each instance and the runs of a job. A takeover by
+ * the survivor of two servers excuses no violation in any of these checks.
+ * <p>
+ * A run must spend at least half of its time with two instances, and a long run must
+ * cover each fault for two servers. If the random sequence has not achieved that, the run
+ * continues with a limited number of further rounds.
  * <p>
  * The system properties {@code faults.seed} and {@code faults.duration} select the
  * sequence and its length. The usual timeout of a test does not apply, but every wait has
@@ -51,6 +56,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class RandomDatabaseFaultsTests {
 
 	private static final long SHORT_FORM_SEED = 10;
+
+	/** A run of at least this duration must cover each fault for two servers. */
+	private static final Duration LONG_RUN = Duration.ofMinutes(10);
+
+	private static final int MAX_EXTRA_ROUNDS = 20;
 
 	/**
 	 * A part of the error that {@code docs/troubleshooting.md} quotes for lost writes.
@@ -71,6 +81,8 @@ class RandomDatabaseFaultsTests {
 	private long checkedNanos = System.nanoTime();
 
 	private long lostWrites;
+
+	private long begunNanos;
 
 	@AfterEach
 	void stopLoad() throws InterruptedException {
@@ -96,45 +108,77 @@ class RandomDatabaseFaultsTests {
 		}
 	}
 
+	@Test
+	@LongFormOnly
+	void randomFaultsCauseNoSplitBrainOrUnreportedDataLossOnPatroni() throws Exception {
+		assumeTrue(PatroniCluster.isInstalled(), "PostgreSQL, Patroni or etcd is not installed");
+		try (FaultyDatabase database = new FaultyDatabase.Patroni()) {
+			run(database, List.of(Fault.FAILOVER_DURING_TAKEOVER, Fault.FAILOVER, Fault.CRASH, Fault.PARTITION), "5m");
+		}
+	}
+
 	private void run(FaultyDatabase database, List<Fault> faults, String defaultDuration) throws IOException {
 		Duration duration = DurationStyle.detectAndParse(System.getProperty("faults.duration", defaultDuration),
 				ChronoUnit.SECONDS);
 		log("Running with -Dfaults.seed=%s -Dfaults.duration=%ss".formatted(this.seed, duration.toSeconds()));
-		FaultInjector injector = new FaultInjector(this.deployment, database, this.load);
+		TwoServerCoverage coverage = new TwoServerCoverage();
+		FaultInjector injector = new FaultInjector(this.deployment, database, this.load, coverage);
 		this.load.addBriefLock();
 		injector.startCluster();
-		Random random = new Random(this.seed);
-		int first = Integer.getInteger("faults.first-round", 1);
-		Iterator<FaultRound> rounds = Stream.generate(() -> FaultRound.shuffle(faults, random))
-			.flatMap(List::stream)
-			.skip(first - 1L)
-			.iterator();
-		long essential = faults.stream().filter((fault) -> fault.has(Trait.ESSENTIAL)).count();
-		long begun = System.nanoTime();
-		for (int number = first; number < first + essential
-				|| System.nanoTime() - begun < duration.toNanos(); number++) {
-			FaultRound round = rounds.next();
-			try {
-				runRound(injector, round);
-			}
-			catch (Exception | AssertionError ex) {
-				throw new AssertionError(
-						"Round %s %s failed with -Dfaults.seed=%s: %s".formatted(number, round, this.seed, ex), ex);
-			}
-			log("Passed round %s after %s s with %s takeovers, %s reports of data loss, %s of %s writes lost, and %s job runs"
-				.formatted(number, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), this.load.takeovers(),
-						lossReports().size(), this.lostWrites, this.load.acknowledgedWrites(), checkJobRuns()));
+		int number = Integer.getInteger("faults.first-round", 1);
+		Iterator<FaultRound> rounds = FaultRound.sequence(faults, new Random(this.seed)).skip(number - 1L).iterator();
+		long afterEssential = number + faults.stream().filter((fault) -> fault.has(Trait.ESSENTIAL)).count();
+		this.begunNanos = System.nanoTime();
+		while (number < afterEssential || System.nanoTime() - this.begunNanos < duration.toNanos()) {
+			runAndReport(injector, number++, rounds.next(), coverage);
 		}
-		assertThat(this.load.takeovers()).as("takeovers").isPositive();
+		List<Fault> required = (duration.compareTo(LONG_RUN) >= 0) ? faults : List.of();
+		Random random = new Random(this.seed);
+		for (int i = 0; i < MAX_EXTRA_ROUNDS
+				&& (coverage.percentOfTime() < 50 || !coverage.missing(required).isEmpty()); i++) {
+			Fault fault = coverage.missing(required).stream().findFirst().orElse(Fault.CRASH_OF_ONE);
+			runAndReport(injector, number++, FaultRound.of(fault, List.of(), 2, random), coverage);
+		}
+		assertThat(coverage.percentOfTime()).as("percentage of the time with two instances").isGreaterThanOrEqualTo(50);
+		assertThat(coverage.missing(required)).as("faults that were not covered with two servers").isEmpty();
+		assertThat(this.deployment.survivorTakeovers()).as("takeovers by the survivor of two servers").isNotEmpty();
+		if (faults.contains(Fault.ALL_MACHINES_LOST)) {
+			assertThat(this.load.takeovers()).as("other takeovers").isPositive();
+		}
+	}
+
+	private void runAndReport(FaultInjector injector, int number, FaultRound round, TwoServerCoverage coverage)
+			throws IOException {
+		try {
+			runRound(injector, round);
+		}
+		catch (Exception | AssertionError ex) {
+			throw new AssertionError(
+					"Round %s %s failed with -Dfaults.seed=%s: %s".formatted(number, round, this.seed, ex), ex);
+		}
+		log(("Passed round %s after %s s with %s takeovers by a survivor, %s other takeovers, %s reports of data loss, "
+				+ "%s of %s writes lost, %s job runs, and %s")
+			.formatted(number, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - this.begunNanos),
+					this.deployment.survivorTakeovers().size(), this.load.takeovers(), lossReports().size(),
+					this.lostWrites, this.load.acknowledgedWrites(), checkJobRuns(), coverage));
 	}
 
 	private void runRound(FaultInjector injector, FaultRound round) throws Exception {
-		long firstRevision = this.load.highestRevision();
 		this.load.startHistory();
+		injector.resize(round.instances());
+		long firstRevision = this.load.highestRevision();
+		long takeovers = this.load.takeovers();
+		InstanceWatches watches = new InstanceWatches(this.load, injector.instances());
 		this.load.awaitProgress();
 		injector.run(round);
 		int runs = checkJobRuns();
 		await("a run of the job").pollInterval(Duration.ofMillis(500)).until(() -> checkJobRuns() > runs);
+		if (this.load.takeovers() == takeovers) {
+			watches.assertComplete();
+		}
+		else {
+			assertThat(round.keepsRevisions()).as("the revisions have jumped although a server has survived").isFalse();
+		}
 		Instance instance = injector.instances().get(0);
 		checkWrites(instance, round, firstRevision);
 		this.load.deleteOldKeys(instance);
@@ -168,7 +212,7 @@ class RandomDatabaseFaultsTests {
 		return this.deployment.logged(LOSS_REPORT)
 			.stream()
 			.filter((line) -> line.contains(" ERROR "))
-			.map((line) -> OffsetDateTime.parse(line.split(" ", -1)[1]).toInstant())
+			.map(DatabaseDeployment::timeOf)
 			.map((time) -> System.nanoTime() - Duration.between(time, Instant.now()).toNanos())
 			.toList();
 	}

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +69,7 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	/**
 	 * Makes new instances advertise the proxy in front of their cluster port. This is not
 	 * the default, because a proxy still accepts connections after its instance has
-	 * crashed.
+	 * exited, unless the test has used {@link Instance#crash}.
 	 */
 	public void useClusterProxies() {
 		this.proxied = true;
@@ -156,6 +158,19 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 				.forEach((line) -> lines.add(instance + ": " + line));
 		}
 		return lines;
+	}
+
+	/** Returns the time of a line that {@link #logged} has returned. */
+	public static Instant timeOf(String line) {
+		return OffsetDateTime.parse(line.split(" ", -1)[1]).toInstant();
+	}
+
+	/**
+	 * Returns the times at which one of two servers has continued as the only server.
+	 * Such a takeover keeps the revisions, so only the log reveals it.
+	 */
+	public List<Instant> survivorTakeovers() throws IOException {
+		return logged("continues as the only server").stream().map(DatabaseDeployment::timeOf).toList();
 	}
 
 	public void dump(String url) {
@@ -257,8 +272,15 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 			return OwnedProcess.start(this.command, DatabaseDeployment.this.folder.path(), file(this.name + ".log"));
 		}
 
+		/** Kills the process, and makes its proxy refuse connections until a restart. */
+		public void crash() throws IOException {
+			this.clusterPort.closePort();
+			this.process.kill();
+		}
+
 		public void restart() throws IOException {
 			disconnect();
+			this.clusterPort.openPort();
 			this.process = launch();
 		}
 

@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -20,13 +22,19 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.metadata.MetadataChange;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.metadata.Watch;
+import io.submarine.cluster.metadata.WatchListener;
+import io.submarine.cluster.metadata.WatchOptions;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
@@ -73,6 +81,9 @@ public class DatabaseInstanceMain {
 
 	/** Printed by the job, followed by the scheduled time and the identity of the run. */
 	public static final String JOB_RUN = "job runs for ";
+
+	/** Marks a gap among the changes of a watch, and is followed by the cause. */
+	public static final String GAP = "gap:";
 
 	public static void main(String[] arguments) throws IOException {
 		TcpProxy.background(() -> {
@@ -161,6 +172,10 @@ public class DatabaseInstanceMain {
 
 		private volatile boolean stopped;
 
+		private volatile Queue<String> watched = new ConcurrentLinkedQueue<>();
+
+		private @Nullable Watch watch;
+
 		Commands(Cluster cluster, ObjectProvider<JRaftClusterServer> server) {
 			this.cluster = cluster;
 			this.server = server;
@@ -189,6 +204,8 @@ public class DatabaseInstanceMain {
 					case "delete" -> delete(words.subList(1, words.size()));
 					case "revision" -> Long.toString(this.cluster.metadata().list("none/", String.class).revision());
 					case "keys" -> keys(words.get(1));
+					case "watch" -> watch(words.get(1));
+					case "watched" -> String.join(" ", this.watched);
 					case "locks" -> heldLocks(words.subList(1, words.size()));
 					case "status" -> status(this.cluster.view());
 					case "waiting" -> String.valueOf(this.server.getObject().voters().waitingFor());
@@ -229,6 +246,29 @@ public class DatabaseInstanceMain {
 				.stream()
 				.map(MetadataEntry::key)
 				.collect(Collectors.joining(" "));
+		}
+
+		/** Replaces the previous watch, and records the revision of each change. */
+		private synchronized String watch(String prefix) {
+			if (this.watch != null) {
+				this.watch.close();
+			}
+			Queue<String> received = new ConcurrentLinkedQueue<>();
+			this.watched = received;
+			this.watch = this.cluster.metadata().watch(prefix, String.class, new WatchListener<>() {
+
+				@Override
+				public void onNext(MetadataChange<String> change) {
+					received.add(Long.toString(change.revision()));
+				}
+
+				@Override
+				public void onGap(FeedGap gap) {
+					received.add(GAP + gap.cause());
+				}
+
+			}, WatchOptions.fromNow());
+			return "watching";
 		}
 
 		private static String status(ClusterView view) {

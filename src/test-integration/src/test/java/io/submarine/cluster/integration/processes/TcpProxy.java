@@ -5,30 +5,47 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 import io.submarine.cluster.testing.FreePorts;
 
 /**
- * Forwards connections to a loopback port, so that a test can interrupt or count them
- * without root privileges. This class is thread-safe.
+ * Forwards connections to a loopback port, so that a test can interrupt, delay or count
+ * them without root privileges. This class is thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
+
+	/** Limits the data in transit, so that a stalled connection blocks its sender. */
+	private static final int CHUNKS_IN_TRANSIT = 256;
 
 	private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
 	private final AtomicInteger connections = new AtomicInteger();
 
-	private final ServerSocket listener;
+	private final int port = FreePorts.next();
 
 	private final Predicate<Socket> partitioned;
 
 	private volatile int target;
 
 	private volatile State state = State.OPEN;
+
+	private volatile Latency latency = Latency.NONE;
+
+	private ServerSocket listener;
+
+	private Thread acceptor;
+
+	private boolean closed;
 
 	TcpProxy(int target) throws IOException {
 		this(target, (caller) -> false);
@@ -42,10 +59,15 @@ public final class TcpProxy implements AutoCloseable {
 	TcpProxy(int target, Predicate<Socket> partitioned) throws IOException {
 		this.partitioned = partitioned;
 		this.target = target;
-		this.listener = new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
-		background(() -> {
-			while (!this.listener.isClosed()) {
-				Socket caller = this.listener.accept();
+		listen();
+	}
+
+	private void listen() throws IOException {
+		ServerSocket socket = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress());
+		this.listener = socket;
+		this.acceptor = background(() -> {
+			while (!socket.isClosed()) {
+				Socket caller = socket.accept();
 				this.connections.incrementAndGet();
 				background(() -> forward(caller));
 			}
@@ -53,7 +75,34 @@ public final class TcpProxy implements AutoCloseable {
 	}
 
 	int port() {
-		return this.listener.getLocalPort();
+		return this.port;
+	}
+
+	/**
+	 * Makes the operating system refuse new connections, as it does after a process has
+	 * exited. Existing connections are not affected.
+	 */
+	public synchronized void closePort() throws IOException {
+		this.listener.close();
+		try {
+			// The port stays open until the blocked call of accept() has returned.
+			this.acceptor.join();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** Reverts {@link #closePort}, unless the whole proxy has been closed. */
+	public synchronized void openPort() throws IOException {
+		if (this.listener.isClosed() && !this.closed) {
+			listen();
+		}
+	}
+
+	/** Delays the traffic in each direction, on existing and new connections. */
+	public void set(Latency latency) {
+		this.latency = latency;
 	}
 
 	/** Returns how many connections the proxy has accepted so far. */
@@ -111,21 +160,45 @@ public final class TcpProxy implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Reads and writes on separate threads, so that the delays of consecutive chunks
+	 * overlap instead of adding up.
+	 */
 	private void copy(Socket from, Socket to, Socket caller) throws IOException, InterruptedException {
 		this.sockets.add(from);
+		BlockingQueue<Chunk> inTransit = new LinkedBlockingQueue<>(CHUNKS_IN_TRANSIT);
+		Thread reader = background(() -> read(from, inTransit));
 		try (from; to) {
 			to.setTcpNoDelay(true);
-			byte[] buffer = new byte[16_384];
-			int count = from.getInputStream().read(buffer);
-			// A stalled network does not deliver the end of the stream either.
-			while (awaitOpen(caller) && count >= 0) {
-				to.getOutputStream().write(buffer, 0, count);
-				count = from.getInputStream().read(buffer);
+			while (true) {
+				Chunk chunk = inTransit.take();
+				TimeUnit.NANOSECONDS.sleep(chunk.dueNanos - System.nanoTime());
+				// A stalled network does not deliver the end of the stream either.
+				if (!awaitOpen(caller) || chunk.bytes.length == 0) {
+					return;
+				}
+				to.getOutputStream().write(chunk.bytes);
 			}
 		}
 		finally {
+			reader.interrupt();
 			this.sockets.remove(from);
 		}
+	}
+
+	private void read(Socket from, BlockingQueue<Chunk> inTransit) throws InterruptedException {
+		byte[] buffer = new byte[16_384];
+		int count;
+		do {
+			try {
+				count = Math.max(0, from.getInputStream().read(buffer));
+			}
+			catch (IOException ex) {
+				count = 0;
+			}
+			inTransit.put(new Chunk(Arrays.copyOf(buffer, count), System.nanoTime() + this.latency.nextNanos()));
+		}
+		while (count > 0);
 	}
 
 	/** Runs a task on a daemon thread until its socket is closed. */
@@ -144,7 +217,8 @@ public final class TcpProxy implements AutoCloseable {
 	}
 
 	@Override
-	public void close() throws IOException {
+	public synchronized void close() throws IOException {
+		this.closed = true;
 		this.listener.close();
 		set(State.REJECTING);
 	}
@@ -159,6 +233,34 @@ public final class TcpProxy implements AutoCloseable {
 
 		/** Closes all existing and new connections, as a restarting server does. */
 		REJECTING
+
+	}
+
+	/** The range of the random time that data needs in one direction. */
+	public record Latency(Duration min, Duration max) {
+
+		public static final Latency NONE = new Latency(Duration.ZERO, Duration.ZERO);
+
+		/** A round trip takes about as long as the default election timeout. */
+		public static final Latency SLOW_LINK = new Latency(Duration.ofMillis(400), Duration.ofMillis(700));
+
+		private long nextNanos() {
+			return ThreadLocalRandom.current().nextLong(this.min.toNanos(), this.max.toNanos() + 1);
+		}
+
+	}
+
+	/** Data that has been read from a connection. An empty chunk ends the stream. */
+	private static final class Chunk {
+
+		private final byte[] bytes;
+
+		private final long dueNanos;
+
+		Chunk(byte[] bytes, long dueNanos) {
+			this.bytes = bytes;
+			this.dueNanos = dueNanos;
+		}
 
 	}
 
