@@ -63,7 +63,7 @@ public final class PatroniCluster implements DatabaseServer {
 
 	private final String password = UUID.randomUUID().toString();
 
-	private final List<Member> members = Stream.of("first", "second", "third")
+	private final List<Member> members = Stream.of("member1", "member2", "member3")
 		.map((name) -> new Member(name, FreePorts.next(), FreePorts.next()))
 		.toList();
 
@@ -78,7 +78,7 @@ public final class PatroniCluster implements DatabaseServer {
 	/** Starts the cluster, and waits until it has a primary and two standbys. */
 	public PatroniCluster() {
 		this.shell = PostgresServer
-			.openShell("for member in first second third; do " + CRASH + "; done; kill -KILL $(cat etcd.pid)");
+			.openShell("for member in member1 member2 member3; do " + CRASH + "; done; kill -KILL $(cat etcd.pid)");
 		this.shell.run("""
 				bin='%s' password=%s etcd=%s peers=http://127.0.0.1:%s
 				etcd --data-dir etcd --listen-client-urls http://127.0.0.1:$etcd \\

@@ -34,6 +34,7 @@ class SurvivorOfTwoTests extends DatabaseClusterUnderLoad {
 	}
 
 	@Test
+	@LongFormOnly
 	void leaderKeepsItsLockAndItsWatchWhenTheFollowerIsKilled() throws IOException {
 		List<Instance> servers = startWatchedCluster(2);
 		servers.get(1).crash();
@@ -45,13 +46,14 @@ class SurvivorOfTwoTests extends DatabaseClusterUnderLoad {
 		List<Instance> servers = startWatchedCluster(3);
 		servers.get(0).crash();
 		long secondCrash = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
-		if (FaultForm.choose(true, false)) {
-			// A busy machine may need more than four seconds to remove the first server.
-			this.deployment.awaitServers(2);
-		}
+		// The short form waits for the removal of the first server, because a busy
+		// machine
+		// may need more than four seconds. Its second victim is the follower of two.
+		List<Instance> remaining = FaultForm.choose(true, false) ? this.deployment.awaitServers(2)
+				: servers.subList(1, 3);
 		TimeUnit.NANOSECONDS.sleep(secondCrash - System.nanoTime());
-		servers.get(1).crash();
-		assertContinuesAlone(servers.get(2), "two of three servers crash four seconds apart");
+		remaining.get(1).crash();
+		assertContinuesAlone(remaining.get(0), "two of three servers crash four seconds apart");
 	}
 
 	@Test
