@@ -138,6 +138,9 @@ final class ServerChoice {
 		if (this.dataSets.allows(status.dataSet())) {
 			return null;
 		}
+		if (status.dataSet() == this.dataSets.chosen()) {
+			return "has data that another server has taken over";
+		}
 		if (this.dataSets.chosen() != 0) {
 			return "has a different data set than the one this instance has been using";
 		}

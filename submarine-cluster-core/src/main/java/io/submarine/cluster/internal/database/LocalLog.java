@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param position the position of the last log entry
  * @param inEveryQuorum whether the newest configuration in the log includes this server
- * and has at most two voters, in both halves if it is joint
+ * and has at most two voters, in both halves if it is joint. The new half does not count
+ * if this server has abandoned its own change
  * @param onlyVoter whether that configuration contains no other server
  * @param caughtUp whether the server has caught up with its data set in this process, or
  * has started without data. The log of any other server may be an old copy

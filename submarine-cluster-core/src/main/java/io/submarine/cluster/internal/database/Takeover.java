@@ -149,8 +149,12 @@ final class Takeover {
 		try {
 			LocalLog log = usable(server.log());
 			Tables current = this.poller.readNow();
-			if (current == null || current.row().dataSet() != tables.row().dataSet()
-					|| !TakeoverRules.judge(current, log, server.leaving()).allowsTakeover()) {
+			if (current == null || current.row().dataSet() != tables.row().dataSet()) {
+				return;
+			}
+			TakeoverRules.Verdict verdict = TakeoverRules.judge(current, log, server.leaving());
+			if (!verdict.allowsTakeover()
+					|| (verdict == TakeoverRules.Verdict.CONTINUE && !isWorthStopping(current.row()))) {
 				return;
 			}
 			LogPosition source = TakeoverRules.source(current, log);
@@ -181,6 +185,17 @@ final class Takeover {
 			logger.debug("The takeover failed", ex);
 			fail(ex.toString());
 		}
+	}
+
+	/**
+	 * Returns whether the survivor of two voters is likely to win, and still needs to.
+	 * Stopping the Raft node would otherwise prevent an election with a voter that was
+	 * only paused. The update only shows that the database accepts writes.
+	 */
+	private boolean isWorthStopping(ClusterRow row) {
+		boolean writable = this.poller.registry.replaceCluster(row.version(), row.withIdleTime(1));
+		ServerState server = this.host.server();
+		return writable && server != null && server.role() == ServerState.Role.LEADERLESS;
 	}
 
 	/**
@@ -400,7 +415,7 @@ final class Takeover {
 				? "The logins that were saved at the last shutdown were kept, because none of them has changed since then"
 				: "All HTTP sessions and rate limits in the cluster were deleted, so users have to log in again if their sessions were stored there";
 		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
-				+ "without a final backup. %s. %s. This happens if a majority of the servers has crashed, was paused "
+				+ "without a final backup. %s. %s. This happens if the only server or a majority of the servers has crashed, was paused "
 				+ "or was partitioned from the database, or if the database was restored. Otherwise, check "
 				+ "that the JVM receives SIGTERM and can use the database until it exits")
 			.formatted(consequence, logins));

@@ -78,6 +78,11 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
+	public long abandonedChangeTerm() {
+		return this.server.node.abandonedChangeTerm();
+	}
+
+	@Override
 	public boolean isLeader() {
 		return this.server.node.isLeader();
 	}

@@ -686,7 +686,9 @@ final class ServerRuntime implements ManagedRuntime {
 		boolean restarts = this.factory.lifecycle.isRestarting();
 		Thread thread = close(() -> {
 			this.commits.close(RequestRefusals.unavailable("this server is stopping"));
-			if (this.status.now().leading() && canBeReplaced()) {
+			// A restart replaces the data set, so a successor would have nothing to
+			// serve.
+			if (!restarts && this.status.now().leading() && canBeReplaced()) {
 				transferLeadership();
 			}
 			this.raft.announceStop();

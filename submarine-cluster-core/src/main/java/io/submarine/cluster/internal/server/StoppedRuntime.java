@@ -40,7 +40,8 @@ final class StoppedRuntime implements ServerFiles {
 			return LocalLog.EMPTY;
 		}
 		return new Voters(log.voters(), log.oldVoters()).describe(log.identity().peer(),
-				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()));
+				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()),
+				this.server.node.abandonedChangeTerm());
 	}
 
 	@Override

@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,7 +67,7 @@ class TwoVoterPartitionTests {
 		CompletableFuture<CallReply> write = client
 			.send(CallRequest.newBuilder().setCommand(TestClient.put("during", "v")).setDataSet(dataSet));
 		boolean mayTakeOver = second.node.loggedVoters()
-			.describe(second.node.node().getNodeId().getPeerId(), LogPosition.NONE)
+			.describe(second.node.node().getNodeId().getPeerId(), LogPosition.NONE, 0)
 			.inEveryQuorum();
 		assertThat(mayTakeOver).isEqualTo(before == 2 && stage != Stage.FINAL);
 		boolean written = TestClient.await(write).hasCommand();
@@ -81,6 +82,29 @@ class TwoVoterPartitionTests {
 			assertThat(this.cluster.has(current, written ? "during" : "before")).isTrue();
 			assertThat(this.cluster.state(current).get(Keys.POSSIBLE_DATA_LOSS)).isNull();
 		});
+	}
+
+	@Test
+	void leaderContinuesTheHistoryIfTheSecondVoterIsLostWhileAThirdIsAdded() {
+		start('a');
+		this.cluster.awaitVoters("a");
+		start('b');
+		this.cluster.awaitVoters("ab");
+		long revision = this.cluster.put("before");
+		long history = this.cluster.state('a').history();
+		ServerRuntime leader = this.cluster.runtime('a');
+		this.cluster.disconnected = "b";
+		this.cluster.links().cutWhile((receiver) -> {
+			if (Stage.JOINT.isReached(leader, 3)) {
+				this.cluster.links().isolate(this.cluster.address('b'));
+			}
+			return false;
+		});
+		start('c');
+		eventually().until(() -> this.cluster.tables.readCluster().dataSet() > history);
+		this.cluster.awaitVoters("ac");
+		assertThat(this.cluster.state('a').history()).isEqualTo(history);
+		assertThat(this.cluster.put("after")).isEqualTo(revision + 1);
 	}
 
 	private void start(char name) {

@@ -11,7 +11,6 @@ import com.alipay.sofa.jraft.util.timer.DefaultTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -207,7 +206,7 @@ final class ElectionTimer implements Timer {
 		public Timer getVoteTimer(boolean shared, String name) {
 			Timer timer = super.getVoteTimer(shared, name);
 			JRaftNode node = STARTING.get();
-			return (node != null) ? new VoteTimer(timer, node.extension(), Clock.SYSTEM) : timer;
+			return (node != null) ? node.voteTimer(timer) : timer;
 		}
 
 		/**

@@ -149,10 +149,14 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	ElectionTimer electionTimer(Timer timer) {
-		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos,
-				() -> electionRules().timeoutExtension(), Clock.SYSTEM::nanoTime);
+		ElectionTimer created = new ElectionTimer(new LockingTimer(timer, this.voting.readLock()),
+				this::timeoutStartNanos, () -> electionRules().timeoutExtension(), Clock.SYSTEM::nanoTime);
 		this.electionTimer = created;
 		return created;
+	}
+
+	VoteTimer voteTimer(Timer timer) {
+		return new VoteTimer(new LockingTimer(timer, this.voting.readLock()), extension(), Clock.SYSTEM);
 	}
 
 	StepDownTimer stepDownTimer(Timer timer) {
@@ -266,6 +270,26 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
+	 * Returns whether this node has started a membership change as the leader of the
+	 * given term, and has stepped down before it proposed the final configuration.
+	 */
+	boolean hasAbandonedChangeOf(long ledTerm) {
+		this.readLock.lock();
+		try {
+			RaftStorageFactory present = storage();
+			if (present == null
+					|| (getNodeState() != State.STATE_FOLLOWER && getNodeState() != State.STATE_CANDIDATE)) {
+				return false;
+			}
+			LogSummary log = summarizeLog(present);
+			return log.startsChange() && log.lastId().getTerm() == ledTerm;
+		}
+		finally {
+			this.readLock.unlock();
+		}
+	}
+
+	/**
 	 * Allows a former leader that has lost its quorum to become a candidate again.
 	 * @see ElectionRules#needsNewTerm
 	 */
@@ -363,10 +387,10 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Shuts the node down after waiting for vote requests that are being handled. The
-	 * wait is limited to one election timeout in case the disk hangs. A leader that is
-	 * shutting down receives a vote request from its successor at exactly this point, and
-	 * JRaft would log an error if it could no longer persist the vote.
+	 * Shuts the node down after waiting for vote requests that are being handled or sent.
+	 * The wait is limited to one election timeout in case the disk hangs. A leader that
+	 * is shutting down receives a vote request from its successor at exactly this point,
+	 * and JRaft would log an error if it could no longer persist the vote.
 	 */
 	@Override
 	public void shutdown() {

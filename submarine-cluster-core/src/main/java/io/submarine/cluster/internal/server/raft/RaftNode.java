@@ -77,6 +77,8 @@ public final class RaftNode implements ReadIndexSource {
 
 	private volatile long startedTerm;
 
+	private volatile long abandonedChangeTerm;
+
 	private final AtomicInteger voterChanges = new AtomicInteger();
 
 	/**
@@ -323,7 +325,22 @@ public final class RaftNode implements ReadIndexSource {
 	 * the node can become a candidate again.
 	 */
 	public void quorumLost() {
-		this.blocking.execute(this.node::endLeaseOfOnlyVoter);
+		long term = this.startedTerm;
+		this.blocking.execute(() -> {
+			if (this.node.hasAbandonedChangeOf(term)) {
+				this.abandonedChangeTerm = term;
+			}
+			this.node.endLeaseOfOnlyVoter();
+		});
+	}
+
+	/**
+	 * Returns the last term in which this node started a membership change and lost its
+	 * quorum before it proposed the final configuration, or 0 if there is no such term.
+	 * The result remains valid after the node has stopped.
+	 */
+	public long abandonedChangeTerm() {
+		return this.abandonedChangeTerm;
 	}
 
 	/**

@@ -173,6 +173,10 @@ record DataSetRules(DatabaseStep step) {
 		}
 		long waitNanos = Math.max(MIN_SURVIVOR_WAIT.toNanos(),
 				SURVIVOR_TIMEOUTS * this.step.run.electionTimeout().toNanos());
+		if (this.step.lifecycle.application().isLeaving()) {
+			// If the other voter is running, it should be the one that continues.
+			waitNanos *= 2;
+		}
 		return survey.leaderless().minus(survey.timeoutExtension()).toNanos() >= waitNanos
 				|| this.step.voters().all().stream().anyMatch((voter) -> this.step.isPortClosed(survey, voter));
 	}

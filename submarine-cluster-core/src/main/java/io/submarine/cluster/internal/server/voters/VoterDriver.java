@@ -330,7 +330,9 @@ public final class VoterDriver {
 				this.logEnd = current;
 			}
 		}
-		LocalLog log = present.voters().describe(present.identity().peer(), (current != null) ? current : this.logEnd);
+		LocalLog log = present.voters()
+			.describe(present.identity().peer(), (current != null) ? current : this.logEnd,
+					this.host.abandonedChangeTerm());
 		// Two old copies can elect a leader, but they get no lease.
 		if (!this.host.data().stored() || (this.host.hasCaughtUp() && poller.lease().wasHeld(dataSet()))) {
 			log = log.afterCatchUp();

@@ -43,6 +43,12 @@ public interface VoterHost {
 	boolean hasCaughtUp();
 
 	/**
+	 * Returns the last term in which the local Raft node started a membership change and
+	 * lost its quorum before it proposed the final configuration, or 0.
+	 */
+	long abandonedChangeTerm();
+
+	/**
 	 * Returns whether the local Raft node is the leader. This can be true before the
 	 * server is ready to serve clients as leader.
 	 */

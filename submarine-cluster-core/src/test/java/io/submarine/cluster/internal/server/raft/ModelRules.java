@@ -40,10 +40,15 @@ class ModelRules {
 	}
 
 	/** Returns whether database mode lets the server take over with its log alone. */
-	boolean mayTakeOver(int server, ModelLog log) {
+	boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
 		return new Voters(log.summary.newest().getConf().listPeers(), log.summary.newest().getOldConf().listPeers())
-			.describe(ModelLog.id(server), LogPosition.NONE)
+			.describe(ModelLog.id(server), new LogPosition(1, log.term, log.length), abandonedChange ? log.term : 0)
 			.inEveryQuorum();
+	}
+
+	/** Returns whether a leader that loses its quorum knows that its change is over. */
+	boolean abandonsChange(ModelLog log) {
+		return log.summary.startsChange();
 	}
 
 	/** JRaft's new leader appends its newest configuration again, even a joint one. */

@@ -43,7 +43,7 @@ final class RaftModel {
 		for (int server = 1; server < this.bounds.servers(); server++) {
 			servers.add(log.hasVoter(server) ? Server.follower(1, true, log) : Server.follower(0, false, this.empty));
 		}
-		return new State(servers, new History(log, 1 << 1, 0, 0, false, false));
+		return new State(servers, new History(log, 1 << 1, 0, 0, false, false, 0));
 	}
 
 	// The steps
@@ -113,7 +113,10 @@ final class RaftModel {
 		ModelLog log = leader.log();
 		// JRaft stops the election timer of a leader that is the only old voter.
 		boolean stuck = log.oldVoters == (1 << id) && !this.rules.needsNewTermAfterQuorumLoss(log);
-		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck)));
+		// Only a change from two voters can affect a takeover.
+		boolean abandons = Integer.bitCount(log.oldVoters) == 2 && this.rules.abandonsChange(log);
+		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck))
+			.with(abandons ? state.history().withAbandonedChange(id, leader.term()) : state.history()));
 		for (int kept = leader.durable(); kept <= log.length; kept++) {
 			steps.add(id, "crashes", state.with(id, Server.follower(leader.term(), true, log.prefix(kept))));
 		}
@@ -195,7 +198,8 @@ final class RaftModel {
 					&& state.server(id).commitIndex() < state.history().committed().length
 					&& confirmsReads(state, id, this.everyone)) == 0;
 			case SAFE_TAKEOVER -> select((id) -> !state.server(id).leads() && !isInEveryQuorum(state, id)
-					&& this.rules.mayTakeOver(id, state.server(id).log())) == 0;
+					&& this.rules.mayTakeOver(id, state.server(id).log(),
+							state.history().hasAbandonedChange(id, state.server(id).log().term))) == 0;
 			case ELECTABILITY -> select((id) -> state.server(id).leads()) != 0 || everyQuorumCanElect(state);
 			case LEADER_STABILITY -> select((id) -> state.server(id).leads() && canBeDisrupted(state, id)) == 0;
 		};
@@ -390,23 +394,40 @@ final class RaftModel {
 	 *
 	 * @param committed the longest log that any server has treated as committed
 	 * @param termsWithLeader a bit for each term in which a leader was elected
+	 * @param abandonedChanges a bit for each server and term in which that server has
+	 * abandoned a membership change
 	 */
 	record History(ModelLog committed, int termsWithLeader, int changes, int writes, boolean twoLeadersInOneTerm,
-			boolean conflictingCommits) {
+			boolean conflictingCommits, long abandonedChanges) {
 
 		History withLeaderIn(int term) {
 			return new History(this.committed, this.termsWithLeader | (1 << term), this.changes, this.writes,
-					this.twoLeadersInOneTerm || (this.termsWithLeader & (1 << term)) != 0, this.conflictingCommits);
+					this.twoLeadersInOneTerm || (this.termsWithLeader & (1 << term)) != 0, this.conflictingCommits,
+					this.abandonedChanges);
 		}
 
 		History withProposals(int moreChanges, int moreWrites) {
 			return new History(this.committed, this.termsWithLeader, this.changes + moreChanges,
-					this.writes + moreWrites, this.twoLeadersInOneTerm, this.conflictingCommits);
+					this.writes + moreWrites, this.twoLeadersInOneTerm, this.conflictingCommits, this.abandonedChanges);
 		}
 
 		History withCommitted(ModelLog log) {
-			return this.committed.startsWith(log) ? this : new History(log, this.termsWithLeader, this.changes,
-					this.writes, this.twoLeadersInOneTerm, this.conflictingCommits || !log.startsWith(this.committed));
+			return this.committed.startsWith(log) ? this
+					: new History(log, this.termsWithLeader, this.changes, this.writes, this.twoLeadersInOneTerm,
+							this.conflictingCommits || !log.startsWith(this.committed), this.abandonedChanges);
+		}
+
+		History withAbandonedChange(int server, int term) {
+			return new History(this.committed, this.termsWithLeader, this.changes, this.writes,
+					this.twoLeadersInOneTerm, this.conflictingCommits, this.abandonedChanges | bit(server, term));
+		}
+
+		boolean hasAbandonedChange(int server, int term) {
+			return (this.abandonedChanges & bit(server, term)) != 0;
+		}
+
+		private static long bit(int server, int term) {
+			return 1L << (Byte.SIZE * server + term);
 		}
 
 	}

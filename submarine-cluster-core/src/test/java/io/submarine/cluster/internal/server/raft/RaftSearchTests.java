@@ -168,8 +168,20 @@ class RaftSearchTests {
 		};
 		ModelRules ignoresOldVoters = new ModelRules() {
 			@Override
-			boolean mayTakeOver(int server, ModelLog log) {
-				return super.mayTakeOver(server, log.withConfiguration(log.term, log.voters, 0));
+			boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
+				return super.mayTakeOver(server, log.withConfiguration(log.term, log.voters, 0), abandonedChange);
+			}
+		};
+		ModelRules ignoresNewVoters = new ModelRules() {
+			@Override
+			boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
+				return super.mayTakeOver(server, log, true);
+			}
+		};
+		ModelRules abandonsAnyChange = new ModelRules() {
+			@Override
+			boolean abandonsChange(ModelLog log) {
+				return true;
 			}
 		};
 		ModelRules leavesJointConfiguration = new ModelRules() {
@@ -189,6 +201,9 @@ class RaftSearchTests {
 				argumentSet("a starting server trusts a log with one voter", THREE_VOTERS,
 						Property.STATE_MACHINE_SAFETY, trustsItsLog),
 				argumentSet("a takeover ignores the old voters", ONE_VOTER, Property.SAFE_TAKEOVER, ignoresOldVoters),
+				argumentSet("a takeover ignores the new voters", TWO_VOTERS, Property.SAFE_TAKEOVER, ignoresNewVoters),
+				argumentSet("a leader abandons the change of its predecessor", TWO_VOTERS, Property.SAFE_TAKEOVER,
+						abandonsAnyChange),
 				argumentSet("a new leader leaves the joint configuration immediately", THREE_TERMS,
 						Property.LEADER_COMPLETENESS, leavesJointConfiguration),
 				argumentSet("a server that keeps its ID forgets a log entry", THREE_VOTERS,

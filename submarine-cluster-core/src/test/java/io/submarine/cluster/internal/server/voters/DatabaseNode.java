@@ -189,7 +189,7 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 
 	@Override
 	public ServerFiles openFiles() {
-		return this.process.openFiles();
+		return this.process.openFiles(this);
 	}
 
 	@Override

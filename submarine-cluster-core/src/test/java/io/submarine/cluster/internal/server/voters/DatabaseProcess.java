@@ -197,7 +197,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		}
 	}
 
-	ServerFiles openFiles() {
+	ServerFiles openFiles(DatabaseNode stopped) {
 		if (this.node != null) {
 			throw new ServerStartException(Problem.DIRECTORY_LOCKED, "the data directory is in use", null);
 		}
@@ -205,7 +205,8 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY
 				: this.disk.voters()
 					.describe(this.disk.identity.peer(),
-							new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex())));
+							new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
+							stopped.abandonedChangeTerm()));
 	}
 
 	/** Makes the server fail, as a stalled disk does. The process keeps running. */

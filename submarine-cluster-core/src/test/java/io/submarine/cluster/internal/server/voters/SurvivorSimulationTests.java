@@ -332,6 +332,42 @@ class SurvivorSimulationTests {
 	}
 
 	@Test
+	void leaderContinuesIfTheSecondVoterCrashesWhileAThirdIsAdded() {
+		withTwoVoters((cluster, leader, follower) -> {
+			cluster.delivers = (from, to) -> to != follower.node || from.disk.voters().previous().isEmpty();
+			cluster.add();
+			cluster.await(() -> !leader.disk.voters().previous().isEmpty());
+			follower.crash();
+			assertContinued(cluster, 1);
+		});
+	}
+
+	@Test
+	void voterThatStaysContinuesInsteadOfOneThatIsShuttingDown() {
+		withTwoVoters((cluster, leader, follower) -> {
+			DatabaseProcess leaving = cluster.random.nextBoolean() ? leader : follower;
+			cluster.cutOff(List.of(leaving.address));
+			leaving.stopAfterWork(Duration.ofSeconds(20));
+			cluster.await(() -> cluster.served.size() == 2);
+			assertThat(cluster.leader()).isNotEqualTo(leaving);
+		});
+	}
+
+	@Test
+	void votersElectALeaderAfterAPauseIfTheDatabaseAcceptsNoWrites() {
+		withTwoVoters((cluster, leader, follower) -> {
+			DatabaseNode first = leader.node;
+			for (DatabaseProcess process : cluster.processes) {
+				process.formerPrimary = cluster.tables.dump();
+			}
+			follower.freeze(Duration.ofSeconds(6), false);
+			cluster.runSeconds(15);
+			assertThat(cluster.longestPauseMillis).isBetween(6_000L, 10_000L);
+			assertThat(leader.node).as("the Raft node, which a takeover would have stopped").isSameAs(first);
+		});
+	}
+
+	@Test
 	void voterDoesNotContinueWhileTheRemovalOfAThirdVoterIsUncommitted() {
 		scenario((cluster) -> {
 			cluster.start(3);

@@ -65,6 +65,8 @@ abstract class VoterNode implements VoterHost {
 
 	boolean diskStalled;
 
+	private long abandonedChangeTerm;
+
 	Duration timeoutExtension = Duration.ZERO;
 
 	List<ServerAddress> others = List.of();
@@ -505,6 +507,9 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	void stepDown() {
+		if (this.change != null && !this.disk.voters().previous().isEmpty()) {
+			this.abandonedChangeTerm = this.disk.lastLogId().getTerm();
+		}
 		if (this.status.leading()) {
 			this.leaderMillis = this.network.wallMillis();
 		}
@@ -613,6 +618,11 @@ abstract class VoterNode implements VoterHost {
 	@Override
 	public boolean hasCaughtUp() {
 		return this.caughtUp;
+	}
+
+	@Override
+	public long abandonedChangeTerm() {
+		return this.abandonedChangeTerm;
 	}
 
 	@Override
