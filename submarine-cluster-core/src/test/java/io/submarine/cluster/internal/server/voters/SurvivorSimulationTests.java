@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
@@ -354,11 +355,17 @@ class SurvivorSimulationTests {
 	}
 
 	@Test
-	void votersElectALeaderAfterAPauseIfTheDatabaseAcceptsNoWrites() {
+	void votersElectALeaderAfterAPauseIfTheRowCannotBeReplaced() {
 		withTwoVoters((cluster, leader, follower) -> {
 			DatabaseNode first = leader.node;
+			long unblockedMillis = cluster.wallMillis() + 15_000;
 			for (DatabaseProcess process : cluster.processes) {
-				process.formerPrimary = cluster.tables.dump();
+				process.link = (operation, statement) -> {
+					if (operation.equals("replaceCluster") && cluster.wallMillis() < unblockedMillis) {
+						throw new RegistryException("Lock wait timeout exceeded", null);
+					}
+					return statement.apply(cluster.tables);
+				};
 			}
 			follower.freeze(Duration.ofSeconds(6), false);
 			cluster.runSeconds(15);
