@@ -338,7 +338,8 @@ final class JRaftNode extends NodeImpl {
 			}
 			long term = present.term();
 			LogId candidate = lastLogIdOf(request);
-			Leader leader = leader();
+			boolean fromLeader = request.getServerId().equals(String.valueOf(getLeaderId()));
+			Leader leader = VoteRules.leaderAfterRequest(leader(), fromLeader, request.getTerm(), term);
 			if (VoteRules.provesLaterLeader(candidate, term, leader)) {
 				this.leaderDownNanos = Clock.SYSTEM.nanoTime();
 			}

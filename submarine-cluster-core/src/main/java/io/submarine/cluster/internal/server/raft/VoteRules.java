@@ -75,6 +75,17 @@ final class VoteRules {
 	}
 
 	/**
+	 * Returns the leader that a server still relies on when it decides a pre-vote. A
+	 * leader requests votes for a later term only after it has stepped down. A follower
+	 * that resumes from a pause would otherwise reject its former leader, because it has
+	 * just processed that leader's old messages.
+	 * @param fromLeader whether the request comes from the leader of the current term
+	 */
+	static Leader leaderAfterRequest(Leader leader, boolean fromLeader, long candidateTerm, long term) {
+		return (leader == Leader.FOLLOWED && fromLeader && candidateTerm > term) ? Leader.NONE : leader;
+	}
+
+	/**
 	 * The working leader that a server knows.
 	 */
 	enum Leader {

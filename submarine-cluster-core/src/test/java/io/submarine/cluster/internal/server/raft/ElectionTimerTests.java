@@ -15,12 +15,13 @@ import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 import org.junit.jupiter.api.Test;
-import org.mockito.Answers;
 
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 class ElectionTimerTests {
@@ -165,7 +166,9 @@ class ElectionTimerTests {
 	void factoryCreatesTheCustomElectionTimerOnlyWhileANodeOfThisLibraryStarts() {
 		ElectionTimer.Factory timers = new ElectionTimer.Factory();
 		List<Timer> made = new ArrayList<>();
-		JRaftNode node = mock(JRaftNode.class, Answers.CALLS_REAL_METHODS);
+		JRaftNode node = mock(JRaftNode.class);
+		given(node.electionTimer(any()))
+			.willAnswer((call) -> new ElectionTimer(call.getArgument(0), () -> 0, () -> 0, () -> 0));
 		boolean started = ElectionTimer.Factory.start(node,
 				() -> made.add(timers.getElectionTimer(false, "a name of JRaft's")));
 		made.add(timers.getElectionTimer(false, "of a node that is not ours"));

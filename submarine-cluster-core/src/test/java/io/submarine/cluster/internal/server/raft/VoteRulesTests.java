@@ -79,6 +79,20 @@ class VoteRulesTests {
 		assertThat(VoteRules.provesLaterLeader(new LogId(9, lastTerm), 5, leader)).isEqualTo(expected);
 	}
 
+	/** The voter is in term 5. */
+	@ParameterizedTest(name = "{0}")
+	@CsvSource(delimiter = '|', textBlock = """
+			# Case                                 | Voter's leader | From it | Candidate's term | Result
+			the leader has stepped down            | FOLLOWED       | true    | 6                | NONE
+			a request from before its election     | FOLLOWED       | true    | 5                | FOLLOWED
+			another server has lost its connection | FOLLOWED       | false   | 6                | FOLLOWED
+			the voter is the leader                | SELF           | false   | 6                | SELF
+			""")
+	void followerStopsRelyingOnALeaderThatRequestsVotesForALaterTerm(String name, Leader leader, boolean fromLeader,
+			long candidateTerm, Leader expected) {
+		assertThat(VoteRules.leaderAfterRequest(leader, fromLeader, candidateTerm, 5)).isEqualTo(expected);
+	}
+
 	private static boolean isUpToDate(String candidate, LogSummary own) {
 		return VoteRules.isUpToDate(ModelLog.parse(candidate).lastId(), ModelLog.id('a'), own);
 	}
