@@ -152,7 +152,8 @@ final class DatabaseBackups {
 	static Consumer<Runnable> unless(BooleanSupplier canceled) {
 		return (write) -> {
 			if (canceled.getAsBoolean()) {
-				throw new RegistryException("the backup was canceled because the server is stopping", null);
+				throw new RegistryException("the backup was canceled because the server is stopping or taking over",
+						null);
 			}
 			write.run();
 		};

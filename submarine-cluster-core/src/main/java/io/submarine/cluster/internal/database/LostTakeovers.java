@@ -21,7 +21,7 @@ final class LostTakeovers {
 	private static final Duration MAX_PROBATION = Duration.ofSeconds(80);
 
 	/**
-	 * How long a lost takeover lengthens the probation after the next one.
+	 * How long a lost takeover lengthens the probation after a further lost takeover.
 	 */
 	private static final Duration MEMORY = Duration.ofMinutes(10);
 

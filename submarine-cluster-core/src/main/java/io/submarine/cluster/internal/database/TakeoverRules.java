@@ -47,9 +47,9 @@ public final class TakeoverRules {
 	/**
 	 * Returns whether the log is at least as recent as the logs of a quorum were after
 	 * the lease had expired. The log then contains every acknowledged write, by the
-	 * election restriction in section 5.4.1 of the Raft paper. One of two voters needs no
-	 * confirmation, because every commit needed its log. An only voter cannot confirm
-	 * itself, because it needs a takeover only if its files may be an old copy.
+	 * election restriction in section 5.4.1 of the Raft paper. One of two voters does not
+	 * need a confirmation, because every commit needed its log. An only voter cannot
+	 * confirm itself, because it needs a takeover only if its files may be an old copy.
 	 */
 	private static boolean isMostRecentOfQuorum(Tables tables, LocalLog log) {
 		ClusterRow row = tables.row();

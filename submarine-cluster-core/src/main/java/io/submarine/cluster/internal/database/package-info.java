@@ -14,8 +14,8 @@
  * time is measured on the clock of the observer.</li>
  * <li>{@code TakeoverRules} decides whether an instance may create a new data set, and
  * {@code Takeover} does so with a compare-and-set. The survivor of two voters uses the
- * same compare-and-set without a wait, and {@code LostTakeovers} keeps an unreliable link
- * from causing that repeatedly.</li>
+ * same compare-and-set without a wait, and {@code LostTakeovers} prevents an unreliable
+ * link from causing repeated takeovers.</li>
  * <li>{@code WaitingTimes} shortens the wait of a takeover again after a process with
  * longer timeouts is gone.</li>
  * <li>{@code DatabaseBackups} stores and loads backups, and {@code Release} lets the next

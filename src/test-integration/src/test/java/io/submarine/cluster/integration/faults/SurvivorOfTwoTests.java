@@ -47,8 +47,8 @@ class SurvivorOfTwoTests extends DatabaseClusterUnderLoad {
 		servers.get(0).crash();
 		long secondCrash = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
 		// The short form waits for the removal of the first server, because a busy
-		// machine
-		// may need more than four seconds. Its second victim is the follower of two.
+		// machine may need more than four seconds. Its second victim is the follower
+		// of two.
 		List<Instance> remaining = FaultForm.choose(true, false) ? this.deployment.awaitServers(2)
 				: servers.subList(1, 3);
 		TimeUnit.NANOSECONDS.sleep(secondCrash - System.nanoTime());

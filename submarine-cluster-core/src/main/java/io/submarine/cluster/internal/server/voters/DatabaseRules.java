@@ -73,7 +73,7 @@ final class DatabaseRules {
 	/**
 	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param reports the recent reports of all instances, including this instance
-	 * @param isLost tests whether a voter that is not responding counts as lost
+	 * @param isLost tests whether a voter that is not responding is treated as lost
 	 * @param isOnProbation tests whether a standby must not be promoted yet
 	 */
 	DatabaseRules(PromotionSettings settings, Voters voters, long dataSet, VoterHost.Store store,

@@ -491,7 +491,7 @@ final class DatabaseStep extends VoterStep {
 
 	/**
 	 * Returns whether the machine of a voter refuses connections. That is a reason to act
-	 * immediately, but no proof that the process has ended.
+	 * immediately, but no proof that the process has exited.
 	 */
 	boolean isPortClosed(Survey survey, PeerId voter) {
 		return survey.closed().contains(this.known.address(voter));
