@@ -1,10 +1,6 @@
 package io.submarine.cluster.testing;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -55,14 +51,8 @@ public final class MySqlServer implements DatabaseServer {
 	@Override
 	public String createDatabase() {
 		String name = "shop" + this.databases.incrementAndGet();
-		try (Connection connection = DriverManager.getConnection(url("mysql"));
-				Statement statement = connection.createStatement()) {
-			statement.execute("create database " + name);
-			return url(name);
-		}
-		catch (SQLException ex) {
-			throw new IllegalStateException("Cannot create the database " + name, ex);
-		}
+		Databases.create(url("mysql"), name);
+		return url(name);
 	}
 
 	private String url(String database) {

@@ -7,10 +7,6 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -136,14 +132,8 @@ public final class PatroniCluster implements DatabaseServer {
 	@Override
 	public String createDatabase() {
 		String name = "test" + ++this.databases;
-		try (Connection connection = DriverManager.getConnection(url("postgres"));
-				Statement statement = connection.createStatement()) {
-			statement.execute("create database " + name);
-			return url(name);
-		}
-		catch (SQLException ex) {
-			throw new IllegalStateException("Cannot create the database " + name, ex);
-		}
+		Databases.create(url("postgres"), name);
+		return url(name);
 	}
 
 	private String url(String database) {

@@ -5,10 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -137,14 +133,8 @@ public final class PostgresServer implements DatabaseServer {
 	@Override
 	public String createDatabase() {
 		String name = "test" + this.databases.incrementAndGet();
-		try (Connection connection = DriverManager.getConnection(url("postgres"));
-				Statement statement = connection.createStatement()) {
-			statement.execute("create database " + name);
-			return url(name);
-		}
-		catch (SQLException ex) {
-			throw new IllegalStateException("Cannot create the database " + name, ex);
-		}
+		Databases.create(url("postgres"), name);
+		return url(name);
 	}
 
 	private String url(String database) {
