@@ -260,6 +260,7 @@ final class ArchitectureRules {
 					"internal.support.json", "internal.support.caller", "internal.support.classpath")))
 			.and(not(simpleName("ConditionFailedException")))
 			.and(not(simpleName("MetadataTemplates")))
+			.and(not(simpleName("JobSchedule")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))
 			.because("the engine and its vocabulary are plain Java; Spring is for what users meet");

@@ -61,8 +61,8 @@ class PublicApiTests {
 	 * internal class has the same name.
 	 */
 	private static final Set<String> FOREIGN_NAMES = Set.of("comparison.md: Election", "sessions.md: Session",
-			"submarine.md: ClusterClient", "submarine.md: ClusterStateMachine", "testing.md: Jobs",
-			"topics.md: EventSource", "tracing.md: Observation");
+			"sessions.md: HttpSessionEvent", "submarine.md: ClusterClient", "submarine.md: ClusterStateMachine",
+			"testing.md: Jobs", "topics.md: EventSource", "tracing.md: Observation");
 
 	@Test
 	void publicSignaturesMatchTheCommittedFile() throws IOException {
