@@ -1,6 +1,7 @@
 package io.submarine.docs.topics;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.annotation.SendToUser;
 import org.springframework.messaging.simp.config.ChannelRegistration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
+import org.springframework.messaging.simp.user.SimpUser;
+import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.security.authorization.AuthorizationManager;
 import org.springframework.security.config.annotation.web.socket.EnableWebSocketSecurity;
@@ -40,6 +43,7 @@ import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
 import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests the STOMP bridge with Spring Security and WebSocket clients on three instances.
@@ -121,6 +125,31 @@ class StompBridgeTests {
 		assertReceivedOnlyBy(this.alice, this.aliceNearby, this.aliceRemote);
 		this.bob.send("/user/alice/queue/inbox");
 		assertReceivedOnlyBy(this.alice, this.aliceNearby, this.aliceRemote);
+	}
+
+	@Test
+	void userRegistryListsTheUsersOfAllInstancesWithoutRevealingThemToAWildcardSubscription()
+			throws InterruptedException {
+		Tab carol = new Tab(first, "carol");
+		this.tabs.remove(carol);
+		try (BrowserSocket spy = new BrowserSocket(second, "/stomp", "mallory")) {
+			spy.send("CONNECT\naccept-version:1.2\n\n\0");
+			assertThat(spy.next()).startsWith("CONNECTED");
+			spy.send("SUBSCRIBE\nid:1\ndestination:/topic/**\n\n\0");
+			spy.send("SUBSCRIBE\nid:2\ndestination:/queue/**\n\n\0");
+			spy.send("SUBSCRIBE\nid:3\ndestination:**\n\n\0");
+			spy.send("SEND\ndestination:/app/session\n\n\0");
+			assertThat(spy.next()).startsWith("MESSAGE");
+			SimpUserRegistry users = second.getBean(SimpUserRegistry.class);
+			await().atMost(Duration.ofSeconds(30))
+				.untilAsserted(() -> assertThat(users.getUsers()).extracting(SimpUser::getName)
+					.contains("alice", "bob", "carol"));
+			carol.socket.close();
+			await().atMost(Duration.ofSeconds(30)).until(() -> users.getUser("carol") == null);
+			template(first).convertAndSendToUser("alice", "/queue/inbox", "Hello");
+			assertThat(spy.next()).contains("\n\nHello");
+			assertReceivedOnlyBy(this.alice, this.aliceNearby, this.aliceRemote);
+		}
 	}
 
 	@Test

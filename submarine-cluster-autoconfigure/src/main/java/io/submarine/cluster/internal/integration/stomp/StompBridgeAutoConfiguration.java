@@ -23,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
+import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
 import org.springframework.messaging.simp.user.UserDestinationResolver;
 import org.springframework.web.socket.messaging.SessionConnectEvent;
@@ -48,8 +49,8 @@ final class StompBridgeAutoConfiguration {
 	@Lazy(false)
 	@Nullable StompBridge stompBridge(Cluster cluster, ObjectProvider<ClusterInstance> instances,
 			ObjectProvider<AbstractBrokerMessageHandler> handlers, ObjectProvider<UserDestinationMessageHandler> users,
-			StompConnections connections, StompSessionIds sessionIds, StompProperties properties,
-			WebNamespaceProperties web) {
+			StompConnections connections, StompSessionIds sessionIds, StompUsers stompUsers,
+			ObjectProvider<SimpUserRegistry> registries, StompProperties properties, WebNamespaceProperties web) {
 		List<AbstractBrokerMessageHandler> brokers = handlers.stream().toList();
 		Services services = ClusterParts.findServices(cluster, instances).orElse(null);
 		if (services == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
@@ -67,12 +68,27 @@ final class StompBridgeAutoConfiguration {
 		StompBridge bridge = new StompBridge(services.topics(), namespace, broker, resolver, connections,
 				new StompGaps(broker, resolver, connections, properties.closeOnGap(), Scheduler.SYSTEM));
 		sessionIds.start(services.topics(), namespace);
+		for (SimpUserRegistry registry : registries) {
+			if (registry instanceof UserRegistryPostProcessor.ClusterUserRegistry shared) {
+				stompUsers.start(services.topics(), namespace, shared);
+			}
+		}
 		bridge.start();
 		logger.info(
 				"The simple STOMP broker is shared with the other instances in namespace '{}'. If the "
 						+ "application forwards these messages itself, set submarine.cluster.stomp.enabled=false.",
 				namespace);
 		return bridge;
+	}
+
+	@Bean("submarine.userRegistryPostProcessor")
+	static UserRegistryPostProcessor userRegistryPostProcessor() {
+		return new UserRegistryPostProcessor();
+	}
+
+	@Bean("submarine.stompUsers")
+	StompUsers stompUsers() {
+		return new StompUsers(Scheduler.SYSTEM);
 	}
 
 	@Bean("submarine.stompConnections")
