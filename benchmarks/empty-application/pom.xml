@@ -35,6 +35,11 @@
 			<scope>provided</scope>
 		</dependency>
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-session-data-redis</artifactId>
 			<scope>provided</scope>
@@ -82,6 +87,7 @@
 				<dependency>
 					<groupId>io.submarine</groupId>
 					<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+					<scope>compile</scope>
 				</dependency>
 			</dependencies>
 		</profile>
@@ -97,6 +103,7 @@
 				<dependency>
 					<groupId>io.submarine</groupId>
 					<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+					<scope>compile</scope>
 				</dependency>
 				<dependency>
 					<groupId>org.springframework.boot</groupId>

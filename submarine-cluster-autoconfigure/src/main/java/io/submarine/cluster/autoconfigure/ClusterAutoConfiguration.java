@@ -193,6 +193,14 @@ public final class ClusterAutoConfiguration {
 		}, ClusterInstance::runsEnded);
 	}
 
+	@Bean("submarine.unfinishedJobs")
+	ClusterLifecycle unfinishedJobs(ListableBeanFactory beans) {
+		// This phase follows the wait for the jobs, and precedes the stop of the
+		// components that they use.
+		return new ClusterLifecycle(ClusterLifecycle.SCHEDULERS - 1, beans, (cluster) -> {
+		}, ClusterInstance::abandonRuns);
+	}
+
 	@Bean("submarine.clusterRegistration")
 	ClusterLifecycle clusterRegistration(ListableBeanFactory beans) {
 		// Only a SpringApplication calls application runners and then publishes an

@@ -89,7 +89,8 @@ final class EngineSettings {
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterInstance.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
 				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
-				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold());
+				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold(),
+				this.properties.jobs().maxConcurrentRuns());
 	}
 
 	private Duration startupTimeout() {

@@ -8,9 +8,12 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 
 /**
- * Inspects and controls the methods that are annotated with
- * {@code @Scheduled(scheduler = "clusterScheduler")}. A job is identified by the name
- * {@code <spring.application.name>/<bean name>.<method name>}.
+ * Inspects and controls jobs. A method that is annotated with
+ * {@code @Scheduled(scheduler = "clusterScheduler")} has the name
+ * {@code <spring.application.name>/<bean name>.<method name>}, and a job that is
+ * registered with {@link ClusterScheduler} has the name
+ * {@code <spring.application.name>/<registered name>}. For a job of your own application,
+ * you can omit the application name and the slash.
  * <p>
  * All operations apply to the whole cluster and work on any instance, including one that
  * does not define the job. Changes are stored in the cluster, so they survive
@@ -46,7 +49,7 @@ public interface ClusterJobs {
 	 * paused.
 	 * @param name the name of the job
 	 * @throws NotAppliedException if no run was requested. The reason is
-	 * {@code INVALID_REQUEST} if the job does not exist or is disabled
+	 * {@code INVALID_REQUEST} if the job does not exist, is disabled or was removed
 	 * @throws OutcomeUnknownException if the change may or may not have been applied.
 	 * Calling this method again can cause a second run
 	 */

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param schedule a description of the schedule, which is intended only for display
  * @param paused whether the job is {@linkplain ClusterJobs#pause paused}
  * @param disabled whether the running instances disable the job with the cron expression
- * {@code -}
+ * {@code -}, or have {@linkplain ClusterScheduler#remove removed} the job
  * @param runRequested when a manual run that has not started yet was requested, or
  * {@code null}
  * @param nextRun the time of the next scheduled run, or {@code null} if there is none or
  * the time is not known yet
- * @param missed the total number of missed or interrupted runs
+ * @param missed the total number of missed runs, and of interrupted runs that were not
+ * repeated
  * @param history up to ten of the most recent runs, newest first, including a run in
  * progress
  * @param lastFailure the most recent run that threw an exception, even if it is no longer

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param instance the member ID of the instance that ran the job
  * @param token the fencing token of the job's lock, which identifies the run
  * @param manual whether the run started only because of {@link ClusterJobs#runNow}
+ * @param attempt 1 for the first attempt, or a higher number for a
+ * {@linkplain RepeatIfInterrupted repetition}, which has the same {@code planned} time
  */
 public record JobRun(Instant planned, Instant started, @Nullable Instant ended, Outcome outcome,
-		@Nullable String failure, @Nullable String message, String instance, long token, boolean manual) {
+		@Nullable String failure, @Nullable String message, String instance, long token, boolean manual, int attempt) {
 
 	/**
 	 * Returns how long the run took.

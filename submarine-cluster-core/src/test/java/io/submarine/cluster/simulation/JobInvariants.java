@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
 
 /** Checks each change of a job's record, and each run, against the committed state. */
@@ -112,10 +113,20 @@ final class JobInvariants {
 				current.changes() > old.changes()
 						|| (current.changes() == old.changes() && current.paused() == old.paused()),
 				"an instruction is overwritten", before, after);
-		if (current.changes() > old.changes() && Objects.equals(old.disabled(), current.disabled())) {
+		if (current.changes() > old.changes() && Objects.equals(old.disabled(), current.disabled())
+				&& old.removed() == current.removed()) {
 			History.require(--this.instructions >= 0, "an instruction is applied twice", before, after);
 		}
-		if (token(after) != token(before)) {
+		if (token(after) != token(before) && after.run().attempt() > 1) {
+			JobRun first = before.run();
+			History.require(
+					first.outcome() == Outcome.RUNNING && first.planned().equals(after.run().planned())
+							&& after.run().attempt() == first.attempt() + 1,
+					"a run is repeated without an interruption", before, after);
+			History.require(first.manual() || !old.paused(), "a run is repeated during a pause", before, after);
+			History.require(old.requested() == null, "a request is lost", before, after);
+		}
+		else if (token(after) != token(before)) {
 			History.require(after.run().manual() ? old.requested() != null : !old.paused(),
 					"a run starts without a request or during a pause", before, after);
 			History.require(current.requested() == null, "a request survives its run", after);

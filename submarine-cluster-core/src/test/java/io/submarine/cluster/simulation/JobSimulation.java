@@ -86,6 +86,8 @@ final class JobSimulation implements AutoCloseable {
 
 	private final JobInvariants invariants = new JobInvariants();
 
+	private int abandonedRuns;
+
 	private final List<Start> starts = new ArrayList<>();
 
 	/**
@@ -192,6 +194,15 @@ final class JobSimulation implements AutoCloseable {
 		this.takenOver = true;
 	}
 
+	/**
+	 * Kills all instances, and restores a backup as an operator does.
+	 */
+	void restore(ClusterState backup) {
+		List.copyOf(this.instances).forEach(Instance::kill);
+		this.cluster.replaceData(backup, Duration.ofSeconds(1));
+		this.invariants.restored(this.cluster.committed());
+	}
+
 	Instance start(Task... tasks) {
 		return start(Duration.ZERO, 1, List.of(tasks));
 	}
@@ -232,7 +243,11 @@ final class JobSimulation implements AutoCloseable {
 		return times;
 	}
 
-	record Task(String name, Schedule schedule, Supplier<Duration> duration) {
+	record Task(String name, Schedule schedule, Supplier<Duration> duration, int maxAttempts) {
+
+		Task(String name, Schedule schedule, Supplier<Duration> duration) {
+			this(name, schedule, duration, 1);
+		}
 
 		Task(String name, Schedule schedule) {
 			this(name, schedule, () -> Duration.ofMillis(50));
@@ -240,7 +255,7 @@ final class JobSimulation implements AutoCloseable {
 
 	}
 
-	record Start(String job, Instant planned, Instant at, String instance, boolean manual) {
+	record Start(String job, Instant planned, Instant at, String instance, boolean manual, int attempt) {
 	}
 
 	final class Instance {
@@ -267,6 +282,10 @@ final class JobSimulation implements AutoCloseable {
 		/** The runs that are waiting for a free thread. */
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
+		private final Map<String, Job> registered = new HashMap<>();
+
+		private final List<SimulatedRun> runs = new ArrayList<>();
+
 		private int freeThreads;
 
 		Instance(String name, Duration skew, int threads, List<Task> tasks) {
@@ -284,7 +303,7 @@ final class JobSimulation implements AutoCloseable {
 			this.locks = new TicketLocks(this.client, () -> name, Duration.ofSeconds(9), LIMIT, (event) -> {
 			});
 			this.jobs = new Jobs(this.client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15),
-					Duration.ofMinutes(15));
+					Duration.ofMinutes(15), 8);
 			if (JobSimulation.this.takenOver) {
 				this.jobs.checkDataLoss();
 			}
@@ -302,7 +321,29 @@ final class JobSimulation implements AutoCloseable {
 				attempt.ifSchedulerIsBusy(() -> begin(task, attempt, () -> {
 				}));
 				takeThread();
-			});
+			}, task.maxAttempts());
+		}
+
+		/** Registers a job in code, or changes its schedule. */
+		void register(Task task) {
+			note(this.name + " registers '" + task.name() + "' with " + task.schedule());
+			Job job = job(task);
+			Job previous = this.registered.put(task.name(), job);
+			if (previous != null) {
+				this.jobs.replace(previous, job);
+			}
+			else {
+				this.jobs.register(job);
+			}
+		}
+
+		void remove(String job) {
+			Job removed = this.registered.remove(job);
+			if (removed != null) {
+				note(this.name + " removes '" + job + "'");
+				this.jobs.remove(List.of(removed));
+				this.jobs.markRemoved(job, removed.clock());
+			}
 		}
 
 		private void begin(Task task, Attempt attempt, Runnable releaseThread) {
@@ -313,7 +354,7 @@ final class JobSimulation implements AutoCloseable {
 		CompletableFuture<JobRecord> instruct(String job, Instruction instruction) {
 			note(this.name + " submits " + instruction + " for '" + job + "'");
 			JobSimulation.this.invariants.submitted();
-			return new JobControl(this.jobs).submit(job, instruction);
+			return new JobControl(this.jobs, "application").submit(job, instruction);
 		}
 
 		private void takeThread() {
@@ -327,6 +368,9 @@ final class JobSimulation implements AutoCloseable {
 			try {
 				if (run != null) {
 					JobSimulation.this.invariants.started(task.name(), run);
+					this.runs.add(run);
+					History.require(run.number() <= task.maxAttempts() + JobSimulation.this.abandonedRuns,
+							"a run has too many attempts", run);
 					History.require(!run.planned().isAfter(now().plus(this.skew)), "a run starts early", run);
 				}
 				this.loop.execute(() -> work(task, run, releaseThread));
@@ -357,13 +401,15 @@ final class JobSimulation implements AutoCloseable {
 
 		private void work(Task task, @Nullable SimulatedRun run, Runnable releaseThread) {
 			if (run != null) {
-				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name, run.manual()));
+				JobSimulation.this.starts
+					.add(new Start(task.name(), run.planned(), now(), this.name, run.manual(), run.number()));
 				note(this.name + " runs '" + task.name() + "' for " + run.planned());
 			}
 			this.loop.schedule(() -> {
 				if (run != null) {
 					note(this.name + " has run '" + task.name() + "'");
 					JobSimulation.this.invariants.ended(run);
+					this.runs.remove(run);
 					run.end(JobSimulation.this.failure);
 				}
 				releaseThread.run();
@@ -382,6 +428,15 @@ final class JobSimulation implements AutoCloseable {
 			note(this.name + " stops");
 			JobSimulation.this.instances.remove(this);
 			return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded()).thenRun(this::kill);
+		}
+
+		/** Stops like an application whose shutdown timeout has elapsed. */
+		void stopWithoutWaiting() {
+			note(this.name + " stops without waiting");
+			JobSimulation.this.instances.remove(this);
+			JobSimulation.this.abandonedRuns += this.runs.size();
+			this.runs.forEach(JobSimulation.this.invariants::ended);
+			var unused = this.locks.resign().thenCompose((resigned) -> this.jobs.abandonRuns()).thenRun(this::kill);
 		}
 
 		void kill() {

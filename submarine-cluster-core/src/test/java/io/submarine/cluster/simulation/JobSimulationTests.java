@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -206,6 +207,82 @@ class JobSimulationTests {
 					() -> simulation.starts("often").size() > before + 3);
 			checkTimes(simulation, "often", OFTEN, from, simulation.record("often").coveredUntil());
 		});
+	}
+
+	@Test
+	void jobThatInstancesRegisterAndRemoveAtRandomNeitherRepeatsARunNorLosesItsPause() {
+		forSeeds(25, (simulation) -> {
+			Task often = new Task("often", OFTEN, () -> upTo(simulation, 3_000));
+			List<Task> tasks = List.of(often, new Task("paused", OFTEN), new Task("other", DAILY));
+			Runnable start = () -> start(simulation, 3, List.of());
+			Stream.of(start, start, start).forEach(Runnable::run);
+			Instance first = simulation.instances.get(0);
+			tasks.forEach(first::register);
+			simulation.await("the records", Duration.ofMinutes(1),
+					() -> simulation.hasRecord("often") && simulation.hasRecord("paused"));
+			Instant from = simulation.record("often").coveredUntil();
+			for (int i = 0; i < 10 && !simulation.record("paused").control().paused(); i++) {
+				var unused = first.instruct("paused", Instruction.PAUSE);
+				simulation.advance(Duration.ofSeconds(5));
+			}
+			simulation.advance(Duration.ofSeconds(20));
+			int beforePause = simulation.starts("paused").size();
+			disturbAttempts(simulation);
+			for (int step = 0; step < 40; step++) {
+				simulation.advance(upTo(simulation, 3_000));
+				Instance instance = simulation.instances.get(simulation.random.nextInt(3));
+				Task task = tasks.get(simulation.random.nextInt(tasks.size()));
+				switch (simulation.random.nextInt(5)) {
+					case 0 -> disturb(simulation, start);
+					case 1, 2 -> instance.remove(task.name());
+					default -> {
+						instance.remove(task.name());
+						instance.register(task);
+					}
+				}
+			}
+			heal(simulation);
+			simulation.instances.get(0).register(often);
+			simulation.advance(Duration.ofSeconds(30));
+			simulation.instances.forEach((instance) -> instance.remove("often"));
+			simulation.advance(Duration.ofSeconds(45));
+			assertThat(simulation.record("often").control().removed()).as("the mark of the removal").isTrue();
+			int before = simulation.starts("often").size();
+			simulation.advance(Duration.ofSeconds(10));
+			assertThat(simulation.starts("often")).as("runs after the removal").hasSize(before);
+			simulation.instances.get(simulation.random.nextInt(3)).register(often);
+			simulation.await("runs after the registration", Duration.ofMinutes(1),
+					() -> simulation.starts("often").size() > before + 3);
+			checkTimes(simulation, "often", OFTEN, from, simulation.record("often").coveredUntil());
+			assertThat(simulation.starts("paused")).as("runs of the paused job").hasSize(beforePause);
+		});
+	}
+
+	@Test
+	void interruptedRunsAreRepeatedALimitedNumberOfTimesUnderFaults() {
+		AtomicInteger repetitions = new AtomicInteger();
+		forSeeds(25, (simulation) -> {
+			Cron cron = JobSimulation.every(Duration.ofMinutes(1));
+			Task task = new Task("often", cron, () -> upTo(simulation, 25_000), 3);
+			Runnable start = () -> start(simulation, 3,
+					simulation.random.nextBoolean() ? List.of(task) : List.of(task, new Task("other", DAILY)));
+			Stream.of(start, start, start).forEach(Runnable::run);
+			simulation.await("a record", Duration.ofSeconds(30), () -> simulation.hasRecord("often"));
+			Instant from = simulation.record("often").coveredUntil();
+			disturbAttempts(simulation);
+			for (int step = 0; step < 40; step++) {
+				simulation.advance(upTo(simulation, 10_000));
+				disturb(simulation, start);
+			}
+			heal(simulation);
+			simulation.advance(Duration.ofSeconds(90));
+			checkTimes(simulation, "often", cron, from, simulation.record("often").coveredUntil());
+			assertThat(simulation.starts("often")).extracting(Start::planned, Start::attempt).doesNotHaveDuplicates();
+			repetitions.addAndGet((int) simulation.starts("often").stream().filter((run) -> run.attempt() > 1).count());
+		});
+		if (!Seeds.isReplay()) {
+			assertThat(repetitions).as("repetitions in all seeds").hasPositiveValue();
+		}
 	}
 
 	@Test
@@ -460,8 +537,11 @@ class JobSimulationTests {
 	}
 
 	private static void checkTimes(JobSimulation simulation, String job, Cron cron, Instant from, Instant until) {
-		List<Instant> known = new ArrayList<>(
-				simulation.starts(job).stream().filter((run) -> !run.manual()).map(Start::planned).toList());
+		List<Instant> known = new ArrayList<>(simulation.starts(job)
+			.stream()
+			.filter((run) -> !run.manual() && run.attempt() == 1)
+			.map(Start::planned)
+			.toList());
 		assertThat(known).as("started times of " + job).doesNotHaveDuplicates();
 		known.addAll(simulation.reported(job, cron));
 		Set<Instant> all = Set.copyOf(known);

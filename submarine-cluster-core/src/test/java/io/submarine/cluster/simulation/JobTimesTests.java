@@ -259,8 +259,7 @@ class JobTimesTests {
 		start(new Task("job", JobSimulation.every(ofMinutes(7))), new Task("added", JobSimulation.every(ofHours(1))));
 		this.simulation.jumpTo(ONE);
 		this.simulation.advance(ofMinutes(1));
-		assertThat(this.simulation.warnings())
-			.anyMatch((warning) -> warning.contains("The job runs on both schedules"));
+		assertThat(this.simulation.warnings()).anyMatch((warning) -> warning.contains("returns to the schedule"));
 	}
 
 	@Test

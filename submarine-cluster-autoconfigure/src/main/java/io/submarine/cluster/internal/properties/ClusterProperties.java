@@ -253,10 +253,20 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * If that run is overdue by more than this delay, it is skipped and logged as missed.
 	 * @param longRunThreshold Duration after which a run is reported as long-running in
 	 * the log and in the console. The run is not interrupted.
+	 * @param maxConcurrentRuns Maximum number of jobs registered with ClusterScheduler
+	 * that run at the same time on one instance. Further jobs wait. The default is lower
+	 * than the default size of Spring Boot's connection pool.
 	 */
-	public record Jobs(@DefaultValue("15m") Duration maxDelay, @DefaultValue("15m") Duration longRunThreshold) {
+	public record Jobs(@DefaultValue("15m") Duration maxDelay, @DefaultValue("15m") Duration longRunThreshold,
+			@DefaultValue("8") int maxConcurrentRuns) {
 
 		public Jobs {
+			if (maxConcurrentRuns < 1 || maxConcurrentRuns > 1000) {
+				throw new ClusterStartException(
+						"%s.jobs.max-concurrent-runs is %s, but must be from 1 to 1000.".formatted(PREFIX,
+								maxConcurrentRuns),
+						"Set the property to the number of jobs that your database can serve at the same time.");
+			}
 			if (longRunThreshold.isNegative() || longRunThreshold.isZero()) {
 				throw new ClusterStartException(
 						"%s.jobs.long-run-threshold is %s, but must be positive.".formatted(PREFIX, longRunThreshold),

@@ -14,7 +14,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
@@ -190,10 +189,10 @@ public final class ClusterInstance implements EventSource {
 				application::leadershipChanged);
 		closeLater.accept(this.locks::stop);
 		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
-				settings.longRunThreshold());
+				settings.longRunThreshold(), settings.maxConcurrentRuns());
 		mode.configure(this.jobs);
 		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
-		this.jobControl = new JobControl(this.jobs);
+		this.jobControl = new JobControl(this.jobs, application.name());
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
 	}
@@ -569,6 +568,14 @@ public final class ClusterInstance implements EventSource {
 		return this.jobs.runsEnded();
 	}
 
+	/**
+	 * Leaves the repeatable runs that have outlasted the shutdown timeout to other
+	 * instances.
+	 */
+	public CompletableFuture<?> abandonRuns() {
+		return this.jobs.abandonRuns();
+	}
+
 	@Override
 	public synchronized void drain(Duration timeout) {
 		if (isDrained()) {
@@ -659,12 +666,14 @@ public final class ClusterInstance implements EventSource {
 	 * cluster
 	 * @param maxJobDelay the longest delay with which a missed run of a job is still
 	 * caught up
+	 * @param maxConcurrentRuns how many registered jobs can run at the same time
 	 * @param longRunThreshold the duration after which a run of a job is reported as
 	 * long-running
 	 */
 	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
 			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
-			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay, Duration longRunThreshold) {
+			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay, Duration longRunThreshold,
+			int maxConcurrentRuns) {
 	}
 
 	/**

@@ -7,8 +7,10 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.job.JobStore.Stored;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.JobRun;
@@ -36,6 +38,12 @@ public final class Attempt {
 	private static final int MAX_CAUSES = 32;
 
 	/**
+	 * How many interruptions by a shutdown do not count toward the limit of attempts. A
+	 * rolling update of three instances can interrupt a run three times.
+	 */
+	private static final int MAX_SHUTDOWNS = 2;
+
+	/**
 	 * Completes with the job's stored record after the lock has been released.
 	 */
 	final CompletableFuture<Stored> finished = new CompletableFuture<>();
@@ -43,6 +51,8 @@ public final class Attempt {
 	final Dispatch dispatch;
 
 	private final Jobs jobs;
+
+	private final JobGroup group;
 
 	private final Job job;
 
@@ -56,13 +66,21 @@ public final class Attempt {
 
 	private final CompletableFuture<Result> ended = new CompletableFuture<>();
 
-	Attempt(Jobs jobs, Job job, JobStore store, JobPlanner planner, JobProgress progress) {
+	private volatile @Nullable Thread thread;
+
+	/**
+	 * Whether the run itself has stopped the application. Accessed only on the loop.
+	 */
+	private boolean causedShutdown;
+
+	Attempt(Jobs jobs, JobGroup group, Job job, JobStore store, JobPlanner planner, JobProgress progress) {
 		this.jobs = jobs;
+		this.group = group;
 		this.job = job;
 		this.store = store;
 		this.planner = planner;
 		this.progress = progress;
-		this.dispatch = new Dispatch(jobs, job, planner, progress, () -> job.dispatcher().accept(this));
+		this.dispatch = new Dispatch(jobs, group, job, planner, progress, () -> job.dispatcher().accept(this));
 		var unused = this.finished.whenComplete((stored, failure) -> this.started.complete(Optional.empty()));
 	}
 
@@ -86,6 +104,7 @@ public final class Attempt {
 		if (start == null) {
 			return;
 		}
+		this.thread = Thread.currentThread();
 		AutoCloseable outer = CallingThread.setLock(start.lock());
 		try {
 			work.run();
@@ -114,7 +133,8 @@ public final class Attempt {
 				this.finished.cancel(false);
 				return;
 			}
-			this.jobs.inFlight(this.finished);
+			this.jobs.inFlight(this);
+
 			var unused = this.jobs.locks
 				.withLock(LOCKS + this.job.name(), Duration.ZERO, this.jobs.loop,
 						(lock) -> this.store.read()
@@ -139,6 +159,25 @@ public final class Attempt {
 		if (this.dispatch.claim()) {
 			this.finished.cancel(false);
 		}
+	}
+
+	/**
+	 * Leaves a repeatable run to another instance, because the shutdown no longer waits
+	 * for it. The run's result is ignored, because the shutdown can make the run fail, or
+	 * return without having done its work.
+	 * @param closing the thread that is stopping the application context
+	 * @return whether the run was abandoned
+	 */
+	boolean abandon(Thread closing) {
+		Thread running = this.thread;
+		this.causedShutdown = closing.equals(running)
+				|| (running != null && Stream.of(running.getStackTrace()).anyMatch(Attempt::exitsTheJvm));
+		return this.job.maxAttempts() > 1 && this.started.isDone()
+				&& this.ended.complete(new Result(Outcome.INTERRUPTED, null, null));
+	}
+
+	private static boolean exitsTheJvm(StackTraceElement frame) {
+		return frame.getClassName().equals(Runtime.class.getName()) && frame.getMethodName().equals("exit");
 	}
 
 	void end(@Nullable Throwable failure) {
@@ -215,7 +254,7 @@ public final class Attempt {
 		return this.store.replace(stored, next, now, lock.key(), lock::isHeld).thenComposeAsync((written) -> {
 			// Compare only the run, because an operator may already have changed the
 			// record again.
-			boolean recorded = next.isRunning() && Objects.equals(next.run(), written.run());
+			boolean recorded = next.isRunning() && written.isRunning(Objects.requireNonNull(next.run()));
 			return (recorded && lock.isHeld()) ? runAndStoreEnd(stored, written, next, lock)
 					: CompletableFuture.completedFuture(written);
 		}, this.jobs.loop);
@@ -229,6 +268,15 @@ public final class Attempt {
 		this.started.complete(Optional.of(new Start(run, lock)));
 		return this.ended.thenComposeAsync((result) -> {
 			this.progress.ended();
+			if (result.outcome() == Outcome.INTERRUPTED) {
+				return storeShutdown(written, record, lock);
+			}
+			if (result.outcome() == Outcome.FAILED && !lock.isHeld() && this.planner.hasAttemptsLeft(record)) {
+				// The loss of the lock rolls back the run's transaction. Without a
+				// recorded end, the run is treated as interrupted and is repeated.
+				return CompletableFuture.completedFuture(written);
+			}
+			this.planner.completed(run);
 			Instant now = this.planner.now();
 			JobRecord last = this.planner.coverRun(record, now)
 				.endRun(now, result.outcome(), result.failure(), result.message())
@@ -244,9 +292,20 @@ public final class Attempt {
 				}
 			})
 				.thenCompose((stored) -> last.failsOnOneInstance()
-						? this.jobs.yieldAfterFailure(record.name()).thenApply((yielded) -> stored)
+						? this.group.yieldAfterFailure(record.name()).thenApply((yielded) -> stored)
 						: CompletableFuture.completedFuture(stored));
 		}, this.jobs.loop);
+	}
+
+	private CompletableFuture<Stored> storeShutdown(Stored written, JobRecord record, ClusterLock lock) {
+		JobRun run = Objects.requireNonNull(record.run());
+		ThreadLocks.revoke(lock);
+		logger.warn(
+				"Job '{}' has not finished its run scheduled for {} within the shutdown timeout (spring.lifecycle.timeout-per-shutdown-phase). "
+						+ "This instance releases the job's lock, so the run counts as interrupted.",
+				record.name(), run.planned());
+		return (record.shutdowns() >= MAX_SHUTDOWNS || this.causedShutdown) ? CompletableFuture.completedFuture(written)
+				: storeEnd(written, run, record.withShutdowns(record.shutdowns() + 1), this.planner.now(), lock);
 	}
 
 	/**
@@ -256,7 +315,7 @@ public final class Attempt {
 	private CompletableFuture<Stored> storeEnd(Stored current, JobRun run, JobRecord last, Instant now,
 			ClusterLock lock) {
 		JobRecord record = current.record();
-		if (record == null || !run.equals(record.run())) {
+		if (record == null || !record.isRunning(run) || (last.isRunning() && record.shutdowns() == last.shutdowns())) {
 			return CompletableFuture.completedFuture(current);
 		}
 		return this.store.replace(current, last.with(record.control()), now, null, lock::isHeld)

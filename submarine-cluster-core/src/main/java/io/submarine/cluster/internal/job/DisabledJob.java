@@ -29,6 +29,11 @@ final class DisabledJob {
 	 */
 	private static final Duration SHORT_PERIOD = Duration.ofSeconds(1);
 
+	/**
+	 * The period while there is nothing to mark.
+	 */
+	private static final Duration LONG_PERIOD = Duration.ofMinutes(1);
+
 	private final Jobs jobs;
 
 	private final JobStore store;
@@ -65,7 +70,11 @@ final class DisabledJob {
 
 	private CompletableFuture<Void> markIfUnclaimed(Stored stored) {
 		JobRecord record = stored.record();
-		if (this.stopped || record == null || record.control().disabled() != null) {
+		if (this.stopped) {
+			return CompletableFuture.completedFuture(null);
+		}
+		if (record == null || (record.control().disabled() != null && !record.control().removed())) {
+			checkAfter(LONG_PERIOD);
 			return CompletableFuture.completedFuture(null);
 		}
 		Instant now = this.clock.instant();

@@ -25,12 +25,6 @@ final class Dispatch {
 
 	private static final Logger logger = Loggers.get(Jobs.class);
 
-	/**
-	 * How long a task waits for the task scheduler. The wait is shorter than the shortest
-	 * cron period, so that a busy scheduler does not cause missed runs.
-	 */
-	private static final Duration THREAD_WAIT = Duration.ofMillis(500);
-
 	private static final Duration MIN_DELAY = Duration.ofSeconds(1);
 
 	private static final Duration MAX_DELAY = Duration.ofMinutes(1);
@@ -41,6 +35,8 @@ final class Dispatch {
 	private static final int MAX_SPARE_THREADS = 4;
 
 	private final Jobs jobs;
+
+	private final JobGroup group;
 
 	private final Job job;
 
@@ -60,8 +56,9 @@ final class Dispatch {
 
 	private boolean resigned;
 
-	Dispatch(Jobs jobs, Job job, JobPlanner planner, JobProgress progress, Runnable submission) {
+	Dispatch(Jobs jobs, JobGroup group, Job job, JobPlanner planner, JobProgress progress, Runnable submission) {
 		this.jobs = jobs;
+		this.group = group;
 		this.job = job;
 		this.planner = planner;
 		this.progress = progress;
@@ -116,20 +113,19 @@ final class Dispatch {
 				"Job '{}' cannot run because the task scheduler has not started it for {} s. This instance resigns from "
 						+ "election '{}' so that another instance can run the jobs, and becomes a candidate again when "
 						+ "the scheduler starts the task. Cause: {}",
-				this.job.name(), JobWatchdog.LIMIT.toSeconds(), this.jobs.electionName(),
+				this.job.name(), JobWatchdog.LIMIT.toSeconds(), this.group.electionName(),
 				(this.failure != null) ? this.failure.toString()
 						: "The scheduler accepted the task. Check whether its TaskDecorator throws, blocks or skips "
 								+ "tasks, and whether a concurrency limit or thread limit has been reached.");
-		this.jobs.locks.suspendElection(this.jobs.electionName(), this.claimed);
+		this.jobs.locks.suspendElection(this.group.electionName(), this.claimed);
 	}
 
 	void ifSchedulerIsBusy(Runnable task) {
 		this.jobs.loop.schedule(() -> {
 			if (!this.claimed.isDone() && this.spareThreads.tryAcquire()) {
-				this.progress.reportSpareThread();
-				this.jobs.spareThreads.execute(() -> runOnSpareThread(task));
+				this.jobs.runOnSpareThread(this.group, this.job.name(), () -> runOnSpareThread(task));
 			}
-		}, THREAD_WAIT);
+		}, this.group.kind.threadWait);
 	}
 
 	private void runOnSpareThread(Runnable task) {

@@ -12,6 +12,15 @@ import java.util.function.Consumer;
  * @param dispatcher arranges for {@link Attempt#run} to be called on an application
  * thread. The dispatcher must not block, and is called repeatedly with the same attempt
  * until that happens.
+ * @param maxAttempts how often one run may start if it is interrupted
  */
-public record Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher) {
+public record Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher, int maxAttempts) {
+
+	/**
+	 * Creates a job whose interrupted runs are not repeated.
+	 */
+	public Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher) {
+		this(name, schedule, clock, dispatcher, 1);
+	}
+
 }

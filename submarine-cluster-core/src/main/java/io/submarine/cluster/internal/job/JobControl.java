@@ -36,13 +36,16 @@ public final class JobControl implements ClusterJobs {
 
 	private final Jobs jobs;
 
+	private final String application;
+
 	private final ClusterClient client;
 
 	private final Loop loop;
 
 	private final CallSiteWarning transactionWarning = new CallSiteWarning(Jobs.class);
 
-	public JobControl(Jobs jobs) {
+	public JobControl(Jobs jobs, String application) {
+		this.application = application;
 		this.jobs = jobs;
 		this.client = jobs.client;
 		this.loop = this.client.scheduler().newLoop("the job operations", this.client.ownTasks());
@@ -71,27 +74,32 @@ public final class JobControl implements ClusterJobs {
 		}
 		awaitClient();
 		return ReplyReader
-			.ofRead("read job '" + name + "'", store(name).read(), (stored) -> Optional.ofNullable(stored.record()))
+			.ofRead("read job '" + name + "'", store(qualified(name)).read(),
+					(stored) -> Optional.ofNullable(stored.record()))
 			.await()
 			.map(JobRecord::toInfo);
 	}
 
 	@Override
 	public void runNow(String name) {
-		await(name, Instruction.RUN);
+		await(qualified(name), Instruction.RUN);
 		logger.info("A manual run of job '{}' was requested", name);
 	}
 
 	@Override
 	public void pause(String name) {
-		await(name, Instruction.PAUSE);
+		await(qualified(name), Instruction.PAUSE);
 		logger.info("Job '{}' is paused on all instances", name);
 	}
 
 	@Override
 	public void resume(String name) {
-		await(name, Instruction.RESUME);
+		await(qualified(name), Instruction.RESUME);
 		logger.info("Job '{}' is resumed", name);
+	}
+
+	private String qualified(String name) {
+		return (name.isEmpty() || name.contains("/")) ? name : this.application + "/" + name;
 	}
 
 	private void awaitClient() {
@@ -125,11 +133,12 @@ public final class JobControl implements ClusterJobs {
 		if (name.isEmpty()) {
 			throw unknown(name);
 		}
-		Job local = this.jobs.definition(name);
-		Instant now = (local != null) ? local.clock().instant() : Instant.ofEpochMilli(this.loop.clock().wallMillis());
+		JobTimer local = this.jobs.timer(name);
+		Instant now = (local != null) ? local.job().clock().instant()
+				: Instant.ofEpochMilli(this.loop.clock().wallMillis());
 		// Directly after startup, the election leader may not have created the record
 		// yet.
-		JobRecord first = (local != null) ? JobRecord.first(local, this.jobs.electionName(), now) : null;
+		JobRecord first = (local != null) ? JobRecord.first(local.job(), local.group.electionName(), now) : null;
 		JobStore store = store(name);
 		long deadline = this.loop.clock().nanoTime() + this.jobs.timeout.toNanos();
 		return store.read().thenCompose((stored) -> update(store, stored, now, deadline, (current) -> {
@@ -139,7 +148,7 @@ public final class JobControl implements ClusterJobs {
 			}
 			if (instruction == Instruction.RUN && local == null && record.control().disabled() != null) {
 				throw new NotAppliedException(Reason.INVALID_REQUEST,
-						("Job '%s' cannot run because it is disabled with the cron expression '-'. To run a job "
+						("Job '%s' cannot run because it was removed, or is disabled with the cron expression '-'. To run a job "
 								+ "only manually, give it a schedule and pause it.")
 							.formatted(name),
 						null);
@@ -183,7 +192,8 @@ public final class JobControl implements ClusterJobs {
 
 	private static NotAppliedException unknown(String name) {
 		return new NotAppliedException(Reason.INVALID_REQUEST,
-				("The cluster has no job named '%.400s'. Job names have the form <spring.application.name>/<bean name>.<method name>. "
+				("The cluster has no job named '%.400s'. Job names have the form <spring.application.name>/<bean name>.<method name> "
+						+ "or <spring.application.name>/<registered name>. "
 						+ "A job is not known until an instance has enabled it, so during startup, "
 						+ "use an ApplicationRunner instead of @PostConstruct.")
 					.formatted(name),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.client.feed.EntryDeleted;
 import io.submarine.cluster.internal.client.feed.EntryPut;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows the job records in the change feed while this instance is the leader of the job
- * election, so that instructions from other instances take effect immediately. Accessed
- * only on the {@link Jobs} loop.
+ * Follows the job records in the change feed so that instructions from other instances
+ * take effect immediately, and changed schedules are noticed. Accessed only on the
+ * {@link Jobs} loop.
  */
 final class JobFeed implements FeedFollower.Reader {
 
@@ -28,13 +29,13 @@ final class JobFeed implements FeedFollower.Reader {
 
 	private final Jobs jobs;
 
-	private final List<JobTimer> timers;
+	private final JobGroup group;
 
 	private @Nullable FeedFollower follower;
 
-	JobFeed(Jobs jobs, List<JobTimer> timers) {
+	JobFeed(Jobs jobs, JobGroup group) {
 		this.jobs = jobs;
-		this.timers = timers;
+		this.group = group;
 	}
 
 	void follow(boolean wanted) {
@@ -70,13 +71,17 @@ final class JobFeed implements FeedFollower.Reader {
 			JobRecord record = (item instanceof EntryPut put) ? JobRecord.parse(put.entry().getValue().toByteArray())
 					: null;
 			if (record != null) {
-				this.timers.stream()
-					.filter((timer) -> timer.job.name().equals(record.name()))
-					.forEach((timer) -> timer.observed(record.control()));
+				this.group.timers(record.name()).forEach((timer) -> timer.observed(record));
 			}
-			else {
+			else if (item instanceof EntryDeleted deleted) {
 				// The record of a job without a next run has expired, and must be
 				// recreated.
+				this.group.timers()
+					.stream()
+					.filter((timer) -> timer.isStoredIn(deleted.key()))
+					.forEach(JobTimer::refresh);
+			}
+			else {
 				refresh();
 			}
 		}
@@ -96,7 +101,7 @@ final class JobFeed implements FeedFollower.Reader {
 	}
 
 	private void refresh() {
-		this.timers.forEach(JobTimer::refresh);
+		this.group.timers().forEach(JobTimer::refresh);
 	}
 
 }

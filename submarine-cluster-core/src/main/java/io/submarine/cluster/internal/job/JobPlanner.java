@@ -41,14 +41,20 @@ final class JobPlanner {
 			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
 
 	private static final String INTERRUPTED = "Job '{}' was interrupted during its run scheduled for {}. Instance {} "
-			+ "terminated or lost the job's lock before it recorded the end of the run. The run will not be retried, "
-			+ "so check whether its work was completed.";
+			+ "terminated or lost the job's lock before it recorded the end of the run. {}";
 
 	private static final String END_UNKNOWN = "Job '{}' has no recorded end for its run scheduled for {} on instance "
-			+ "{}. The run was either interrupted, or its end was among the writes that a takeover has lost. The run "
-			+ "will not be retried, so check whether its work was completed.";
+			+ "{}. The run was either interrupted, or its end was among the writes that a takeover has lost. {}";
+
+	private static final String AGREE = "A run can be repeated or skipped whenever the job moves between these "
+			+ "instances. Unless a deployment is in progress, give the job the same schedule and time zone on every "
+			+ "instance.";
+
+	private static final String NOT_REPEATED = "The run will not be retried, so check whether its work was completed.";
 
 	private final Jobs jobs;
+
+	private final JobGroup group;
 
 	private final Job job;
 
@@ -62,7 +68,7 @@ final class JobPlanner {
 	 */
 	private @Nullable Leadership leadership;
 
-	private Stored known = new Stored(null, null, false);
+	private Stored known = new Stored(null, null, false, 0);
 
 	private long knownSince;
 
@@ -74,11 +80,42 @@ final class JobPlanner {
 
 	private Instant reportedUntil = Instant.MIN;
 
-	JobPlanner(Jobs jobs, Job job, JobProgress progress) {
+	/**
+	 * Whether the record has contained the schedule of this instance. A different
+	 * schedule is then the newer one, and not the schedule of an earlier release.
+	 */
+	private boolean sawOwnSchedule;
+
+	/**
+	 * The token of the last run that this instance has completed. That run must not be
+	 * repeated here, even if its end could not be recorded.
+	 */
+	private long completedToken;
+
+	JobPlanner(Jobs jobs, JobGroup group, Job job, JobProgress progress) {
+		this.group = group;
 		this.jobs = jobs;
 		this.job = job;
 		this.progress = progress;
 		this.addedAt = jobs.loop.clock().nanoTime();
+	}
+
+	Job job() {
+		return this.job;
+	}
+
+	boolean plans(Job definition) {
+		return this.job.equals(definition);
+	}
+
+	/**
+	 * Creates the planner for a new definition of the job, which continues the current
+	 * leadership.
+	 */
+	JobPlanner replacedWith(Job replacement) {
+		JobPlanner next = new JobPlanner(this.jobs, this.group, replacement, this.progress);
+		next.lead((this.leadership != null) ? this.leadership.holds : null);
+		return next;
 	}
 
 	Instant now() {
@@ -89,7 +126,8 @@ final class JobPlanner {
 	 * Records the start or, if the argument is null, the end of a leadership.
 	 */
 	void lead(@Nullable BooleanSupplier holds) {
-		this.leadership = (holds != null) ? new Leadership(now(), holds) : null;
+		Duration waited = Collections.min(List.of(since(this.addedAt), this.jobs.locks.candidacyAge()));
+		this.leadership = (holds != null) ? new Leadership(now(), waited, holds) : null;
 	}
 
 	/**
@@ -139,8 +177,46 @@ final class JobPlanner {
 		warnIfHeldBack(record, now);
 		currentLeadership().sawPause |= record.control().paused();
 		Duration left = (record.control().requested() != null) ? Duration.ZERO : untilDue(record, now);
-		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
+		this.sawOwnSchedule |= !hasNewSchedule(record);
 		return left;
+	}
+
+	/**
+	 * Returns whether a record contains the schedule of this instance, and remembers if
+	 * it does.
+	 */
+	boolean agreesWith(JobRecord record) {
+		this.sawOwnSchedule |= !hasNewSchedule(record);
+		return !hasNewSchedule(record);
+	}
+
+	/**
+	 * Warns if another instance runs the job with a different schedule.
+	 */
+	void compareSchedule(JobRecord record) {
+		if (!agreesWith(record) && record.control().disabled() == null) {
+			logger.warn(
+					"Job '{}' has the schedule '{}' on this instance, but another instance runs the job with the "
+							+ "schedule '{}', and the difference has lasted for several minutes. {}",
+					record.name(), ownSchedule(record), storedSchedule(record), AGREE);
+		}
+	}
+
+	private String ownSchedule(JobRecord record) {
+		return readable(this.job.schedule().toString(), record.schedule());
+	}
+
+	private String storedSchedule(JobRecord record) {
+		return readable(record.schedule(), this.job.schedule().toString());
+	}
+
+	/**
+	 * Omits the sample time of a schedule, unless only that time distinguishes the
+	 * schedule from another one.
+	 */
+	private static String readable(String schedule, String other) {
+		String plain = Schedule.withoutSample(schedule);
+		return plain.equals(Schedule.withoutSample(other)) ? schedule : plain;
 	}
 
 	/**
@@ -213,19 +289,27 @@ final class JobPlanner {
 	JobRecord plan(Stored stored, Instant now, LostRuns lost, String instance, long token) {
 		know(stored);
 		currentLeadership().followClock(now);
-		JobRecord record = settle(Objects.requireNonNull(stored.record()), now, lost)
-			.withElection(this.jobs.electionName());
+		JobRecord found = Objects.requireNonNull(stored.record());
+		JobRecord record = planRun(found, now, lost, instance, token);
+		if (found.isRunning()) {
+			record = repeatOrReport(stored, record, now, lost, instance, token);
+		}
+		return record.isRunning() ? record.inHistory((this.job.maxAttempts() > 1) ? stored.history() : 0) : record;
+	}
+
+	private JobRecord planRun(JobRecord found, Instant now, LostRuns lost, String instance, long token) {
+		JobRecord record = settle(found, now).withElection(this.group.electionName());
 		// A time far in the future comes from a wrong clock, and would stop the job.
 		Instant limit = now.plus(MAX_CLOCK_SKEW);
 		if (lost.takeover().isBefore(limit)) {
 			record = missUnrecorded(dropRequest(record, Collections.max(List.of(lost.takeover(), lost.until()))),
-					Objects.requireNonNull(stored.record()).control(), lost, limit, token);
+					found.control(), lost, limit, token);
 		}
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
 			if (record.control().requested() != null) {
 				record = record
-					.startRun(new JobRun(now, now, null, Outcome.RUNNING, null, null, instance, token, true));
+					.startRun(new JobRun(now, now, null, Outcome.RUNNING, null, null, instance, token, true, 1));
 			}
 			return record.following(schedule);
 		}
@@ -233,7 +317,10 @@ final class JobPlanner {
 		Duration interval = schedule.interval();
 		if (schedule instanceof Cron cron) {
 			planned = cron.last(planned, now);
-			boolean late = Duration.between(planned, currentLeadership().since).compareTo(this.jobs.maxDelay) > 0;
+			// A run that was only waiting for its turn on another instance is not late. A
+			// run that was blocked by its predecessor is.
+			Instant able = found.isRunning() ? currentLeadership().since : currentLeadership().candidateSince;
+			boolean late = Duration.between(planned, able).compareTo(this.jobs.maxDelay) > 0;
 			record = miss(cron, record, late ? planned : planned.minusMillis(1), late).covering(planned);
 			if (late) {
 				return record.following(schedule);
@@ -244,8 +331,71 @@ final class JobPlanner {
 			// Restart the schedule from now, to avoid a burst of catch-up runs.
 			planned = now;
 		}
-		return record.startRun(new JobRun(planned, now, null, Outcome.RUNNING, null, null, instance, token, false))
+		return record.startRun(new JobRun(planned, now, null, Outcome.RUNNING, null, null, instance, token, false, 1))
 			.following(schedule);
+	}
+
+	/**
+	 * Repeats the run that the stored record shows as in progress, or counts that run as
+	 * missed.
+	 * @param record the planned record, in which the run is marked as interrupted
+	 */
+	private JobRecord repeatOrReport(Stored stored, JobRecord record, Instant now, LostRuns lost, String instance,
+			long token) {
+		JobRecord found = Objects.requireNonNull(stored.record());
+		JobRun run = Objects.requireNonNull(found.run());
+		// Every takeover in database mode starts a new history, even if nothing was lost.
+		boolean rolledBack = this.jobs.checksDataLoss ? lost.follows(run)
+				: (found.history() != 0 && found.history() != stored.history());
+		Instant disabled = found.control().disabled();
+		boolean off = (disabled != null && disabled.isBefore(currentLeadership().candidateSince))
+				|| (found.control().paused() && !run.manual());
+		boolean repeated = hasAttemptsLeft(found) && found.history() != 0 && !rolledBack && !off && !record.isRunning();
+		if (!this.interruptionReported) {
+			this.interruptionReported = true;
+			this.jobs.missed(record.name(), Cause.INTERRUPTED, repeated ? 0 : 1);
+			logger.warn(rolledBack ? END_UNKNOWN : INTERRUPTED, record.name(), run.planned(), run.instance(),
+					repeated ? "This instance repeats the run as attempt %s of %s.".formatted(run.attempt() + 1,
+							attemptLimit(found)) : explainEnd(found, record));
+		}
+		if (!repeated) {
+			return record.plusMissed(1);
+		}
+		return record
+			.startRun(new JobRun(run.planned(), now, null, Outcome.RUNNING, null, null, instance, token, run.manual(),
+					run.attempt() + 1))
+			.following(this.job.schedule());
+	}
+
+	void completed(JobRun run) {
+		this.completedToken = run.token();
+	}
+
+	/**
+	 * Returns whether the last run of a record may be repeated if it is interrupted.
+	 */
+	boolean hasAttemptsLeft(JobRecord record) {
+		JobRun run = Objects.requireNonNull(record.run());
+		return run.attempt() < attemptLimit(record) && run.token() != this.completedToken;
+	}
+
+	private int attemptLimit(JobRecord record) {
+		return (this.job.maxAttempts() > 1) ? this.job.maxAttempts() + record.shutdowns() : 1;
+	}
+
+	private String explainEnd(JobRecord found, JobRecord planned) {
+		if ((found.history() != 0) != (this.job.maxAttempts() > 1)) {
+			return "That instance and this instance disagree about whether to repeat an interrupted run. Unless a deployment is in progress, configure all instances alike. "
+					+ NOT_REPEATED;
+		}
+		if (hasAttemptsLeft(found) && planned.isRunning()) {
+			return "The next run starts now instead of a repetition.";
+		}
+		int attempt = Objects.requireNonNull(found.run()).attempt();
+		return (attempt > 1 && attempt >= attemptLimit(found))
+				? "That was the last of %s attempts. Unless instances were shut down, the job itself may crash its instance. %s"
+					.formatted(attempt, NOT_REPEATED)
+				: NOT_REPEATED;
 	}
 
 	/**
@@ -253,18 +403,8 @@ final class JobPlanner {
 	 * interrupted, a record that is too far ahead of the local clock, and a changed
 	 * schedule.
 	 */
-	private JobRecord settle(JobRecord found, Instant now, LostRuns lost) {
-		JobRecord record = found;
-		JobRun run = record.run();
-		if (run != null && record.isRunning()) {
-			record = record.endRun(null, Outcome.INTERRUPTED, null, null).plusMissed(1);
-			if (!this.interruptionReported) {
-				this.interruptionReported = true;
-				this.jobs.missed(record.name(), Cause.INTERRUPTED, 1);
-				logger.warn(lost.follows(run) ? END_UNKNOWN : INTERRUPTED, record.name(), run.planned(),
-						run.instance());
-			}
-		}
+	private JobRecord settle(JobRecord found, Instant now) {
+		JobRecord record = found.isRunning() ? found.endRun(null, Outcome.INTERRUPTED, null, null) : found;
 		if (isAhead(record, now)) {
 			logger.warn("Job '{}' is recorded as having run up to {}, but the clock of this instance shows {}. "
 					+ "The job continues from the current time, so a scheduled run may be executed twice. "
@@ -273,14 +413,15 @@ final class JobPlanner {
 			this.reportedUntil = Instant.MIN;
 		}
 		if (hasNewSchedule(record)) {
-			if (currentLeadership().sawOwnSchedule) {
-				logger.warn("Job '{}' has the schedule '{}' on this instance, but the schedule '{}' on another "
-						+ "instance that has a different set of jobs. The job runs on both schedules until one of "
-						+ "the two instances stops.", record.name(), this.job.schedule(), record.schedule());
+			if (this.sawOwnSchedule) {
+				logger.warn(
+						"Job '{}' returns to the schedule '{}' of this instance, although another instance has "
+								+ "changed the schedule to '{}'. {}",
+						record.name(), ownSchedule(record), storedSchedule(record), AGREE);
 			}
 			else {
-				logger.info("Job '{}' now uses the schedule '{}' instead of '{}'", record.name(), this.job.schedule(),
-						record.schedule());
+				logger.info("Job '{}' now uses the schedule '{}' instead of '{}'", record.name(), ownSchedule(record),
+						storedSchedule(record));
 			}
 			// Past occurrences of the new schedule were never planned, so they must not
 			// be caught up or reported as missed.
@@ -348,7 +489,7 @@ final class JobPlanner {
 			last = due.plus(rate.interval().multipliedBy(overdue.dividedBy(rate.interval())));
 		}
 		return reportUnrecorded(record, due, dataLoss, 1)
-			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", token, false))
+			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", token, false, 1))
 			.with(record.control());
 	}
 
@@ -383,8 +524,9 @@ final class JobPlanner {
 		// outage and is handled as usual.
 		Instant disabled = control.disabled();
 		if (disabled != null && this.job.schedule() instanceof Cron cron
-				&& cron.first(disabled, current.since) != null) {
-			record = skip(record, current.since, "the job was disabled");
+				&& cron.first(disabled, current.candidateSince) != null) {
+			record = skip(record, current.candidateSince,
+					control.removed() ? "the job was removed" : "the job was disabled");
 		}
 		return record.with(control.settled());
 	}
@@ -399,7 +541,9 @@ final class JobPlanner {
 					late ? ("No instance was able to run the job within the maximum delay of %s s "
 							+ "(submarine.cluster.jobs.max-delay).")
 						.formatted(this.jobs.maxDelay.toSeconds())
-							: "The job could not start on time, and only the most recent run is caught up.");
+							: "The job could not start on time%s, and only the most recent run is caught up."
+								.formatted(this.group.queue.isCongested()
+										? " because of submarine.cluster.jobs.max-concurrent-runs" : ""));
 		}
 		return record.plusMissed(cron.count(record.coveredUntil(), until));
 	}
@@ -413,7 +557,7 @@ final class JobPlanner {
 		if (run.manual()) {
 			logger.info("Job '{}' starts a manual run", record.name());
 		}
-		else {
+		else if (run.attempt() == 1) {
 			reportCatchUp(before, run);
 		}
 		this.progress.notDue();
@@ -435,7 +579,7 @@ final class JobPlanner {
 			due = Objects.requireNonNull(this.job.schedule().next(before));
 		}
 		if ((this.leadership != null && due.isBefore(this.leadership.since))
-				|| due.plus(PUNCTUAL).isBefore(run.started())) {
+				|| (due.plus(PUNCTUAL).isBefore(run.started()) && !this.group.queue.isCongested())) {
 			logger.info("Job '{}' is catching up its run scheduled for {}, which could not start on time",
 					before.name(), due);
 		}
@@ -472,16 +616,21 @@ final class JobPlanner {
 
 		private Instant since;
 
+		/**
+		 * Since when this instance has been ready to run the job, as the election leader
+		 * or as another candidate.
+		 */
+		private Instant candidateSince;
+
 		private boolean hasRun;
 
 		private boolean sawPause;
 
 		private boolean reportedSkew;
 
-		private boolean sawOwnSchedule;
-
-		Leadership(Instant since, BooleanSupplier holds) {
+		Leadership(Instant since, Duration waited, BooleanSupplier holds) {
 			this.since = since;
+			this.candidateSince = since.minus(waited);
 			this.holds = holds;
 		}
 
@@ -493,6 +642,9 @@ final class JobPlanner {
 		void followClock(Instant now) {
 			if (this.since.isAfter(now)) {
 				this.since = now;
+			}
+			if (this.candidateSince.isAfter(now)) {
+				this.candidateSince = now;
 			}
 		}
 

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
@@ -45,8 +44,6 @@ final class JobProgress {
 	private @Nullable Runnable afterRun;
 
 	private Loop.Task longRunWarning = Loop.Task.DROPPED;
-
-	private boolean spareThreadReported;
 
 	private boolean failureReported;
 
@@ -131,16 +128,6 @@ final class JobProgress {
 
 	void cancelLongRunWarning() {
 		this.longRunWarning.cancel();
-	}
-
-	void reportSpareThread() {
-		if (!this.spareThreadReported) {
-			this.spareThreadReported = true;
-			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time, so the "
-					+ "job may overlap other scheduled methods. If two methods must not overlap, annotate both with @ClusterLocked "
-					+ "and the same lock name. You can add threads with spring.task.scheduling.pool.size. This message "
-					+ "is logged once for each job.", this.job);
-		}
 	}
 
 	void reportFailure(Throwable failure) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -31,14 +32,19 @@ import tools.jackson.databind.node.ObjectNode;
  * @param next the time of the next run, if it was known when the record was written
  * @param missed the total number of missed or interrupted runs
  * @param control the part of the record that can change without the job's lock
+ * @param history the ID of the cluster's history in which the last run started, or 0 if
+ * that run cannot be repeated
+ * @param shutdowns how many attempts of the last run do not count toward its limit,
+ * because a shutdown has interrupted them
  */
 public record JobRecord(String name, String schedule, String election, Instant coveredUntil, List<JobRun> runs,
-		@Nullable Instant next, long missed, Control control) {
+		@Nullable Instant next, long missed, Control control, long history, int shutdowns) {
 
 	private static final int HISTORY = 10;
 
 	static JobRecord first(Job job, String election, Instant now) {
-		return new JobRecord(job.name(), "", election, now, List.of(), null, 0, new Control(0, false, null, null, null))
+		return new JobRecord(job.name(), "", election, now, List.of(), null, 0,
+				new Control(0, false, null, null, false, null), 0, 0)
 			.following(job.schedule());
 	}
 
@@ -56,7 +62,9 @@ public record JobRecord(String name, String schedule, String election, Instant c
 					node.path("runs").valueStream().map(JobRecord::parseRun).toList(), optional(node, "next"),
 					node.path("missed").asLong(),
 					new Control(node.path("changes").asLong(), node.path("paused").asBoolean(),
-							optional(node, "resumed"), optional(node, "disabled"), optional(node, "requested")));
+							optional(node, "resumed"), optional(node, "disabled"),
+							node.path("removed").asBoolean(false), optional(node, "requested")),
+					node.path("history").asLong(0), node.path("shutdowns").asInt(0));
 		}
 		catch (RuntimeException ex) {
 			return null;
@@ -66,7 +74,8 @@ public record JobRecord(String name, String schedule, String election, Instant c
 	private static JobRun parseRun(JsonNode node) {
 		return new JobRun(required(node, "planned"), required(node, "started"), optional(node, "ended"),
 				Outcome.valueOf(node.path("outcome").asString()), text(node, "failure"), text(node, "message"),
-				node.path("instance").asString(), node.path("token").asLong(), node.path("manual").asBoolean());
+				node.path("instance").asString(), node.path("token").asLong(), node.path("manual").asBoolean(),
+				node.path("attempt").asInt(1));
 	}
 
 	private static @Nullable String text(JsonNode node, String field) {
@@ -95,6 +104,15 @@ public record JobRecord(String name, String schedule, String election, Instant c
 		put(node, "resumed", this.control.resumed());
 		put(node, "disabled", this.control.disabled());
 		put(node, "requested", this.control.requested());
+		if (this.control.removed()) {
+			node.put("removed", true);
+		}
+		if (this.history != 0) {
+			node.put("history", this.history);
+		}
+		if (this.shutdowns != 0) {
+			node.put("shutdowns", this.shutdowns);
+		}
 		ArrayNode array = node.putArray("runs");
 		for (JobRun run : this.runs) {
 			ObjectNode item = array.addObject()
@@ -105,6 +123,9 @@ public record JobRecord(String name, String schedule, String election, Instant c
 			put(item, "planned", run.planned());
 			put(item, "started", run.started());
 			put(item, "ended", run.ended());
+			if (run.attempt() > 1) {
+				item.put("attempt", run.attempt());
+			}
 			if (run.failure() != null) {
 				item.put("failure", run.failure()).put("message", run.message());
 			}
@@ -162,9 +183,18 @@ public record JobRecord(String name, String schedule, String election, Instant c
 		return run != null && run.outcome() == Outcome.RUNNING;
 	}
 
+	/**
+	 * Returns whether the given run is in progress. Only the tokens are compared, because
+	 * an instance with another version of the library may have rewritten the other
+	 * fields.
+	 */
+	boolean isRunning(JobRun run) {
+		return isRunning() && this.runs.get(0).token() == run.token();
+	}
+
 	JobRecord withCoveredUntil(Instant time) {
 		return new JobRecord(this.name, this.schedule, this.election, time, this.runs, this.next, this.missed,
-				this.control);
+				this.control, this.history, this.shutdowns);
 	}
 
 	/**
@@ -180,7 +210,8 @@ public record JobRecord(String name, String schedule, String election, Instant c
 	 */
 	JobRecord startRun(JobRun run) {
 		return withRuns(Stream.concat(Stream.of(run), this.runs.stream())).keeping(HISTORY)
-			.with(this.control.withoutRequest());
+			.with(this.control.withoutRequest())
+			.withShutdowns((run.attempt() > 1) ? this.shutdowns : 0);
 	}
 
 	JobRecord endRun(@Nullable Instant time, Outcome outcome, @Nullable String failure, @Nullable String message) {
@@ -191,7 +222,7 @@ public record JobRecord(String name, String schedule, String election, Instant c
 	private static JobRun ended(JobRun run, @Nullable Instant time, Outcome outcome, @Nullable String failure,
 			@Nullable String message) {
 		return new JobRun(run.planned(), run.started(), time, outcome, failure, message, run.instance(), run.token(),
-				run.manual());
+				run.manual(), run.attempt());
 	}
 
 	/**
@@ -211,22 +242,32 @@ public record JobRecord(String name, String schedule, String election, Instant c
 
 	private JobRecord withRuns(Stream<JobRun> kept) {
 		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, kept.toList(), this.next,
-				this.missed, this.control);
+				this.missed, this.control, this.history, this.shutdowns);
 	}
 
 	JobRecord with(Control changed) {
 		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
-				this.missed, changed);
+				this.missed, changed, this.history, this.shutdowns);
 	}
 
 	JobRecord withElection(String current) {
 		return new JobRecord(this.name, this.schedule, current, this.coveredUntil, this.runs, this.next, this.missed,
-				this.control);
+				this.control, this.history, this.shutdowns);
+	}
+
+	JobRecord inHistory(long current) {
+		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
+				this.missed, this.control, current, this.shutdowns);
+	}
+
+	JobRecord withShutdowns(int count) {
+		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
+				this.missed, this.control, this.history, count);
 	}
 
 	JobRecord plusMissed(int count) {
 		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
-				this.missed + count, this.control);
+				this.missed + count, this.control, this.history, this.shutdowns);
 	}
 
 	/**
@@ -235,7 +276,7 @@ public record JobRecord(String name, String schedule, String election, Instant c
 	 */
 	JobRecord following(Schedule present) {
 		return new JobRecord(this.name, present.toString(), this.election, this.coveredUntil, this.runs,
-				present.next(this), this.missed, this.control);
+				present.next(this), this.missed, this.control, this.history, this.shutdowns);
 	}
 
 	/**
@@ -249,10 +290,11 @@ public record JobRecord(String name, String schedule, String election, Instant c
 	 * skipped
 	 * @param disabled since when only instances that disable the job have been running,
 	 * or null
+	 * @param removed whether the job is disabled because an instance has removed it
 	 * @param requested when a manual run that has not started was requested, or null
 	 */
 	public record Control(long changes, boolean paused, @Nullable Instant resumed, @Nullable Instant disabled,
-			@Nullable Instant requested) {
+			boolean removed, @Nullable Instant requested) {
 
 		/**
 		 * Returns whether the job is off, or was off and has not skipped the runs of that
@@ -267,28 +309,36 @@ public record JobRecord(String name, String schedule, String election, Instant c
 		}
 
 		Control pause() {
-			return this.paused ? this : new Control(this.changes + 1, true, null, this.disabled, this.requested);
+			return this.paused ? this
+					: new Control(this.changes + 1, true, null, this.disabled, this.removed, this.requested);
 		}
 
 		Control resume(Instant now) {
-			return this.paused ? new Control(this.changes + 1, false, now, this.disabled, this.requested) : this;
+			return this.paused ? new Control(this.changes + 1, false, now, this.disabled, this.removed, this.requested)
+					: this;
 		}
 
 		Control disable(Instant now) {
-			return new Control(this.changes + 1, this.paused, this.resumed, now, this.requested);
+			return new Control(this.changes + 1, this.paused, this.resumed,
+					Objects.requireNonNullElse(this.disabled, now), false, this.requested);
+		}
+
+		Control remove(Instant now) {
+			return new Control(this.changes + 1, this.paused, this.resumed,
+					Objects.requireNonNullElse(this.disabled, now), true, this.requested);
 		}
 
 		Control request(Instant now) {
 			return (this.requested != null) ? this
-					: new Control(this.changes + 1, this.paused, this.resumed, this.disabled, now);
+					: new Control(this.changes + 1, this.paused, this.resumed, this.disabled, this.removed, now);
 		}
 
 		Control withoutRequest() {
-			return new Control(this.changes, this.paused, this.resumed, this.disabled, null);
+			return new Control(this.changes, this.paused, this.resumed, this.disabled, this.removed, null);
 		}
 
 		Control settled() {
-			return new Control(this.changes, this.paused, null, null, this.requested);
+			return new Control(this.changes, this.paused, null, null, false, this.requested);
 		}
 
 	}

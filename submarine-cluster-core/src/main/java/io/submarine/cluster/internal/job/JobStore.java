@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -57,7 +58,7 @@ final class JobStore {
 
 	private final Duration timeout;
 
-	private final String key;
+	final String key;
 
 	private boolean sizeReported;
 
@@ -79,7 +80,7 @@ final class JobStore {
 					this.timeout)
 			.whenCompleteAsync((reply, failure) -> {
 			}, this.loop)
-			.thenApply((reply) -> Stored.of(reply.getGet()));
+			.thenApply((reply) -> Stored.of(reply));
 	}
 
 	/**
@@ -136,14 +137,16 @@ final class JobStore {
 		// The record is read separately, because a full store rejects a transaction that
 		// returns a large entry.
 		send(() -> this.client.write("put '" + this.key + "'", command, this.timeout)
-			.thenComposeAsync((reply) -> reply.getTransaction().getSucceeded()
-					? CompletableFuture.completedFuture(new Stored(value, record, true)) : read(), this.loop),
+			.thenComposeAsync(
+					(reply) -> reply.getTransaction().getSucceeded()
+							? CompletableFuture.completedFuture(new Stored(value, record, true, 0)) : read(),
+					this.loop),
 				this.loop.clock().nanoTime() + 3 * this.timeout.toNanos(), retry, result);
 		return result;
 	}
 
 	private static Duration ttl(JobRecord record, Instant now) {
-		if (record.control().paused()) {
+		if (record.control().paused() && !record.control().removed()) {
 			// The job would resume if its record expired.
 			return MAX_AHEAD;
 		}
@@ -184,16 +187,24 @@ final class JobStore {
 	 * valid job record
 	 * @param written whether the value is the confirmed result of a write, as opposed to
 	 * a value that was read
+	 * @param history the ID of the cluster's history in which the value was read, or 0 if
+	 * it was written
 	 */
-	record Stored(@Nullable ByteString value, @Nullable JobRecord record, boolean written) {
+	record Stored(@Nullable ByteString value, @Nullable JobRecord record, boolean written, long history) {
 
 		@Nullable JobRun run() {
 			return (this.record != null) ? this.record.run() : null;
 		}
 
-		static Stored of(GetResult result) {
+		boolean isRunning(JobRun run) {
+			return this.record != null && this.record.isRunning(run);
+		}
+
+		static Stored of(QueryReply reply) {
+			GetResult result = reply.getGet();
 			ByteString value = result.hasEntry() ? result.getEntry().getValue() : null;
-			return new Stored(value, (value != null) ? JobRecord.parse(value.toByteArray()) : null, false);
+			return new Stored(value, (value != null) ? JobRecord.parse(value.toByteArray()) : null, false,
+					reply.getHistory());
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -12,7 +13,6 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.job.JobProgress.CurrentRun;
 import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
-import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -50,7 +50,13 @@ final class JobTimer {
 	 */
 	private static final Duration LOST_RUN_CHECK = Duration.ofSeconds(5);
 
-	final Job job;
+	/**
+	 * How long the instances may disagree about a job without a warning. That time covers
+	 * an ordinary rolling update, and applications that poll their schedules.
+	 */
+	static final Duration AGREEMENT_TIME = Duration.ofMinutes(5);
+
+	final JobGroup group;
 
 	final JobProgress progress;
 
@@ -66,7 +72,15 @@ final class JobTimer {
 
 	private final JobStore store;
 
-	private final JobPlanner planner;
+	/**
+	 * The latest definition of the job.
+	 */
+	private volatile Job job;
+
+	/**
+	 * Plans with the definition that was the latest when the current attempt began.
+	 */
+	private JobPlanner planner;
 
 	private boolean busy;
 
@@ -84,13 +98,85 @@ final class JobTimer {
 
 	private Loop.Task timer = Loop.Task.DROPPED;
 
-	JobTimer(Jobs jobs, Job job, JobStore store) {
+	private Loop.Task agreementCheck = Loop.Task.DROPPED;
+
+	/**
+	 * The stored schedule that {@link #agreementCheck} was started for, or null.
+	 */
+	private @Nullable String checkedSchedule;
+
+	private boolean stopped;
+
+	JobTimer(Jobs jobs, JobGroup group, Job job, JobStore store) {
+		this.group = group;
 		this.jobs = jobs;
 		this.loop = jobs.loop;
 		this.job = job;
 		this.store = store;
 		this.progress = new JobProgress(job.name(), jobs.loop, jobs.longRunThreshold());
-		this.planner = new JobPlanner(jobs, job, this.progress);
+		this.planner = new JobPlanner(jobs, group, job, this.progress);
+	}
+
+	/**
+	 * Returns the latest definition of the job. Can be called from any thread.
+	 */
+	Job job() {
+		return this.job;
+	}
+
+	/**
+	 * Returns the name of the job. Can be called from any thread.
+	 */
+	String name() {
+		return this.job.name();
+	}
+
+	boolean isStoredIn(String key) {
+		return this.store.key.equals(key);
+	}
+
+	void start() {
+		this.agreementCheck.cancel();
+		this.agreementCheck = this.loop.schedule(this::checkAgreement, AGREEMENT_TIME);
+	}
+
+	/**
+	 * Compares the schedule with the schedule that the election leader has stored. A
+	 * difference would otherwise go unnoticed until this instance is elected.
+	 */
+	private void checkAgreement() {
+		JobPlanner checked = this.planner;
+		if (!checked.isElected()) {
+			var unused = this.store.read().whenCompleteAsync(Callbacks.logged((stored, failure) -> {
+				if (this.stopped || !checked.plans(this.job)) {
+					return;
+				}
+				if (failure != null) {
+					start();
+				}
+				else if (stored.record() != null) {
+					checked.compareSchedule(stored.record());
+				}
+			}), this.loop);
+		}
+	}
+
+	/**
+	 * Changes the definition of the job as soon as no attempt is in progress, so a run
+	 * that is already due still starts. Can be called from any thread.
+	 */
+	void replace(Job replacement) {
+		this.job = replacement;
+		this.loop.execute(this::read);
+	}
+
+	private void applyReplacement() {
+		Job latest = this.job;
+		if (!this.busy && !this.stopped && !this.planner.plans(latest)) {
+			this.planner = this.planner.replacedWith(latest);
+			this.progress.notDue();
+			start();
+		}
 	}
 
 	/**
@@ -114,6 +200,8 @@ final class JobTimer {
 	}
 
 	void stop() {
+		this.stopped = true;
+		this.agreementCheck.cancel();
 		lead(null);
 		cancelAttempt();
 	}
@@ -165,7 +253,7 @@ final class JobTimer {
 		}
 		this.withdrawn = true;
 		this.progress.afterRun(this::rejoin);
-		this.jobs.availabilityChanged(this);
+		this.group.availabilityChanged(this);
 		logger.warn("Job '{}' cannot start on this instance because a run that has lost its lock is still in progress "
 				+ "after {} s. Until that run finishes, the job runs only on other instances, if there are any. "
 				+ "If the run is stuck, restart this instance.", this.job.name(), this.progress.running().toSeconds());
@@ -173,7 +261,7 @@ final class JobTimer {
 
 	private void rejoin() {
 		this.withdrawn = false;
-		this.jobs.availabilityChanged(this);
+		this.group.availabilityChanged(this);
 	}
 
 	/**
@@ -181,7 +269,15 @@ final class JobTimer {
 	 * If it reacted to every write, two election leaders with different schedules would
 	 * overwrite each other's schedule in an endless loop.
 	 */
-	void observed(Control control) {
+	void observed(JobRecord record) {
+		if (this.planner.agreesWith(record)) {
+			this.checkedSchedule = null;
+		}
+		else if (!record.schedule().equals(this.checkedSchedule)) {
+			this.checkedSchedule = record.schedule();
+			start();
+		}
+		Control control = record.control();
 		if (control.changes() != this.observedChanges) {
 			this.observedChanges = control.changes();
 			if (control.paused()) {
@@ -207,6 +303,7 @@ final class JobTimer {
 	}
 
 	private void read() {
+		applyReplacement();
 		CurrentRun run = this.progress.currentRun();
 		if (mayAct()) {
 			this.stale = false;
@@ -222,6 +319,7 @@ final class JobTimer {
 		var unused = call.whenComplete(Callbacks.logged((stored, failure) -> this.loop.execute(() -> {
 			this.busy = false;
 			this.attempt = null;
+			applyReplacement();
 			if (!this.planner.isElected()) {
 				this.progress.notDue();
 			}
@@ -265,7 +363,7 @@ final class JobTimer {
 			// Store the initial record directly from the loop instead of dispatching an
 			// attempt, because a long-running job may be occupying the application's
 			// scheduler threads.
-			JobRecord first = JobRecord.first(this.job, this.jobs.electionName(), now);
+			JobRecord first = JobRecord.first(this.planner.job(), this.group.electionName(), now);
 			continueAfter(this.store.replace(this.planner.known(), first, now, null, () -> false));
 			return;
 		}
@@ -273,18 +371,27 @@ final class JobTimer {
 		this.nextRun = (left != null) ? now.plus(left) : null;
 		this.progress.dueIn(left);
 		if (this.planner.needsSettling(record, now) || (left != null && left.isZero())) {
-			dispatch();
+			// A manual run or a repetition is due before the next scheduled run.
+			dispatch(Collections.min(List.of(Objects.requireNonNullElse(record.next(), now), now)));
 		}
 		else if (left != null) {
-			this.timer = this.loop.schedule(this::await, Collections.min(List.of(left, MAX_WAIT)));
+			this.timer = this.loop.schedule(this::await, Collections.min(List.of(left, untilClockCheck())));
 		}
 	}
 
-	private void dispatch() {
-		Attempt next = new Attempt(this.jobs, this.job, this.store, this.planner, this.progress);
+	/**
+	 * Returns the time until the next multiple of {@link #MAX_WAIT}, so that the timers
+	 * of all jobs wake up the loop together.
+	 */
+	private Duration untilClockCheck() {
+		return MAX_WAIT.minusNanos(Math.floorMod(this.loop.clock().nanoTime(), MAX_WAIT.toNanos()));
+	}
+
+	private void dispatch(Instant due) {
+		Attempt next = new Attempt(this.jobs, this.group, this.planner.job(), this.store, this.planner, this.progress);
 		this.attempt = next;
 		continueAfter(next.finished);
-		next.dispatch.start();
+		this.group.queue.add(name(), due, next);
 	}
 
 }

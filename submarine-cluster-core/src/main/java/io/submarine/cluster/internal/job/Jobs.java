@@ -9,39 +9,33 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
-import io.submarine.cluster.lock.LeaderElection;
-import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Manages this instance's jobs in one cluster, and the election that decides which
+ * Manages this instance's jobs in one cluster, and the elections that decide which
  * instance runs them. No requests are sent until a job is added. Thread-safe. No method
  * blocks.
  */
 public final class Jobs {
 
 	private static final Logger logger = Loggers.get(Jobs.class);
-
-	private static final int HASH_DIGITS = 16;
 
 	private static final int MAX_SPARE_THREADS = 1024;
 
@@ -58,9 +52,9 @@ public final class Jobs {
 	final Duration timeout;
 
 	/**
-	 * Runs jobs while the task scheduler is busy. Idle threads exit.
+	 * The jobs that are {@code @Scheduled} methods.
 	 */
-	final Executor spareThreads;
+	final JobGroup annotated;
 
 	/**
 	 * Whether attempts check for a takeover that may have lost the records of recent
@@ -70,40 +64,35 @@ public final class Jobs {
 
 	private final Duration longRunThreshold;
 
-	private final List<Job> definitions = new CopyOnWriteArrayList<>();
+	private final JobGroup registered;
 
 	/**
-	 * Modified only on the loop, but read from any thread.
+	 * Runs jobs while the task scheduler is busy. Idle threads exit.
 	 */
-	private volatile @Nullable String electionName;
+	private final Executor spareThreads;
+
+	private final AtomicBoolean spareThreadReported = new AtomicBoolean();
+
+	// The next four fields are guarded by "this".
 
 	/**
-	 * One timer for each job. Modified only on the loop, but read from any thread.
+	 * The timers by job name. Several objects of one bean define jobs with the same name.
 	 */
-	private final List<JobTimer> timers = new CopyOnWriteArrayList<>();
+	private final Map<String, List<JobTimer>> timers = new HashMap<>();
 
-	// The next two fields are guarded by "this".
+	/**
+	 * The jobs that were removed recently, and still have meters.
+	 */
+	private final Map<String, RemovedJob> removed = new HashMap<>();
 
 	private final Map<Counter, AtomicLong> missed = new HashMap<>();
 
 	private @Nullable Observer observer;
 
-	// The fields below are accessed only on the loop.
-
 	/**
-	 * The completion futures of the attempts that have requested their job's lock.
+	 * The attempts that have requested their job's lock. Accessed only on the loop.
 	 */
-	private final List<CompletableFuture<?>> attempts = new ArrayList<>();
-
-	private final JobFeed feed;
-
-	private @Nullable LeaderElection election;
-
-	/**
-	 * Reports whether the current leadership is still valid. Null while this instance is
-	 * not the leader of the job election.
-	 */
-	private @Nullable BooleanSupplier leadership;
+	private final List<Attempt> attempts = new ArrayList<>();
 
 	/**
 	 * Creates a job manager that has no jobs yet.
@@ -114,9 +103,10 @@ public final class Jobs {
 	 * @param maxDelay how long before this instance became the election leader a cron run
 	 * may have been due and still be caught up
 	 * @param longRunThreshold the duration after which a run is reported as long-running
+	 * @param maxConcurrentRuns how many registered jobs can run at the same time
 	 */
 	public Jobs(ClusterClient client, TicketLocks locks, Supplier<String> self, Duration timeout, Duration maxDelay,
-			Duration longRunThreshold) {
+			Duration longRunThreshold, int maxConcurrentRuns) {
 		this.client = client;
 		// The loop calls the application's task scheduler and triggers, so it must not
 		// share a thread with lease renewals. The callback threads are not an option
@@ -130,7 +120,8 @@ public final class Jobs {
 		this.maxDelay = maxDelay;
 		this.longRunThreshold = longRunThreshold;
 		this.spareThreads = scheduler.newPool("cluster-spare-scheduling", MAX_SPARE_THREADS);
-		this.feed = new JobFeed(this, this.timers);
+		this.annotated = new JobGroup(this, JobGroup.Kind.ANNOTATED, Integer.MAX_VALUE);
+		this.registered = new JobGroup(this, JobGroup.Kind.REGISTERED, maxConcurrentRuns);
 	}
 
 	/**
@@ -145,16 +136,19 @@ public final class Jobs {
 		return this.longRunThreshold;
 	}
 
-	@Nullable Job definition(String name) {
-		return this.definitions.stream().filter((job) -> job.name().equals(name)).findFirst().orElse(null);
+	/**
+	 * Returns a timer of the job, or null if this instance does not have the job.
+	 */
+	synchronized @Nullable JobTimer timer(String name) {
+		return timers(name).stream().findFirst().orElse(null);
 	}
 
-	/**
-	 * Returns the name of this instance's job election, or a name without candidates if
-	 * it has not joined one yet.
-	 */
-	String electionName() {
-		return Objects.requireNonNullElse(this.electionName, TicketLocks.JOB_ELECTIONS + "none");
+	private synchronized List<JobTimer> timers(String name) {
+		return List.copyOf(this.timers.getOrDefault(name, List.of()));
+	}
+
+	private JobStore store(String name) {
+		return new JobStore(this.client, this.loop, this.timeout, name);
 	}
 
 	/**
@@ -162,164 +156,110 @@ public final class Jobs {
 	 * @return a task that withdraws the declaration
 	 */
 	public Runnable addDisabled(String name, InstantSource clock) {
-		DisabledJob job = new DisabledJob(this, new JobStore(this.client, this.loop, this.timeout, name), clock);
+		cancelRemoval(name);
+		DisabledJob job = new DisabledJob(this, store(name), clock);
 		this.loop.execute(job::check);
 		return () -> this.loop.execute(job::stop);
 	}
 
 	/**
-	 * Adds jobs. The name of the election is derived from the set of job names, so each
-	 * change to that set moves this instance to a different election. Add all jobs in a
-	 * single call where possible.
+	 * Adds the jobs of {@code @Scheduled} methods. Each call moves this instance to a
+	 * different election, so add all jobs in a single call where possible.
 	 */
 	public void add(Collection<Job> jobs) {
-		List<JobTimer> added = jobs.stream()
-			.map((job) -> new JobTimer(this, job, new JobStore(this.client, this.loop, this.timeout, job.name())))
-			.toList();
-		this.definitions.addAll(jobs);
-		jobs.forEach((job) -> addCounters(job.name()));
-		this.loop.execute(() -> {
-			this.timers.addAll(added);
-			moveElection(added);
-		});
+		add(this.annotated, jobs);
 	}
 
 	/**
-	 * Removes jobs. Runs that are already in progress continue.
+	 * Adds a job that the application has registered in code.
 	 */
-	public void remove(Collection<Job> jobs) {
-		List<Job> removed = List.copyOf(jobs);
-		this.definitions.removeAll(removed);
-		this.loop.execute(() -> {
-			removed.forEach((job) -> timersOf(job).forEach((timer) -> {
-				timer.stop();
-				this.timers.remove(timer);
-			}));
-			moveElection(List.of());
-		});
+	public void register(Job job) {
+		add(this.registered, List.of(job));
+	}
+
+	private synchronized void add(JobGroup group, Collection<Job> jobs) {
+		List<JobTimer> added = jobs.stream().map((job) -> new JobTimer(this, group, job, store(job.name()))).toList();
+		for (JobTimer timer : added) {
+			cancelRemoval(timer.name());
+			this.timers.computeIfAbsent(timer.name(), (name) -> new ArrayList<>()).add(timer);
+			addCounters(timer.name());
+		}
+		this.loop.execute(() -> group.add(added));
+	}
+
+	/**
+	 * Replaces the definition of a job with one that has the same name. A run that is
+	 * already in progress continues.
+	 */
+	public synchronized void replace(Job job, Job replacement) {
+		timersOf(job).forEach((timer) -> timer.replace(replacement));
+	}
+
+	/**
+	 * Leaves jobs to the other instances. Runs that are already in progress continue.
+	 */
+	public synchronized void remove(Collection<Job> jobs) {
+		List<JobTimer> found = jobs.stream().flatMap((job) -> timersOf(job).stream()).distinct().toList();
+		found.forEach((timer) -> this.timers.computeIfPresent(timer.name(),
+				(name, named) -> (named.remove(timer) && named.isEmpty()) ? null : named));
+		for (JobGroup group : List.of(this.annotated, this.registered)) {
+			List<JobTimer> members = found.stream().filter((timer) -> timer.group == group).toList();
+			if (!members.isEmpty()) {
+				this.loop.execute(() -> group.remove(members));
+			}
+		}
+	}
+
+	/**
+	 * Declares that the application no longer wants a job that it has {@linkplain #remove
+	 * removed}. Unlike the runs during an outage, the later runs of that job are not
+	 * treated as missed.
+	 */
+	public synchronized void markRemoved(String name, InstantSource clock) {
+		cancelRemoval(name);
+		RemovedJob job = new RemovedJob(this.loop, store(name), clock, (finished) -> forget(name, finished));
+		this.removed.put(name, job);
+		this.loop.execute(job::start);
+	}
+
+	private synchronized void cancelRemoval(String name) {
+		RemovedJob job = this.removed.remove(name);
+		if (job != null) {
+			this.loop.execute(job::stop);
+		}
+	}
+
+	private synchronized void forget(String name, RemovedJob job) {
+		if (this.removed.remove(name, job)) {
+			Stream.of(Cause.values()).forEach((cause) -> this.missed.remove(new Counter(name, cause)));
+			if (this.observer != null) {
+				this.observer.jobRemoved(name);
+			}
+		}
 	}
 
 	private List<JobTimer> timersOf(Job job) {
-		return this.timers.stream().filter((timer) -> timer.job.equals(job)).toList();
+		return timers(job.name()).stream().filter((timer) -> timer.job().equals(job)).toList();
 	}
 
-	/**
-	 * Moves this instance to the election for the jobs that it can currently run.
-	 */
-	void availabilityChanged(JobTimer timer) {
-		if (this.timers.contains(timer)) {
-			moveElection(List.of(timer));
-		}
-	}
-
-	private void moveElection(List<JobTimer> added) {
-		String names = this.timers.stream()
-			.filter((timer) -> !timer.isWithdrawn())
-			.map((timer) -> timer.job.name())
-			.distinct()
-			.sorted()
-			.collect(Collectors.joining("\n"));
-		String name = names.isEmpty() ? null : TicketLocks.JOB_ELECTIONS + Ticket.hash(names).substring(0, HASH_DIGITS);
-		if (Objects.equals(name, this.electionName)) {
-			added.forEach((timer) -> timer.lead(this.leadership));
-			return;
-		}
-		if (this.electionName != null) {
-			this.locks.leaveElection(this.electionName);
-		}
-		lead(null);
-		this.electionName = name;
-		this.election = (name != null) ? join(name) : null;
-	}
-
-	private LeaderElection join(String name) {
-		JobWatchdog watchdog = new JobWatchdog(this,
-				this.client.scheduler().newLoop("the job watchdog", this.client.ownTasks()));
-		return this.locks.joinElection(name, (event) -> {
-			this.loop.execute(() -> changed(event));
-			watchdog.leadershipChanged(event);
-		});
-	}
-
-	/**
-	 * Restarts the timers after a step has thrown, because that step may not have
-	 * scheduled its successor.
-	 */
 	private void recover() {
-		this.timers.forEach((timer) -> timer.recover(this.leadership));
+		this.annotated.recover();
+		this.registered.recover();
 	}
 
-	private void changed(LeadershipEvent event) {
-		LeaderElection present = this.election;
-		if (present == null || !event.election().equals(this.electionName)) {
-			return;
+	void runOnSpareThread(JobGroup group, String job, Runnable task) {
+		// Registered jobs use the spare threads as a matter of routine.
+		if (group == this.annotated && this.spareThreadReported.compareAndSet(false, true)) {
+			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time, so the "
+					+ "job may overlap other scheduled methods. If two methods must not overlap, annotate both with @ClusterLocked "
+					+ "and the same lock name. You can add threads with spring.task.scheduling.pool.size. This message "
+					+ "is not repeated for other jobs.", job);
 		}
-		lead(event.leader() ? () -> present.token() == event.token() : null);
-		if (!event.leader()) {
-			present.leader()
-				.ifPresent((leader) -> logger.info(
-						"The jobs of this instance ({} in total) run on {}, which is the leader of election '{}'",
-						this.timers.size(), leader, event.election()));
-		}
+		this.spareThreads.execute(task);
 	}
 
-	private void lead(@Nullable BooleanSupplier holds) {
-		this.leadership = holds;
-		this.feed.follow(holds != null);
-		this.timers.forEach((timer) -> timer.lead(holds));
-	}
-
-	/**
-	 * Leaves the jobs to the next candidate, if there is one. The cause of a failed run
-	 * may be local to this instance, such as an exhausted connection pool, and the job
-	 * would then fail for as long as this instance remains the election leader.
-	 * @return a future with whether this instance resigns, which never fails
-	 */
-	CompletableFuture<Boolean> yieldAfterFailure(String job) {
-		// A job with only an initial delay would run again after each change of the
-		// leader.
-		if (this.leadership == null
-				|| this.timers.stream().anyMatch((timer) -> timer.job.schedule() instanceof Schedule.Once)) {
-			return CompletableFuture.completedFuture(false);
-		}
-		String name = electionName();
-		return this.locks.candidates(name).thenApply(this::hasSuccessor).handleAsync((found, failure) -> {
-			if (this.leadership == null) {
-				return false;
-			}
-			if (failure != null) {
-				logger.warn(
-						"Job '{}' has failed, but this instance keeps its jobs because it could not determine whether "
-								+ "another instance can run them. It checks again if the next run fails too. Cause: {}",
-						job, JobStore.unwrap(failure).toString());
-				return false;
-			}
-			if (!found) {
-				return false;
-			}
-			logger.info(
-					"Job '{}' has failed. This instance leaves its jobs to another instance, in case the cause is local to this instance.",
-					job);
-			this.locks.suspendElection(name, CompletableFuture.completedFuture(true));
-			return true;
-		}, this.loop);
-	}
-
-	/**
-	 * Returns whether there is a next candidate whose initial delays have elapsed, so
-	 * that it would not hold up the other jobs.
-	 */
-	private boolean hasSuccessor(List<Ticket> candidates) {
-		if (candidates.size() < 2) {
-			return false;
-		}
-		Duration waited = Duration.ofMillis(
-				Math.max(0, this.loop.clock().wallMillis() - Instant.parse(candidates.get(1).since()).toEpochMilli()));
-		return this.timers.stream().allMatch((timer) -> timer.job.schedule().initialDelay().compareTo(waited) <= 0);
-	}
-
-	void inFlight(CompletableFuture<?> attempt) {
-		this.attempts.removeIf(CompletableFuture::isDone);
+	void inFlight(Attempt attempt) {
+		this.attempts.removeIf((earlier) -> earlier.finished.isDone());
 		this.attempts.add(attempt);
 	}
 
@@ -331,7 +271,30 @@ public final class Jobs {
 	 * released their locks
 	 */
 	public CompletableFuture<?> runsEnded() {
-		return CompletableFuture.supplyAsync(() -> this.attempts.toArray(CompletableFuture<?>[]::new), this.loop)
+		return finished((attempt) -> true);
+	}
+
+	/**
+	 * Leaves the repeatable runs that are still in progress to other instances. Call this
+	 * method when the shutdown has stopped waiting for {@link #runsEnded}.
+	 * @return a future that completes when the locks of those runs have been released, or
+	 * after the timeout for a request
+	 */
+	public CompletableFuture<?> abandonRuns() {
+		Thread closing = Thread.currentThread();
+		CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+		Loop.Task timer = this.client.scheduler()
+			.schedule(() -> timedOut.complete(true), this.timeout, this.client.ownTasks());
+		return CompletableFuture.anyOf(finished((attempt) -> attempt.abandon(closing)), timedOut)
+			.thenRun(timer::cancel);
+	}
+
+	private CompletableFuture<?> finished(Predicate<Attempt> selected) {
+		return CompletableFuture
+			.supplyAsync(() -> this.attempts.stream()
+				.filter(selected)
+				.map((attempt) -> attempt.finished)
+				.toArray(CompletableFuture<?>[]::new), this.loop)
 			.thenCompose(CompletableFuture::allOf)
 			.handle((ended, failure) -> failure == null);
 	}
@@ -363,15 +326,17 @@ public final class Jobs {
 	}
 
 	private Duration longest(String job, Function<JobProgress, Duration> value) {
-		return this.timers.stream()
-			.filter((timer) -> timer.job.name().equals(job))
+		return timers(job).stream()
 			.map((timer) -> value.apply(timer.progress))
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 	}
 
 	synchronized void missed(String job, Cause cause, int count) {
-		Objects.requireNonNull(this.missed.get(new Counter(job, cause))).addAndGet(count);
+		AtomicLong counter = this.missed.get(new Counter(job, cause));
+		if (counter != null) {
+			counter.addAndGet(count);
+		}
 	}
 
 	private synchronized void addCounters(String job) {
@@ -422,9 +387,16 @@ public final class Jobs {
 		void counterAdded(String job, Cause cause, LongSupplier missed);
 
 		/**
-		 * Called once for each job name.
+		 * Called once for each job name, and again if the job returns after
+		 * {@link #jobRemoved}.
 		 */
 		default void jobAdded(String job) {
+		}
+
+		/**
+		 * Called a few minutes after the application has removed a job.
+		 */
+		default void jobRemoved(String job) {
 		}
 
 	}

@@ -13,6 +13,7 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Implements a leader election by repeatedly queuing for a lock, and notifies a listener
@@ -177,11 +178,20 @@ final class Election implements LeaderElection {
 			this.steps.execute(step);
 		});
 		if (lock.isHeld()) {
-			logger.info("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
-					lock.token(),
-					this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", so it runs the scheduled jobs" : "");
+			logger.atLevel(logLevel())
+				.log("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
+						lock.token(),
+						this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", so it runs the scheduled jobs" : "");
 			publish(lock.token());
 		}
+	}
+
+	/**
+	 * Every registration of a job causes new elections, so the jobs report only the
+	 * lasting result.
+	 */
+	private Level logLevel() {
+		return this.name.startsWith(TicketLocks.REGISTERED_JOB_ELECTIONS) ? Level.DEBUG : Level.INFO;
 	}
 
 	private void stepDown() {
@@ -189,7 +199,7 @@ final class Election implements LeaderElection {
 		this.waiter = null;
 		this.leadership = null;
 		if (this.published != null && this.published.leader()) {
-			logger.info("This instance is no longer the leader of election '{}'", this.name);
+			logger.atLevel(logLevel()).log("This instance is no longer the leader of election '{}'", this.name);
 			publish(0);
 		}
 		if (waiting != null) {

@@ -53,6 +53,8 @@ final class HeldLock implements ClusterLock {
 
 	private volatile boolean closed;
 
+	private volatile boolean revoked;
+
 	/**
 	 * Completes when the lock is released, with whether it had been lost by then.
 	 */
@@ -78,7 +80,7 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public boolean isHeld() {
-		return !this.closed && this.lease.isHeld();
+		return !this.closed && !this.revoked && this.lease.isHeld();
 	}
 
 	@Override
@@ -102,10 +104,20 @@ final class HeldLock implements ClusterLock {
 		this.lost.complete(null);
 	}
 
+	/**
+	 * Treats the lock as lost, because it is about to be released while its holder is
+	 * still working.
+	 */
+	void revoke() {
+		this.revoked = true;
+		this.lostAtRelease.complete(true);
+		lost();
+	}
+
 	private void run(Runnable task) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
 		synchronized (this) {
-			if (this.closed) {
+			if (this.closed && !this.revoked) {
 				return;
 			}
 			this.begun.put(Thread.currentThread(), ended);

@@ -96,6 +96,14 @@ public final class ThreadLocks {
 	}
 
 	/**
+	 * Lets the thread that works under a lock see the coming release of that lock as a
+	 * loss, so that its transactions can no longer commit.
+	 */
+	public static void revoke(ClusterLock lock) {
+		((HeldLock) lock).revoke();
+	}
+
+	/**
 	 * Returns whether a lock was lost while it was open. The result is false for a lock
 	 * that was closed in time. Other implementations, such as mocks, are treated as lost
 	 * whenever they are not held.

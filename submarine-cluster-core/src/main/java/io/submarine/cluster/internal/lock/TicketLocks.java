@@ -55,6 +55,11 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public static final String JOB_ELECTIONS = "scheduled-tasks/";
 
+	/**
+	 * The name prefix of the job elections for jobs that are registered in code.
+	 */
+	public static final String REGISTERED_JOB_ELECTIONS = JOB_ELECTIONS + "registered-";
+
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
@@ -80,6 +85,12 @@ public final class TicketLocks implements ClusterLocks {
 	private volatile @Nullable Consumer<ClusterLock> onAcquired;
 
 	private volatile boolean stopped;
+
+	/**
+	 * The reading of the monotonic clock at which this instance last joined its elections
+	 * or received a new lease.
+	 */
+	private volatile long candidateSince;
 
 	/**
 	 * The elections by name. Modified only while synchronized on "this".
@@ -435,6 +446,7 @@ public final class TicketLocks implements ClusterLocks {
 				LockLease granted = new LockLease(this.lockCalls, reply.getLease().getId(), this.ttl, sentAt,
 						this::leaseLost);
 				this.lease = granted;
+				this.candidateSince = this.lockCalls.nanoTime();
 				granted.start();
 				return granted;
 			}, this.lockCalls);
@@ -522,7 +534,17 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public synchronized void joinElections() {
 		this.candidate = true;
+		this.candidateSince = this.lockCalls.nanoTime();
 		this.elections.values().forEach(Election::join);
+	}
+
+	/**
+	 * Returns for how long this instance has been able to win an election, without being
+	 * drained and without an outage that has ended its lease. The result is meaningful
+	 * only while this instance is the leader of an election.
+	 */
+	public Duration candidacyAge() {
+		return Duration.ofNanos(this.lockCalls.nanoTime() - this.candidateSince);
 	}
 
 	/**

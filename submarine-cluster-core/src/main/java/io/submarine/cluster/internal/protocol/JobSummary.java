@@ -15,7 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record JobSummary(String instructions, long coveredUntilMillis) {
 
-	private static final List<String> PROGRESS = List.of("election", "coveredUntil", "runs", "next", "missed");
+	private static final List<String> PROGRESS = List.of("election", "coveredUntil", "runs", "next", "missed",
+			"history");
 
 	/**
 	 * Summarizes a job record. Every change of an invalid value counts as an instruction.

@@ -246,7 +246,7 @@ class JobLoopFailureTests {
 		instance.awaitRuns(1);
 		failing.set(true);
 		CompletableFuture<Boolean> resigns = CompletableFuture.completedFuture("job")
-			.thenComposeAsync(instance.jobs::yieldAfterFailure, instance.jobs.loop);
+			.thenComposeAsync(instance.jobs.annotated::yieldAfterFailure, instance.jobs.loop);
 		assertThat(resigns).succeedsWithin(LIMIT).isEqualTo(false);
 		failing.set(false);
 		assertThat(output).containsPattern("WARN .* this instance keeps its jobs .* no response");
@@ -343,7 +343,7 @@ class JobLoopFailureTests {
 			this.locks = new TicketLocks(this.client, () -> this.id, Duration.ofHours(1), LIMIT, (event) -> {
 			});
 			this.jobs = new Jobs(this.client, this.locks, () -> this.id, LIMIT, Duration.ofMinutes(15),
-					Duration.ofMinutes(15));
+					Duration.ofMinutes(15), 8);
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
 			this.jobs

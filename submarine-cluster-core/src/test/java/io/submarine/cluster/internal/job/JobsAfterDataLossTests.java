@@ -59,7 +59,7 @@ class JobsAfterDataLossTests {
 
 	private final ClusterClient client = mock(ClusterClient.class, delegatesTo(this.cluster));
 
-	private final Jobs jobs = new Jobs(this.client, this.locks, () -> "a", LIMIT, HOUR, HOUR);
+	private final Jobs jobs = new Jobs(this.client, this.locks, () -> "a", LIMIT, HOUR, HOUR, 8);
 
 	@AfterEach
 	void stop() {
@@ -90,7 +90,7 @@ class JobsAfterDataLossTests {
 				(attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)));
 		Instant last = at("01:00");
 		JobRecord record = JobRecord.first(job, "", last)
-			.startRun(new JobRun(last, last, last, JobRun.Outcome.SUCCEEDED, null, null, "b", 1, false))
+			.startRun(new JobRun(last, last, last, JobRun.Outcome.SUCCEEDED, null, null, "b", 1, false, 1))
 			.following(job.schedule());
 		if (requested != null) {
 			record = record.with(record.control().request(at(requested)));

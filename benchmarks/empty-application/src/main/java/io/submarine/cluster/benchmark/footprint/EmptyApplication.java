@@ -3,6 +3,8 @@ package io.submarine.cluster.benchmark.footprint;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobSchedule;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
@@ -50,6 +52,19 @@ public class EmptyApplication {
 
 		@Scheduled(cron = LEAP_DAY, scheduler = "clusterScheduler")
 		void run() {
+		}
+
+	}
+
+	@Profile("tenants")
+	@Configuration(proxyBeanMethods = false)
+	static class ThousandJobs {
+
+		ThousandJobs(ClusterScheduler scheduler) {
+			for (int i = 0; i < 1_000; i++) {
+				scheduler.schedule("report-" + i, JobSchedule.cron(LEAP_DAY), () -> {
+				});
+			}
 		}
 
 	}

@@ -73,6 +73,9 @@ public final class Footprint {
 			String classPath = Files.readString(this.home.resolve("class-path-" + name + ".txt")).strip();
 			List<Path> jars = Stream.of(classPath.split(File.pathSeparator)).map(Path::of).toList();
 			this.variants.add(new Variant(name, name, jars, new ArrayList<>()));
+			if (name.equals("used")) {
+				this.variants.add(new Variant("tenants", "used,tenants", jars, new ArrayList<>()));
+			}
 			String other = options.get("--other");
 			if (other != null && name.endsWith("used")) {
 				this.variants.add(new Variant("other-" + name, name, withLibraryOf(other, jars), new ArrayList<>()));

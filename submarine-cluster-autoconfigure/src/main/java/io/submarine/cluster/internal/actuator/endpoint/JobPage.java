@@ -3,7 +3,9 @@ package io.submarine.cluster.internal.actuator.endpoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.instance.ClusterParts;
@@ -18,6 +20,7 @@ import io.submarine.cluster.metadata.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A page of the jobs of all instances.
@@ -41,18 +44,26 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 	private static final Duration REMOVED = Duration.ofDays(1);
 
 	static JobPage of(ClusterParts parts, Selection selection, boolean showMessages, Instant now) {
+		Supplier<Set<String>> elections = SingletonSupplier.of(() -> elections(parts));
 		List<Job> all = parts.cluster()
 			.metadata()
 			.list(Keys.JOBS, byte[].class, ReadOptions.local())
 			.values()
 			.stream()
 			.flatMap((value) -> Stream.ofNullable(JobRecord.parse(value)))
-			.map((record) -> Job.of(record, parts, showMessages, now))
+			.map((record) -> Job.of(record, parts, elections, showMessages, now))
 			.toList();
 		List<Job> matching = all.stream().filter((job) -> selection.matches(job.name())).toList();
 		Selection.Page<Job> page = selection.page(matching, Job::name);
-		return new JobPage(matching.size(), new Summary(names(all, Job::overdue), names(all, Job::longRunning),
-				names(all, JobPage::hasFailed), names(all, Job::paused)), page.items(), page.next());
+		return new JobPage(
+				matching.size(), new Summary(names(all, Job::overdue), names(all, Job::longRunning),
+						names(all, JobPage::hasFailed), names(all, (job) -> job.paused() && !job.removed())),
+				page.items(), page.next());
+	}
+
+	private static Set<String> elections(ClusterParts parts) {
+		Services services = parts.services();
+		return (services != null) ? services.locks().tickets(TicketLocks.JOB_ELECTIONS, true).keySet() : Set.of();
 	}
 
 	private static boolean hasFailed(Job job) {
@@ -77,14 +88,15 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 			boolean longRunning, @Nullable Instant runRequested, @Nullable Instant nextRun, long missed,
 			@Nullable Run lastRun, @Nullable Run lastFailure, List<Run> history) {
 
-		static Job of(JobRecord record, ClusterParts parts, boolean showMessages, Instant now) {
+		static Job of(JobRecord record, ClusterParts parts, Supplier<Set<String>> elections, boolean showMessages,
+				Instant now) {
 			JobInfo job = record.toInfo();
 			List<Run> history = job.history().stream().map((run) -> Run.of(run, showMessages)).toList();
 			Run last = history.isEmpty() ? null : history.get(0);
 			JobRun failure = job.lastFailure();
 			Services services = parts.services();
-			boolean removed = isDueBefore(job, now.minus(REMOVED)) && services != null
-					&& !services.locks().tickets(TicketLocks.JOB_ELECTIONS, true).containsKey(record.election());
+			boolean removed = record.control().removed()
+					|| (isDueBefore(job, now.minus(REMOVED)) && !elections.get().contains(record.election()));
 			boolean active = !removed && !job.disabled();
 			boolean longRunning = active && services != null && last != null && last.outcome() == Outcome.RUNNING
 					&& Duration.between(last.started(), now).compareTo(services.jobs().longRunThreshold()) > 0;
@@ -101,11 +113,12 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 	}
 
 	record Run(Instant planned, Instant started, @Nullable Instant ended, @Nullable Duration duration, Outcome outcome,
-			@Nullable String failure, @Nullable String message, String instance, long token, boolean manual) {
+			@Nullable String failure, @Nullable String message, String instance, long token, boolean manual,
+			int attempt) {
 
 		static Run of(JobRun run, boolean showMessage) {
 			return new Run(run.planned(), run.started(), run.ended(), run.duration(), run.outcome(), run.failure(),
-					showMessage ? run.message() : null, run.instance(), run.token(), run.manual());
+					showMessage ? run.message() : null, run.instance(), run.token(), run.manual(), run.attempt());
 		}
 
 	}

@@ -97,8 +97,8 @@ public final class ClusterMetrics implements MeterBinder {
 				locks.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded",
 						"electionRemoved"));
 				Jobs jobs = services.jobs();
-				jobs.observe(
-						updates.defer(Jobs.Observer.class, new JobMeters(jobs, meters), "jobAdded", "counterAdded"));
+				jobs.observe(updates.defer(Jobs.Observer.class, new JobMeters(jobs, meters), "jobAdded", "counterAdded",
+						"jobRemoved"));
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {

@@ -1,9 +1,13 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.search.Search;
 import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.job.ClusterScheduler;
 
 /**
  * Registers the meters of each job. The tag is called "name" because Prometheus uses the
@@ -18,6 +22,17 @@ record JobMeters(Jobs jobs, Meters meters) implements Jobs.Observer {
 				() -> this.jobs.overdue(job));
 		named.time("jobs.running", "Duration of the run that is in progress on this instance",
 				() -> this.jobs.running(job));
+	}
+
+	@Override
+	public void jobRemoved(String job) {
+		List.of("jobs.overdue", "jobs.running", "jobs.missed").forEach(this.meters.with("name", job)::remove);
+		// These are the timers of Spring's observation for scheduled tasks.
+		MeterRegistry registry = this.meters.registry();
+		Search.in(registry)
+			.tags("code.namespace", ClusterScheduler.class.getName(), "code.function", job)
+			.meters()
+			.forEach(registry::remove);
 	}
 
 	@Override

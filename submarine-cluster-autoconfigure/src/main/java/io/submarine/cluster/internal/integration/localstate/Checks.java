@@ -17,6 +17,9 @@ import io.submarine.cluster.internal.properties.ServerAddresses;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -54,6 +57,9 @@ final class Checks {
 			"org.springframework.web.server.WebSession",
 			"org.springframework.web.servlet.mvc.support.RedirectAttributes");
 
+	private static final Pattern SESSION_EVENT = Pattern.compile("org\\.springframework\\.(session\\.events"
+			+ "|security\\.(core|web)\\.session)\\.\\w*Session(Created|Creation|Deleted|Destroyed|Expired)?Event");
+
 	private Checks() {
 	}
 
@@ -67,17 +73,26 @@ final class Checks {
 				"The simple STOMP broker delivers messages only to the browsers that are connected to the "
 						+ "same instance.",
 				"Set submarine.cluster.stomp.enabled to true, and do not combine the simple broker with a broker relay."));
-		checks.add(new Check("stomp-users", Checks::userRegistryUsers,
-				"This bean uses SimpUserRegistry, which contains only the users who are connected to the same instance.",
-				"Remove the registry from the bean, and send messages without checking it. If you need a list of online users, keep that list in shared storage."));
+		checks.add(new Check("session-listener", Checks::sessionListeners,
+				"With sessions in the cluster, this listener is called on every instance for each session.",
+				"If its work must happen only once, such as writing an audit record, let the listener return unless a LeaderElection bean reports isLeader(). "
+						+ "Ignore this finding after that change, or if the listener only releases local resources."));
 		checks.add(new Check("sockjs", when(Checks::hasSockJs),
 				"A SockJS connection that falls back to HTTP fails when one of its requests reaches another instance.",
 				"Replace SockJS with a plain WebSocket endpoint. Alternatively, enable sticky routing on the load balancer and ignore this finding."));
 		checks.add(new Check("scheduled", Checks::scheduledMethods, "This @Scheduled method runs on every instance.",
-				"To run it on only one instance, add scheduler = \"clusterScheduler\" to the annotation."));
-		checks.add(new Check("task-scheduler", Checks::schedulerUsers,
-				"This bean uses a TaskScheduler directly. A task that it schedules at startup runs on every instance, and a task cannot be canceled from another instance.",
-				"Store the tasks in a database table, and process the due rows in a @Scheduled method on the cluster scheduler. If the tasks are meant to be local, ignore this finding."));
+				"To run it on only one instance, add scheduler = \"clusterScheduler\" to the annotation. If the method maintains local state or registers jobs, ignore this finding."));
+		checks.add(new Check("scheduled-task", RecurringTasks::registered,
+				"A recurring task of this bean or class is registered with Spring, for example by a SchedulingConfigurer, and runs on every instance.",
+				"To run it on only one instance, inject ClusterScheduler and let every instance call schedule(name, schedule, task) instead. If the task is meant to be local, ignore this finding."));
+		checks.add(new Check("task-scheduler", RecurringTasks::schedulerUsers,
+				"This bean uses a scheduler directly. A task that it schedules at startup runs on every instance, and a task cannot be canceled from another instance.",
+				"For recurring tasks, inject ClusterScheduler and let every instance call schedule(name, schedule, task) instead. Store one-time tasks in a database table, and process the due rows in a job. "
+						+ "If the tasks are meant to be local, ignore this finding."));
+		checks.add(new Check("poller", RecurringTasks::pollers,
+				"This Spring Integration adapter polls its source on every instance.",
+				"To poll on only one instance, disable the automatic startup of the adapter, give it a role, and define a LockRegistryLeaderInitiator for that role with the library's LockRegistry. "
+						+ "If the source passes each item to only one instance, ignore this finding."));
 		checks.add(new Check("cache",
 				(components) -> localCaches(components).filter((name) -> !sharedCaches.contains(name))
 					.filter(isRegion(components).negate()),
@@ -233,23 +248,32 @@ final class Checks {
 				&& !components.has("io.submarine.cluster.internal.integration.stomp.StompBridge");
 	}
 
-	private static Stream<String> userRegistryUsers(Components components) {
-		return components.dependents("org.springframework.web.socket.messaging.DefaultSimpUserRegistry")
-			.filter((bean) -> !isIn(bean.getValue(), "org.springframework."))
+	private static Stream<String> sessionListeners(Components components) {
+		if (!components.has("io.submarine.cluster.internal.integration.session.SessionEvents")) {
+			return Stream.empty();
+		}
+		return components.beans()
+			.entrySet()
+			.stream()
+			.filter((bean) -> !bean.getKey().startsWith("submarine.") && !isIn(bean.getValue(), "org.springframework."))
+			.filter((bean) -> components.is(bean.getValue(), "jakarta.servlet.http.HttpSessionListener")
+					|| eventTypes(bean.getValue(), components.declaredType(bean.getKey()))
+						.anyMatch(SESSION_EVENT.asMatchPredicate()))
 			.map(Map.Entry::getKey);
 	}
 
-	/** Omits the beans that only configure Spring with a scheduler. */
-	private static Stream<String> schedulerUsers(Components components) {
-		String scheduler = "org.springframework.scheduling.TaskScheduler";
-		List<String> infrastructure = List.of(scheduler,
-				"org.springframework.scheduling.annotation.SchedulingConfigurer",
-				"org.springframework.web.socket.config.annotation.WebSocketConfigurer",
-				"org.springframework.web.socket.config.annotation.WebSocketMessageBrokerConfigurer");
-		return components.dependents(scheduler)
-			.filter((bean) -> !isIn(bean.getValue(), "org.springframework."))
-			.filter((bean) -> infrastructure.stream().noneMatch((type) -> components.is(bean.getValue(), type)))
-			.map(Map.Entry::getKey);
+	/**
+	 * Returns the names of the event classes that a bean listens to. Only the declared
+	 * type reveals the event class of a lambda expression.
+	 */
+	private static Stream<String> eventTypes(Object bean, ResolvableType declared) {
+		Stream<Class<?>> annotated = applicationMethods(bean).flatMap((method) -> Stream
+			.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class))
+			.flatMap(
+					(listener) -> Stream.concat(Stream.of(listener.classes()), Stream.of(method.getParameterTypes()))));
+		Stream<Class<?>> implemented = Stream.of(ResolvableType.forInstance(bean), declared)
+			.flatMap((type) -> Stream.ofNullable(type.as(ApplicationListener.class).resolveGeneric()));
+		return Stream.concat(annotated, implemented).map(Class::getName);
 	}
 
 	private static boolean hasSockJs(Components components) {

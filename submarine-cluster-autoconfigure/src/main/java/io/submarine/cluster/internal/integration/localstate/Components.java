@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -120,6 +121,11 @@ final class Components {
 	boolean defines(String type) {
 		return load(type).filter((loaded) -> this.factory.getBeanNamesForType(loaded, true, false).length > 0)
 			.isPresent();
+	}
+
+	ResolvableType declaredType(String bean) {
+		return this.factory.containsBeanDefinition(bean)
+				? this.factory.getMergedBeanDefinition(bean).getResolvableType() : ResolvableType.NONE;
 	}
 
 	boolean definesScope(String scope) {

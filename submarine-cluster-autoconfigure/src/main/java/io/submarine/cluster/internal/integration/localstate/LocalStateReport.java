@@ -12,11 +12,13 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.integration.localstate.Checks.Check;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.member.MemberEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
@@ -42,6 +44,12 @@ public final class LocalStateReport {
 	 * The member IDs of this application's instances. Guarded by {@code this}.
 	 */
 	private final Set<String> instances = new HashSet<>();
+
+	/**
+	 * Whether the context has been refreshed. Spring calls a {@code SchedulingConfigurer}
+	 * only then, which can be after the first member events. Guarded by {@code this}.
+	 */
+	private boolean refreshed;
 
 	private volatile @Nullable List<Finding> findings;
 
@@ -74,9 +82,26 @@ public final class LocalStateReport {
 		if (!application.equals(this.services.members().applicationName(member))) {
 			this.instances.remove(member.id());
 		}
-		else if (this.instances.add(member.id()) && this.instances.size() > 1) {
+		else if (this.instances.add(member.id())) {
+			reportIfDue();
+		}
+	}
+
+	@EventListener
+	synchronized void onRefresh(ContextRefreshedEvent event) {
+		if (this.beans.equals(event.getApplicationContext().getAutowireCapableBeanFactory())) {
+			this.refreshed = true;
+			if (this.instances.size() > 1) {
+				// The checks must not delay the startup.
+				Scheduler.SYSTEM.newPool("cluster-local-state", 1).execute(this::reportIfDue);
+			}
+		}
+	}
+
+	private synchronized void reportIfDue() {
+		if (this.findings == null && this.services != null && this.refreshed && this.instances.size() > 1) {
 			List<Finding> found = inspect();
-			log(application, found);
+			log(this.services.applicationName(), found);
 			this.findings = found;
 		}
 	}

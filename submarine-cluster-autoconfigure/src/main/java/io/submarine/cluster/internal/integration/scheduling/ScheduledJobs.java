@@ -20,6 +20,9 @@ import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.support.classpath.BeanMethods;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobSchedule;
+import io.submarine.cluster.job.RepeatIfInterrupted;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +58,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Finds and names the jobs of an application context, and wraps the application's task
- * scheduler in a {@link ClusterScheduler}. The {@code ClusterScheduler} is not a bean,
- * because Spring Boot would then not auto-configure a task scheduler.
+ * scheduler in a {@link RoutingTaskScheduler}. The {@code RoutingTaskScheduler} is not a
+ * bean, because Spring Boot would then not auto-configure a task scheduler.
  * <p>
  * A scheduler cannot tell which bean and method a task belongs to, so this post-processor
  * assigns the names. It runs after Spring's {@code ScheduledAnnotationBeanPostProcessor}:
@@ -81,9 +84,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	// The fields below are guarded by "this".
 
 	/**
-	 * The job name of each task, without the application name prefix.
+	 * The job of each task.
 	 */
-	private final Map<Runnable, String> names = new HashMap<>();
+	private final Map<Runnable, JobMethod> names = new HashMap<>();
 
 	/**
 	 * The names of beans with jobs that are still being initialized. Spring may already
@@ -98,7 +101,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	private @Nullable ScheduledTaskRegistrar registrar;
 
-	private @Nullable ClusterScheduler scheduler;
+	private @Nullable RoutingTaskScheduler scheduler;
 
 	/**
 	 * Whether the application context has been refreshed and is not paused.
@@ -164,9 +167,32 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return this.methods.computeIfAbsent(AopProxyUtils.ultimateTargetClass(bean), (type) -> {
 			Set<Method> found = BeanMethods.annotatedWith(type, Scheduled.class);
 			found.removeIf((method) -> jobSchedules(method).isEmpty());
+			BeanMethods.annotatedWith(type, RepeatIfInterrupted.class)
+				.forEach((method) -> checkRepetition(method, type));
 			found.forEach((method) -> warnIfAsynchronous(method, type));
 			return found.isEmpty() ? Set.of() : found;
 		});
+	}
+
+	private void checkRepetition(Method method, Class<?> type) {
+		String name = ClassUtils.getQualifiedMethodName(method, type);
+		if (jobSchedules(method).isEmpty()) {
+			logger.warn("@RepeatIfInterrupted has no effect on {}, because that method is not annotated with "
+					+ "@Scheduled(scheduler = \"{}\").", name, QUALIFIER);
+		}
+		try {
+			var unused = JobSchedule.cron(Scheduled.CRON_DISABLED).repeatIfInterrupted(maxAttempts(method));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new ClusterStartException(
+					"@RepeatIfInterrupted on %s is invalid. %s.".formatted(name, ex.getMessage()),
+					"Correct the attribute maxAttempts.");
+		}
+	}
+
+	private static int maxAttempts(Method method) {
+		RepeatIfInterrupted annotation = AnnotatedElementUtils.findMergedAnnotation(method, RepeatIfInterrupted.class);
+		return (annotation != null) ? annotation.maxAttempts() : 1;
 	}
 
 	private List<Scheduled> jobSchedules(Method method) {
@@ -214,17 +240,20 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		this.names.keySet().retainAll(Set.copyOf(tasks));
 		// Number the jobs separately for each bean object, so that a bean that is
 		// re-created by a refresh gets the same job names as before.
-		Map<String, Iterator<String>> unused = new HashMap<>();
-		found.forEach((method) -> unused.put(method.getName(), jobNames(method, false).iterator()));
+		Map<String, Iterator<JobMethod>> unused = new HashMap<>();
+		found.forEach((method) -> unused.put(method.getName(),
+				jobNames(method, false).stream()
+					.map((name) -> new JobMethod(bean + "." + name, maxAttempts(method)))
+					.iterator()));
 		for (Method method : found) {
 			jobNames(method, false).forEach((name) -> this.disabled.remove(bean + "." + name));
 			jobNames(method, true).forEach((name) -> this.disabled.add(bean + "." + name));
 		}
 		for (Runnable task : tasks) {
 			String text = task.toString();
-			Iterator<String> next = unused.get(text.substring(text.lastIndexOf('.') + 1));
+			Iterator<JobMethod> next = unused.get(text.substring(text.lastIndexOf('.') + 1));
 			if (!this.names.containsKey(task) && next != null && next.hasNext() && isJob(task)) {
-				this.names.put(task, bean + "." + next.next());
+				this.names.put(task, next.next());
 			}
 		}
 		this.initializing.remove(bean);
@@ -258,16 +287,33 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 							+ "its bean was created early as a dependency of a post-processor. The task cannot run as "
 							+ "a job because it has no name that is the same on all instances.")
 						.formatted(task, QUALIFIER),
-					"Declare the task as a @Scheduled method of an ordinary bean. If you create tasks at "
-							+ "runtime, use one @Scheduled method that runs whichever tasks are due.");
+					"Declare the task as a @Scheduled method of an ordinary bean, or register it with a name through "
+							+ "the ClusterScheduler bean.");
 		}
 	}
 
 	@Override
 	public synchronized void configureTasks(ScheduledTaskRegistrar tasks) {
 		this.registrar = tasks;
-		this.scheduler = new ClusterScheduler(Objects.requireNonNull(tasks.getScheduler()), this);
+		this.scheduler = new RoutingTaskScheduler(Objects.requireNonNull(tasks.getScheduler()), this);
 		tasks.setTaskScheduler(this.scheduler);
+	}
+
+	/**
+	 * Returns the scheduler of the application's {@code @Scheduled} methods, or null if
+	 * scheduling is not enabled.
+	 */
+	synchronized @Nullable TaskScheduler taskScheduler() {
+		return (this.scheduler != null) ? this.scheduler.target() : null;
+	}
+
+	/**
+	 * Returns the job names of the annotated methods, without the application name.
+	 */
+	synchronized Set<String> jobNames() {
+		Set<String> all = new TreeSet<>(this.disabled);
+		this.names.values().forEach((method) -> all.add(method.name()));
+		return all;
 	}
 
 	/**
@@ -284,7 +330,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * application's bean named {@code clusterScheduler}. Returns null if there is no such
 	 * bean, in which case the jobs do not run.
 	 */
-	@Nullable TaskScheduler fallback(Runnable task) {
+	@Nullable TaskScheduler fallback(Object task) {
 		if (context().containsBean(QUALIFIER)) {
 			return context().getBean(QUALIFIER, TaskScheduler.class);
 		}
@@ -312,6 +358,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	public synchronized void onApplicationEvent(ApplicationContextEvent event) {
 		if (!event.getApplicationContext().equals(context())) {
 			return;
+		}
+		if (event instanceof ContextRefreshedEvent) {
+			SchedulerNameCheck.check(context().getBeanFactory(), () -> services() != null);
 		}
 		if (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent) {
 			this.running = true;
@@ -341,11 +390,20 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			throw new ClusterStartException(
 					("The jobs %s would run on every instance, because the application's task scheduler was "
 							+ "replaced by %s after the cluster scheduler had been installed.")
-						.formatted(new TreeSet<>(this.names.values()), present),
+						.formatted(jobNames(), present),
 					"Declare your scheduler as a bean named 'taskScheduler', or set it in a "
 							+ "SchedulingConfigurer that is annotated with @Order.");
 		}
 		this.scheduler.activate(this.names);
+	}
+
+	/**
+	 * The job of one {@code @Scheduled} annotation.
+	 *
+	 * @param name the name of the job without the application name
+	 * @param maxAttempts how often one run may start if it is interrupted
+	 */
+	record JobMethod(String name, int maxAttempts) {
 	}
 
 }

@@ -1,6 +1,10 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
+import io.submarine.cluster.job.ClusterScheduler;
+
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -9,7 +13,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  * Registers the {@link ScheduledJobs} bean definition after the bean definitions of all
  * configuration classes. Spring calls {@code SchedulingConfigurer} beans in definition
  * order, so {@code ScheduledJobs} runs last and wraps the scheduler that any other
- * configurer has set. This class is public only so that the test support can refer to it.
+ * configurer has set. Also registers the {@link ClusterScheduler} bean. This class is
+ * public only so that the test support can refer to it.
  */
 public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostProcessor {
 
@@ -18,7 +23,9 @@ public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostP
 	 */
 	public static final String BEAN = "submarine.scheduledJobsRegistrar";
 
-	private static final String JOBS = "submarine.scheduledJobs";
+	static final String JOBS = "submarine.scheduledJobs";
+
+	private static final String SCHEDULER = "submarine.clusterScheduler";
 
 	@Override
 	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
@@ -26,6 +33,12 @@ public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostP
 			RootBeanDefinition definition = new RootBeanDefinition(ScheduledJobs.class);
 			definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
 			registry.registerBeanDefinition(JOBS, definition);
+		}
+		if (!registry.containsBeanDefinition(SCHEDULER)) {
+			RootBeanDefinition definition = new RootBeanDefinition(RegisteredJobs.class);
+			definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, ScheduledJobs.QUALIFIER));
+			definition.setFallback(true);
+			registry.registerBeanDefinition(SCHEDULER, definition);
 		}
 	}
 

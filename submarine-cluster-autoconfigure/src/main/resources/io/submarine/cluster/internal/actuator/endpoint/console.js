@@ -390,7 +390,7 @@ const CHANGE_TONES = { PUT: 'accent', JOINED: 'good', RECOVERED: 'good', SUSPECT
 
 function jobRun(app, run) {
 	const took = run.duration && isoMillis(run.duration);
-	return [badge(capitalized(run.outcome), JOB_TONES[run.outcome]), run.manual && badge('Manual'), time(run.started),
+	return [badge(capitalized(run.outcome), JOB_TONES[run.outcome]), run.manual && badge('Manual'), run.attempt > 1 && badge(`Attempt ${run.attempt}`), time(run.started),
 		h('small', {}, 'on ', instance(app, run.instance), isPresent(took) && `, took ${took < 1000 ? `${Math.round(took)} ms` : duration(took)}`),
 		run.failure && h('small', { class: 'failure' }, text(run.failure), isPresent(run.message) && [': ', h('bdi', {}, visible(run.message))])];
 }
@@ -450,12 +450,12 @@ const LISTS = {
 		],
 	},
 	jobs: {
-		title: 'Jobs', empty: 'No jobs yet. To create a job, annotate a method with @Scheduled(scheduler = "clusterScheduler").', key: ({ name }) => name,
+		title: 'Jobs', empty: 'No jobs yet. To create a job, annotate a method with @Scheduled(scheduler = "clusterScheduler"), or register one with the ClusterScheduler bean.', key: ({ name }) => name,
 		footnote: (app, { jobs }) => app.settings.showEntries !== 'VALUES' && jobs.some(({ lastFailure }) => lastFailure)
 			&& note('Exception messages are hidden because they can contain private data. Set ', showEntriesHint('values'), ' to show them.'),
 		columns: (app) => [
 			{ title: 'Job', kind: 'widest', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
-				disabled && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
+				disabled && !removed && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
 			{ title: 'Last run', kind: 'medium', cell: (job) => jobRuns(app, job) },
 			{ title: 'Next run', cell: nextJobRun },
 			{ title: 'Missed runs', kind: 'narrow', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },

@@ -132,7 +132,8 @@ class MetricsDocumentationTests {
 				(event) -> {
 				});
 		locks.election("imports");
-		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO, Duration.ofMinutes(15));
+		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO, Duration.ofMinutes(15),
+				8);
 		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
 		})));
 

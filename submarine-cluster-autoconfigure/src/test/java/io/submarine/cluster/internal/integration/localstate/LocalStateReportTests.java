@@ -8,10 +8,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.github.bucket4j.Bucket;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.integration.scheduling.ScheduledJobsRegistrar;
 import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.testing.Instances;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -32,11 +34,14 @@ import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.EventListener;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.mock.web.MockServletContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.security.web.server.MatcherSecurityWebFilterChain;
 import org.springframework.security.web.server.context.NoOpServerSecurityContextRepository;
 import org.springframework.security.web.server.context.ReactorContextWebFilter;
@@ -57,7 +62,7 @@ class LocalStateReportTests {
 	private static final String WARNING = "is still local to each instance";
 
 	@RegisterExtension
-	final Instances instances = new Instances(LocalStateAutoConfiguration.class);
+	final Instances instances = new Instances(LocalStateAutoConfiguration.class, ScheduledJobsRegistrar.class);
 
 	@Test
 	void secondInstanceOfTheSameApplicationCausesOneWarning(CapturedOutput log) {
@@ -75,6 +80,13 @@ class LocalStateReportTests {
 			.contains("[cache:prices]", "submarine.cluster.caches", "may be incomplete");
 		assertThat(first.getBean(CacheManager.class).getCacheNames()).isEmpty();
 		assertThat(first.getBeanFactory().containsSingleton("unused")).isFalse();
+	}
+
+	@Test
+	void instanceThatJoinsRunningInstancesReportsTheTasksOfItsSchedulingConfigurer() {
+		this.instances.start(Object.class, SHOP);
+		this.instances.start(Object.class, SHOP);
+		assertThat(awaitIds(this.instances.start(Reminders.class, SHOP))).containsExactly("scheduled-task:reminders");
 	}
 
 	@Test
@@ -170,6 +182,27 @@ class LocalStateReportTests {
 		return new LocalStateReport(factory, null, Set.of(), Set.of()).inspect().stream().map(Finding::id).toList();
 	}
 
+	@Component("reminders")
+	@EnableScheduling
+	static class Reminders implements SchedulingConfigurer {
+
+		private final AtomicInteger members = new AtomicInteger();
+
+		@EventListener(MemberEvent.class)
+		void count() {
+			this.members.incrementAndGet();
+		}
+
+		@Override
+		public void configureTasks(ScheduledTaskRegistrar registrar) {
+			// By the third event, the report has handled the second member.
+			await().until(() -> this.members.get() >= 3);
+			registrar.addCronTask(() -> {
+			}, "@yearly");
+		}
+
+	}
+
 	@Component("shop")
 	@EnableCaching
 	@EnableScheduling
@@ -192,7 +225,7 @@ class LocalStateReportTests {
 		}
 
 		@Bean
-		static ThreadPoolTaskScheduler clusterScheduler() {
+		static ThreadPoolTaskScheduler taskScheduler() {
 			return new ThreadPoolTaskScheduler();
 		}
 

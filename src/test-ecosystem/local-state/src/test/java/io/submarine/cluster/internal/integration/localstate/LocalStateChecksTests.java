@@ -34,7 +34,6 @@ import org.springframework.boot.security.autoconfigure.UserDetailsServiceAutoCon
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
-import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.support.ExecutorSubscribableChannel;
 import org.springframework.mock.web.MockServletContext;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -80,9 +79,9 @@ class LocalStateChecksTests {
 		assertThat(run(Defaults.class, client + "client-id=shop",
 				client + "client-authentication-methods=client_secret_basic",
 				client + "authorization-grant-types=client_credentials"))
-			.containsExactly("http-sessions", "stomp-broker", "stomp-users:presence", "sockjs", "quartz",
-					"rate-limiter:payments", "session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout",
-					"authorization-server", "remember-me-tokens", "remember-me-key", "signing-key");
+			.containsExactly("http-sessions", "stomp-broker", "sockjs", "quartz", "rate-limiter:payments",
+					"session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout", "authorization-server",
+					"remember-me-tokens", "remember-me-key", "signing-key");
 	}
 
 	@Test
@@ -230,9 +229,6 @@ class LocalStateChecksTests {
 
 	}
 
-	record Presence(SimpUserRegistry users) {
-	}
-
 	@Entity
 	@Cacheable
 	static class Product {
@@ -249,11 +245,6 @@ class LocalStateChecksTests {
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
 			registry.addEndpoint("/socket").withSockJS();
-		}
-
-		@Bean
-		Presence presence(SimpUserRegistry users) {
-			return new Presence(users);
 		}
 
 		@Bean

@@ -95,9 +95,7 @@ class LocalStateRemedyTests {
 			"stomp-broker", this::broadcastIsLocal, "oidc-logout", () -> survivesBackChannelLogout(1));
 
 	private final Map<String, Callable<Boolean>> furtherProbes = Map.ofEntries(
-			entry("stomp-users:checkingNotifier",
-					() -> missesMessage("/user/queue/news",
-							(instance, text) -> bean(instance, RemedyApplication.Notifier.class).send("reader", text))),
+			entry("scheduled-task:cleanup", () -> runsTwice(this.shared.cleanupRuns)),
 			entry("sockjs", this::fallbackFails),
 			entry("scheduled:shop.report", () -> runsTwice(this.shared.scheduledRuns)),
 			entry("task-scheduler:reminders", () -> runsTwice(this.shared.reminderRuns)),
@@ -133,8 +131,9 @@ class LocalStateRemedyTests {
 
 	@Test
 	void everyLocalStateCheckIsCoveredByATest() {
-		// ModulithRepublishingTests is in the module that depends on Spring Modulith.
-		Set<String> testedSeparately = Set.of("generated-password", "modulith-republishing");
+		// These checks are tested in the modules that have the necessary dependencies.
+		Set<String> testedSeparately = Set.of("generated-password", "modulith-republishing", "session-listener",
+				"poller");
 		assertThat(Stream.of(this.basicProbes.keySet(), this.furtherProbes.keySet(), testedSeparately)
 			.flatMap(Set::stream)
 			.map((id) -> id.split(":", 2)[0]))

@@ -23,6 +23,8 @@ import com.nimbusds.jose.proc.SecurityContext;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.ElementCollection;
@@ -49,15 +51,15 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
-import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.security.authentication.ott.JdbcOneTimeTokenService;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.session.SessionRegistry;
@@ -149,19 +151,8 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 	}
 
 	@Bean
-	@Profile("!remedied")
-	Notifier checkingNotifier(SimpMessagingTemplate messages, SimpUserRegistry users) {
-		return (user, text) -> {
-			if (users.getUser(user) != null) {
-				notifier(messages).send(user, text);
-			}
-		};
-	}
-
-	@Bean
-	@Profile("remedied")
-	Notifier notifier(SimpMessagingTemplate messages) {
-		return (user, text) -> messages.convertAndSendToUser(user, "/queue/news", text);
+	Cleanup cleanup(ClusterScheduler scheduler) {
+		return new Cleanup(this.shared, this.remedied ? scheduler : null);
 	}
 
 	@Scheduled(fixedRateString = "1h", scheduler = "${scheduler:}")
@@ -177,11 +168,11 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 		};
 	}
 
-	@Scheduled(fixedRateString = "1h", scheduler = "clusterScheduler")
-	void sendDueReminders() {
-		if (this.remedied) {
-			this.shared.reminderRuns.incrementAndGet();
-		}
+	@Bean
+	@Profile("remedied")
+	ApplicationRunner clusterReminders(ClusterScheduler scheduler) {
+		return (arguments) -> scheduler.schedule("reminders", JobSchedule.fixedRate(Duration.ofHours(1)),
+				this.shared.reminderRuns::incrementAndGet);
 	}
 
 	@Bean
@@ -382,9 +373,18 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 		return new ImmutableJWKSet<>(new JWKSet(this.shared.key));
 	}
 
-	interface Notifier {
+	record Cleanup(Shared shared, ClusterScheduler scheduler) implements SchedulingConfigurer {
 
-		void send(String user, String text);
+		@Override
+		public void configureTasks(ScheduledTaskRegistrar registrar) {
+			Runnable task = this.shared.cleanupRuns::incrementAndGet;
+			if (this.scheduler != null) {
+				this.scheduler.schedule("cleanup", JobSchedule.fixedRate(Duration.ofHours(1)), task);
+			}
+			else {
+				registrar.addFixedRateTask(task, Duration.ofHours(1));
+			}
+		}
 
 	}
 
@@ -445,6 +445,8 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 		final AtomicInteger scheduledRuns = new AtomicInteger();
 
 		final AtomicInteger reminderRuns = new AtomicInteger();
+
+		final AtomicInteger cleanupRuns = new AtomicInteger();
 
 		final AtomicInteger quartzRuns = new AtomicInteger();
 

@@ -12,27 +12,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.job.ClusterScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
-import org.springframework.scheduling.support.SimpleTriggerContext;
-import org.springframework.scheduling.support.TaskUtils;
 
 /**
  * A {@link TaskScheduler} decorator that turns tasks with the qualifier
@@ -40,13 +37,9 @@ import org.springframework.scheduling.support.TaskUtils;
  * application's scheduler. Thread-safe. To avoid deadlocks, this class never calls
  * {@link ScheduledJobs} while holding its own monitor.
  */
-final class ClusterScheduler implements TaskScheduler {
+final class RoutingTaskScheduler implements TaskScheduler {
 
 	private static final Logger logger = Loggers.get(ClusterScheduler.class);
-
-	private static final Instant EXAMPLE = Instant.parse("2020-01-01T00:00:00Z");
-
-	private static final Duration IDLE_PERIOD = Duration.ofDays(1);
 
 	/**
 	 * How long a job may be absent without a warning while Spring re-creates its bean.
@@ -56,6 +49,8 @@ final class ClusterScheduler implements TaskScheduler {
 	private final Executor warnings = Scheduler.SYSTEM.newPool("cluster-job-warnings", 1);
 
 	private final TaskScheduler target;
+
+	private final JobFactory factory;
 
 	private final ScheduledJobs application;
 
@@ -73,11 +68,14 @@ final class ClusterScheduler implements TaskScheduler {
 	 */
 	private final Map<String, Loop.Task> pendingWarnings = new HashMap<>();
 
-	private @Nullable Future<?> keepAlive;
-
-	ClusterScheduler(TaskScheduler target, ScheduledJobs application) {
+	RoutingTaskScheduler(TaskScheduler target, ScheduledJobs application) {
 		this.target = target;
+		this.factory = new JobFactory(target);
 		this.application = application;
+	}
+
+	TaskScheduler target() {
+		return this.target;
 	}
 
 	@Override
@@ -87,7 +85,8 @@ final class ClusterScheduler implements TaskScheduler {
 
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-		return route(task, (scheduler) -> scheduler.schedule(task, trigger), () -> cron(task, trigger));
+		return route(task, (scheduler) -> scheduler.schedule(task, trigger),
+				() -> this.factory.cron(task, trigger, trigger.toString()));
 	}
 
 	@Override
@@ -132,25 +131,6 @@ final class ClusterScheduler implements TaskScheduler {
 		return interval;
 	}
 
-	/**
-	 * Creates a cron schedule from a trigger. A trigger does not expose its time zone, so
-	 * the schedule is computed by asking the trigger for the execution that follows a run
-	 * that completed at a given time.
-	 */
-	private Schedule cron(Runnable task, Trigger trigger) {
-		Function<Instant, @Nullable Instant> after = (time) -> {
-			SimpleTriggerContext context = new SimpleTriggerContext(getClock());
-			context.update(null, null, time);
-			return trigger.nextExecution(context);
-		};
-		if (after.apply(getClock().instant()) == null) {
-			logger.warn("Job {} will never run because no future date matches its schedule '{}'", task, trigger);
-		}
-		// Include a sample execution time in the description, so that a change of time
-		// zone is detected as a change of schedule.
-		return new Schedule.Cron(trigger + Schedule.SAMPLE + after.apply(EXAMPLE), after);
-	}
-
 	private @Nullable ScheduledFuture<?> route(Runnable task,
 			Function<TaskScheduler, @Nullable ScheduledFuture<?>> plain, Supplier<Schedule> schedule) {
 		if (!this.application.isJob(task)) {
@@ -173,15 +153,15 @@ final class ClusterScheduler implements TaskScheduler {
 	 * Registers as cluster jobs all tasks that are not active yet and have a name in the
 	 * given map.
 	 */
-	synchronized void activate(Map<Runnable, String> names) {
+	synchronized void activate(Map<Runnable, ScheduledJobs.JobMethod> methods) {
 		List<Job> added = new ArrayList<>();
 		Jobs jobs = null;
 		for (ClusterTask task : this.tasks) {
-			String name = names.get(task.work);
-			if (task.job == null && name != null && task.services != null) {
+			ScheduledJobs.JobMethod method = methods.get(task.work);
+			if (task.job == null && method != null && task.services != null) {
 				jobs = task.services.jobs();
-				Job job = new Job(task.services.applicationName() + "/" + name, task.schedule, getClock(),
-						(attempt) -> dispatch(attempt, task.work));
+				Job job = this.factory.create(task.services.applicationName() + "/" + method.name(), task.schedule,
+						task.work, method.maxAttempts());
 				warnIfTaken(job.name());
 				cancelWarning(job.name());
 				task.job = job;
@@ -190,19 +170,8 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 		if (jobs != null) {
 			jobs.add(added);
-			keepJvmAlive();
+			this.factory.keepJvmAlive();
 		}
-	}
-
-	private void dispatch(Attempt attempt, Runnable work) {
-		// Wrap the work in a task without a qualifier. Spring would otherwise treat the
-		// qualifier as the name of a scheduler bean and try to look it up.
-		Runnable task = () -> attempt.run(work);
-		ScheduledFuture<?> queued = this.target.schedule(task, getClock().instant());
-		// The future of a thread pool is the queued task itself. Running that future
-		// applies the scheduler's TaskDecorator and ErrorHandler on the spare thread too.
-		attempt.ifSchedulerIsBusy((queued instanceof Runnable decorated) ? decorated
-				: TaskUtils.decorateTaskWithErrorHandler(task, null, true));
 	}
 
 	/**
@@ -268,19 +237,6 @@ final class ClusterScheduler implements TaskScheduler {
 	}
 
 	/**
-	 * Schedules an empty periodic task so that the scheduler starts a thread, which keeps
-	 * the JVM alive as it would for an ordinary scheduled task. The scheduler starts no
-	 * thread until it receives a task, and jobs are submitted to it only when they are
-	 * due.
-	 */
-	private synchronized void keepJvmAlive() {
-		if (this.keepAlive == null) {
-			this.keepAlive = this.target.scheduleAtFixedRate(() -> {
-			}, getClock().instant().plus(IDLE_PERIOD), IDLE_PERIOD);
-		}
-	}
-
-	/**
 	 * Withdraws all jobs from this instance until {@link #activate} is called again, so
 	 * that other instances run them.
 	 */
@@ -312,9 +268,8 @@ final class ClusterScheduler implements TaskScheduler {
 			return;
 		}
 		deactivate(removed);
-		if (this.tasks.isEmpty() && this.keepAlive != null) {
-			this.keepAlive.cancel(false);
-			this.keepAlive = null;
+		if (this.tasks.isEmpty()) {
+			this.factory.letJvmExit();
 		}
 	}
 
@@ -345,7 +300,7 @@ final class ClusterScheduler implements TaskScheduler {
 		public boolean cancel(boolean interrupt) {
 			Job active = this.job;
 			remove(List.of(this));
-			if (active != null && ClusterScheduler.this.application.isOpen()) {
+			if (active != null && RoutingTaskScheduler.this.application.isOpen()) {
 				scheduleWarning(active.name());
 			}
 			return super.cancel(interrupt);

@@ -1,0 +1,41 @@
+package io.submarine.cluster.internal.actuator.metrics;
+
+import java.util.List;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.job.ClusterScheduler;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class JobMetersTests {
+
+	private final MeterRegistry registry = new SimpleMeterRegistry();
+
+	// The test reads no gauge, so it needs no jobs.
+	private final JobMeters meters = new JobMeters(null, new Meters(this.registry, Tags.of("cluster", "main")));
+
+	@Test
+	void removalOfAJobRemovesAllOfItsMetersAndNoOthers() {
+		add("shop/kept");
+		List<Meter> before = this.registry.getMeters();
+		add("shop/removed");
+		assertThat(this.registry.getMeters()).hasSize(2 * before.size());
+		this.meters.jobRemoved("shop/removed");
+		assertThat(this.registry.getMeters()).isNotEmpty().containsExactlyInAnyOrderElementsOf(before);
+	}
+
+	private void add(String job) {
+		this.meters.jobAdded(job);
+		for (Jobs.Cause cause : Jobs.Cause.values()) {
+			this.meters.counterAdded(job, cause, () -> 0);
+		}
+		this.registry.timer("tasks.scheduled.execution", "code.namespace", ClusterScheduler.class.getName(),
+				"code.function", job);
+	}
+
+}

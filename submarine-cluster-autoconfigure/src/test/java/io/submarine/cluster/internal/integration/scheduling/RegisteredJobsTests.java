@@ -1,0 +1,407 @@
+package io.submarine.cluster.internal.integration.scheduling;
+
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.job.ClusterJobs;
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobInfo;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobRun.Outcome;
+import io.submarine.cluster.job.JobSchedule;
+import io.submarine.cluster.job.RepeatIfInterrupted;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.tuple;
+
+@Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
+class RegisteredJobsTests {
+
+	private static final String SHOP = "spring.application.name=shop";
+
+	private static final JobSchedule OFTEN = JobSchedule.fixedDelay(Duration.ofMillis(20));
+
+	private static final JobSchedule YEARLY = JobSchedule.cron("@yearly", ZoneId.of("Asia/Tokyo"));
+
+	@RegisterExtension
+	final Instances instances = new Instances(ClusterSchedulingAutoConfiguration.class,
+			TaskSchedulingAutoConfiguration.class);
+
+	private final AtomicInteger runs = new AtomicInteger();
+
+	@Test
+	void jobOfASchedulingConfigurerRunsOnceWithItsLockAndCanBeControlledByItsShortName() {
+		ConfigurableApplicationContext first = this.instances.start(Reminders.class, SHOP);
+		ConfigurableApplicationContext second = this.instances.start(Reminders.class, SHOP);
+		ClusterJobs jobs = second.getBean(ClusterJobs.class);
+		Supplier<List<String>> locks = () -> Stream.of(first, second)
+			.flatMap((context) -> context.getBean(Reminders.class).locks.stream())
+			.toList();
+		await().until(() -> locks.get().size() == 1);
+		jobs.runNow("remind");
+		await().until(() -> locks.get().size() == 2);
+		assertThat(locks.get()).allMatch((key) -> key.contains("jobs/shop/remind/"));
+		assertThat(jobs.find("shop/remind").orElseThrow().history()).extracting(JobRun::manual)
+			.containsExactly(true, false);
+	}
+
+	@Test
+	void jobCanBeRegisteredRescheduledDisabledAndRemovedWithoutEnableScheduling() {
+		ConfigurableApplicationContext context = this.instances.start(Object.class, SHOP);
+		ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
+		ClusterJobs jobs = context.getBean(ClusterJobs.class);
+		scheduler.schedule("report", YEARLY, this.runs::incrementAndGet);
+		JobInfo created = await().until(() -> jobs.find("report"), Optional::isPresent).orElseThrow();
+		assertThat(created.nextRun()).asString().endsWith("-12-31T15:00:00Z");
+		scheduler.reschedule("report", OFTEN);
+		await().until(() -> this.runs.get() > 2);
+		scheduler.reschedule("report", JobSchedule.cron("-"));
+		await().until(() -> jobs.find("report").orElseThrow().disabled());
+		scheduler.reschedule("report", YEARLY);
+		await().until(() -> !jobs.find("report").orElseThrow().disabled());
+		assertThat(scheduler.schedules()).isEqualTo(Map.of("report", YEARLY));
+		assertThat(scheduler.remove("report")).isTrue();
+		assertThat(scheduler.remove("report")).isFalse();
+		await().until(() -> jobs.find("report").orElseThrow().disabled());
+		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> jobs.runNow("report"))
+			.withMessageContaining("was removed");
+	}
+
+	@Test
+	void pausedContextHandsOverItsRegisteredJobs() {
+		ConfigurableApplicationContext paused = this.instances.start(Reminders.class, SHOP);
+		paused.pause();
+		paused.getBean(ClusterScheduler.class).schedule("report", OFTEN, this.runs::incrementAndGet);
+		ConfigurableApplicationContext second = this.instances.start(Reminders.class, SHOP);
+		second.getBean(ClusterJobs.class).runNow("remind");
+		await().until(() -> !second.getBean(Reminders.class).locks.isEmpty());
+		assertThat(this.runs).hasValue(0);
+		paused.restart();
+		await().until(() -> this.runs.get() > 0);
+	}
+
+	@Test
+	void invalidDuplicateAndUnknownNamesAreRejectedAndChangeNothing() {
+		withoutCluster().withBean("nightly", Nightly.class).run((context) -> {
+			ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
+			scheduler.schedule("Bericht für Köln", YEARLY, this.runs::incrementAndGet);
+			Map<String, String> problems = Map.of("", "invalid", "a/b", "invalid", "a ", "invalid", "a\nb", "invalid",
+					"a".repeat(201), "invalid", "Bericht für Köln", "already has", "nightly.run", "@Scheduled method");
+			problems.forEach((name, problem) -> assertThatExceptionOfType(NotAppliedException.class)
+				.isThrownBy(() -> scheduler.schedule(name, OFTEN, this.runs::incrementAndGet))
+				.withMessageContainingAll("'" + name + "'", problem));
+			assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> scheduler.reschedule("other", OFTEN))
+				.withMessageContaining("no job with that name");
+			assertThat(scheduler.schedules()).isEqualTo(Map.of("Bericht für Köln", YEARLY));
+		});
+	}
+
+	@Test
+	void jobsRunWithoutAClusterOnlyIfTheApplicationDefinesTheFallbackScheduler(CapturedOutput output) {
+		withoutCluster()
+			.run((context) -> context.getBean(ClusterScheduler.class).schedule("a", OFTEN, this.runs::incrementAndGet));
+		assertThat(output).contains("such as 'a', will not run");
+		withoutCluster().withBean("clusterScheduler", ThreadPoolTaskScheduler.class).run((context) -> {
+			ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
+			scheduler.schedule("a", YEARLY, this.runs::incrementAndGet);
+			scheduler.reschedule("a", OFTEN);
+			await().until(() -> this.runs.get() > 1);
+		});
+	}
+
+	@Test
+	void runsAreObservedUnderTheNameOfTheJob() {
+		ConfigurableApplicationContext context = this.instances.start(Observed.class, SHOP);
+		context.getBean(ClusterScheduler.class).schedule("report", OFTEN, this.runs::incrementAndGet);
+		await().until(() -> context.getBean(Observed.class).meters.find("tasks.scheduled.execution")
+			.tags("code.function", "shop/report", "outcome", "SUCCESS")
+			.timer() != null);
+	}
+
+	@Test
+	void manyJobsThatAreDueTogetherUseALimitedNumberOfThreads() {
+		ConfigurableApplicationContext context = this.instances.start(Scheduling.class, SHOP);
+		CompletableFuture<Void> finish = new CompletableFuture<>();
+		try {
+			for (int i = 0; i < 30; i++) {
+				context.getBean(ClusterScheduler.class)
+					.schedule("report-" + i, JobSchedule.fixedRate(Duration.ofDays(1)), () -> {
+						this.runs.incrementAndGet();
+						finish.join();
+					});
+			}
+			await().during(Duration.ofMillis(500)).until(() -> this.runs.get() == 8);
+		}
+		finally {
+			finish.complete(null);
+		}
+		await().until(() -> this.runs.get() == 30);
+	}
+
+	@Test
+	void annotatedRunThatFailsAfterLosingItsLockIsRepeated() {
+		ConfigurableApplicationContext context = this.instances.start(Repeated.class, SHOP);
+		ClusterJobs jobs = context.getBean(ClusterJobs.class);
+		await().until(() -> context.getBean(Repeated.class).attempts.get() == 1);
+		this.instances.endLeaseOf("jobs/shop/repeated.run");
+		await().untilAsserted(() -> assertThat(jobs.find("repeated.run").orElseThrow().history())
+			.extracting(JobRun::attempt, JobRun::outcome)
+			.containsExactly(tuple(2, Outcome.SUCCEEDED), tuple(1, Outcome.INTERRUPTED)));
+	}
+
+	@Test
+	void runThatOutlastsTheShutdownTimeoutIsRepeatedEvenIfItReturnsWhenItIsInterrupted() {
+		JobSchedule schedule = JobSchedule.fixedRate(Duration.ofDays(1)).repeatIfInterrupted();
+		ConfigurableApplicationContext staying = this.instances.start(Scheduling.class, SHOP);
+		ConfigurableApplicationContext leaving = this.instances.start(Scheduling.class, SHOP);
+		leaving.getBean(DefaultLifecycleProcessor.class)
+			.setTimeoutForShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE, 50);
+		AtomicReference<ClusterLock> lock = new AtomicReference<>();
+		CountDownLatch lost = new CountDownLatch(1);
+		leaving.getBean(ClusterScheduler.class).schedule("report", schedule, () -> {
+			lock.set(ClusterLock.current().orElseThrow());
+			lock.get().onLost(lost::countDown);
+			this.runs.incrementAndGet();
+			while (leaving.isActive() && !Thread.currentThread().isInterrupted()) {
+				LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+			}
+		});
+		await().until(() -> this.runs.get() == 1);
+		staying.getBean(ClusterScheduler.class).schedule("report", schedule, this.runs::incrementAndGet);
+		leaving.close();
+		assertThat(ThreadLocks.wasLost(lock.get())).as("whether a commit would be prevented").isTrue();
+		await().until(() -> lost.getCount() == 0);
+		await()
+			.untilAsserted(() -> assertThat(staying.getBean(ClusterJobs.class).find("report").orElseThrow().history())
+				.extracting(JobRun::attempt, JobRun::outcome)
+				.containsExactly(tuple(2, Outcome.SUCCEEDED), tuple(1, Outcome.INTERRUPTED)));
+	}
+
+	@Test
+	void runThatStopsItsApplicationUsesUpAnAttempt(CapturedOutput output) {
+		JobSchedule schedule = JobSchedule.fixedRate(Duration.ofDays(1)).repeatIfInterrupted();
+		ConfigurableApplicationContext staying = this.instances.start(Scheduling.class, SHOP);
+		ConfigurableApplicationContext leaving = this.instances.start(Scheduling.class, SHOP);
+		leaving.getBean(DefaultLifecycleProcessor.class)
+			.setTimeoutForShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE, 50);
+		leaving.getBean(ClusterScheduler.class).schedule("report", schedule, () -> {
+			leaving.stop();
+			this.runs.incrementAndGet();
+		});
+		await().until(() -> this.runs.get() == 1);
+		staying.getBean(ClusterScheduler.class).schedule("report", schedule, this.runs::incrementAndGet);
+		await().until(() -> output.getAll().contains("repeats the run as attempt 2 of 2"));
+	}
+
+	@Test
+	void registrationInsideATransactionCausesAWarning(CapturedOutput output) {
+		ClusterScheduler scheduler = this.instances.start(Scheduling.class, SHOP).getBean(ClusterScheduler.class);
+		scheduler.schedule("outside", OFTEN, this.runs::incrementAndGet);
+		TransactionSynchronizationManager.initSynchronization();
+		TransactionSynchronizationManager.setActualTransactionActive(true);
+		try {
+			scheduler.reschedule("outside", OFTEN);
+			scheduler.schedule("inside", OFTEN, this.runs::incrementAndGet);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+		await().until(() -> output.getAll().contains("Job 'inside' was registered, rescheduled or removed inside"));
+		assertThat(output).doesNotContain("Job 'outside' was registered");
+	}
+
+	@Test
+	void misusedRepetitionAnnotationIsReported(CapturedOutput output) {
+		withoutCluster().withBean(Misused.class)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("Misused.run", "is 0", "from 1 to 10"));
+		assertThat(output).contains("@RepeatIfInterrupted has no effect on");
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { NamedBean.class, ByParameterName.class, ByFieldName.class })
+	void ordinarySchedulerUnderTheNameClusterSchedulerFailsStartup(Class<?> application) {
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> this.instances.start(application))
+			.withMessageContainingAll("'clusterScheduler'", "would run on every instance");
+	}
+
+	@Test
+	void missingSchedulerBeanIsExplainedButTheQualifierFindsTheClusterScheduler() {
+		withoutCluster().withBean(ByQualifier.class)
+			.run((context) -> assertThat(SchedulerNameCheck.explain(context.getStartupFailure()).action())
+				.contains(ClusterScheduler.class.getName()));
+		withoutCluster().withBean(Qualified.class).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(SchedulerNameCheck.explain(new NoSuchBeanDefinitionException("other"))).isNull();
+	}
+
+	private static ApplicationContextRunner withoutCluster() {
+		return new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class));
+	}
+
+	@EnableScheduling
+	static class Scheduling {
+
+	}
+
+	@EnableScheduling
+	static class Reminders implements SchedulingConfigurer {
+
+		final List<String> locks = new CopyOnWriteArrayList<>();
+
+		private final ClusterScheduler scheduler;
+
+		Reminders(ClusterScheduler scheduler) {
+			this.scheduler = scheduler;
+		}
+
+		@Override
+		public void configureTasks(ScheduledTaskRegistrar registrar) {
+			this.scheduler.schedule("remind", JobSchedule.fixedRate(Duration.ofDays(1)),
+					() -> this.locks.add(ClusterLock.current().orElseThrow().key()));
+		}
+
+	}
+
+	@EnableScheduling
+	static class Nightly {
+
+		@Scheduled(cron = "@daily", scheduler = "clusterScheduler")
+		void run() {
+		}
+
+	}
+
+	@EnableScheduling
+	@Component("repeated")
+	static class Repeated {
+
+		final AtomicInteger attempts = new AtomicInteger();
+
+		@Scheduled(fixedRateString = "1d", scheduler = "clusterScheduler")
+		@RepeatIfInterrupted
+		void run() {
+			if (this.attempts.incrementAndGet() == 1) {
+				ClusterLock lock = ClusterLock.current().orElseThrow();
+				await().until(() -> !lock.isHeld());
+				throw new IllegalStateException("rolled back");
+			}
+		}
+
+	}
+
+	static class Misused {
+
+		@RepeatIfInterrupted(maxAttempts = 0)
+		void run() {
+		}
+
+	}
+
+	static class Observed {
+
+		final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+		@Bean
+		ObservationRegistry observations() {
+			ObservationRegistry registry = ObservationRegistry.create();
+			registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(this.meters));
+			return registry;
+		}
+
+	}
+
+	static class NamedBean {
+
+		@Bean
+		static ThreadPoolTaskScheduler clusterScheduler() {
+			return new ThreadPoolTaskScheduler();
+		}
+
+	}
+
+	@EnableScheduling
+	static class ByParameterName {
+
+		@Bean
+		String user(TaskScheduler clusterScheduler) {
+			return clusterScheduler.toString();
+		}
+
+	}
+
+	@EnableScheduling
+	static class ByFieldName {
+
+		@Autowired
+		TaskScheduler clusterScheduler;
+
+	}
+
+	static class ByQualifier {
+
+		@Autowired
+		@Qualifier("clusterScheduler")
+		TaskScheduler scheduler;
+
+	}
+
+	static class Qualified {
+
+		@Autowired
+		@Qualifier("clusterScheduler")
+		ClusterScheduler scheduler;
+
+	}
+
+}
