@@ -193,6 +193,15 @@ class PropertyCheckTests {
 			.withMessage("submarine.cluster.jobs.max-delay is PT-1S, but must not be negative.");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "0", "1001" })
+	void limitOfConcurrentRunsMustBeInRange(String limit) {
+		this.environment.setProperty("submarine.cluster.jobs.max-concurrent-runs", limit);
+		assertThatException().isThrownBy(this::bind)
+			.havingRootCause()
+			.withMessageContainingAll("jobs.max-concurrent-runs is " + limit, "from 1 to 1000");
+	}
+
 	@Test
 	void longRunThresholdMustBePositive() {
 		this.environment.setProperty("submarine.cluster.jobs.long-run-threshold", "0");

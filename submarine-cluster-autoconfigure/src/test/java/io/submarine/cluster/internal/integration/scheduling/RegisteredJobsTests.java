@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -167,9 +168,10 @@ class RegisteredJobsTests {
 			.timer() != null);
 	}
 
-	@Test
-	void manyJobsThatAreDueTogetherUseALimitedNumberOfThreads() {
-		ConfigurableApplicationContext context = this.instances.start(Scheduling.class, SHOP);
+	@ParameterizedTest
+	@CsvSource({ "submarine.cluster.enabled=true, 8", "submarine.cluster.jobs.max-concurrent-runs=12, 12" })
+	void manyJobsThatAreDueTogetherUseALimitedNumberOfThreads(String property, int limit) {
+		ConfigurableApplicationContext context = this.instances.start(Scheduling.class, SHOP, property);
 		CompletableFuture<Void> finish = new CompletableFuture<>();
 		try {
 			for (int i = 0; i < 30; i++) {
@@ -179,7 +181,7 @@ class RegisteredJobsTests {
 						finish.join();
 					});
 			}
-			await().during(Duration.ofMillis(500)).until(() -> this.runs.get() == 8);
+			await().during(Duration.ofMillis(500)).until(() -> this.runs.get() == limit);
 		}
 		finally {
 			finish.complete(null);
