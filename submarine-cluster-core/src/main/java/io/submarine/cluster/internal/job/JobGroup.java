@@ -36,7 +36,7 @@ final class JobGroup {
 
 	/**
 	 * The shortest time between two resignations because of failed registered jobs. If
-	 * the cause is not local, each of many jobs would otherwise move all the others.
+	 * the cause is not local, each of many jobs would otherwise move all jobs.
 	 */
 	private static final Duration YIELD_PAUSE = Duration.ofMinutes(5);
 

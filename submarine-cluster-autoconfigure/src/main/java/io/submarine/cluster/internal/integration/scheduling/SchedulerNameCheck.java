@@ -94,7 +94,7 @@ public final class SchedulerNameCheck {
 
 	/**
 	 * Explains a failed startup whose cause is a request for a bean with the name.
-	 * @param failure the exception that has ended the startup
+	 * @param failure the exception with which the startup has failed
 	 * @return the explanation, or null if the failure has another cause
 	 */
 	public static @Nullable ClusterStartException explain(Throwable failure) {
