@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.lock.Ticket;
@@ -106,7 +106,11 @@ final class JobGroup {
 	}
 
 	List<JobTimer> timers() {
-		return this.timers.values().stream().flatMap(List::stream).toList();
+		List<JobTimer> all = new ArrayList<>();
+		for (List<JobTimer> named : this.timers.values()) {
+			all.addAll(named);
+		}
+		return all;
 	}
 
 	List<JobTimer> timers(String job) {
@@ -114,8 +118,10 @@ final class JobGroup {
 	}
 
 	void add(List<JobTimer> added) {
-		added.forEach((timer) -> this.timers.computeIfAbsent(timer.name(), (name) -> new ArrayList<>()).add(timer));
-		added.forEach(JobTimer::start);
+		for (JobTimer timer : added) {
+			this.timers.computeIfAbsent(timer.name(), (name) -> new ArrayList<>()).add(timer);
+			timer.start();
+		}
 		changed(added);
 	}
 
@@ -148,15 +154,19 @@ final class JobGroup {
 			}, MOVE_DELAY);
 			this.moveScheduled = true;
 		}
-		affected.forEach((timer) -> timer.lead(this.leadership));
+		for (JobTimer timer : affected) {
+			timer.lead(this.leadership);
+		}
 	}
 
 	private void move() {
-		String names = timers().stream()
-			.filter((timer) -> !timer.isWithdrawn())
-			.map(JobTimer::name)
-			.distinct()
-			.collect(Collectors.joining("\n"));
+		Set<String> available = new LinkedHashSet<>();
+		for (JobTimer timer : timers()) {
+			if (!timer.isWithdrawn()) {
+				available.add(timer.name());
+			}
+		}
+		String names = String.join("\n", available);
 		String name = names.isEmpty() ? null : this.kind.prefix + Ticket.hash(names).substring(0, HASH_DIGITS);
 		if (Objects.equals(name, this.electionName)) {
 			return;
@@ -240,7 +250,9 @@ final class JobGroup {
 		// The schedule of a registered job can change at any time, and every
 		// instance must notice if it disagrees.
 		this.feed.follow(holds != null || (this.kind == Kind.REGISTERED && !this.timers.isEmpty()));
-		timers().forEach((timer) -> timer.lead(holds));
+		for (JobTimer timer : timers()) {
+			timer.lead(holds);
+		}
 	}
 
 	/**

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.job;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -33,8 +32,7 @@ final class RunQueue {
 
 	private final int limit;
 
-	private final Queue<Waiting> waiting = new PriorityQueue<>(
-			Comparator.comparing(Waiting::due).thenComparing(Waiting::job));
+	private final Queue<Waiting> waiting = new PriorityQueue<>();
 
 	private final Set<Attempt> active = new HashSet<>();
 
@@ -99,7 +97,13 @@ final class RunQueue {
 		}
 	}
 
-	private record Waiting(String job, Instant due, Attempt attempt, long since) {
+	private record Waiting(String job, Instant due, Attempt attempt, long since) implements Comparable<Waiting> {
+
+		@Override
+		public int compareTo(Waiting other) {
+			return this.due.equals(other.due) ? this.job.compareTo(other.job) : this.due.compareTo(other.due);
+		}
+
 	}
 
 }

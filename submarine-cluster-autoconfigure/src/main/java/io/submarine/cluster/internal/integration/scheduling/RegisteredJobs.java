@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -182,18 +183,25 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		}
 		if (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent) {
 			this.running = true;
-			Set<String> names = schedules().keySet();
-			// A job can be registered before the bean with the same job name is created.
-			checkNotAnnotated(names);
-			activate(names);
+			Set<String> names = names();
+			if (!names.isEmpty()) {
+				// A job can be registered before the bean with the same job name is
+				// created.
+				checkNotAnnotated(names);
+				activate(names);
+			}
 		}
 		else if (event instanceof ContextPausedEvent || event instanceof ContextClosedEvent) {
 			deactivate();
 		}
 	}
 
+	private synchronized Set<String> names() {
+		return new LinkedHashSet<>(this.registrations.keySet());
+	}
+
 	private void activate(Set<String> names) {
-		if (!this.running || names.isEmpty()) {
+		if (!this.running) {
 			return;
 		}
 		Runner current = runner(names.iterator().next());

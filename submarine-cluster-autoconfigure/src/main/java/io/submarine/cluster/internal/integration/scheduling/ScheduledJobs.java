@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -167,8 +168,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return this.methods.computeIfAbsent(AopProxyUtils.ultimateTargetClass(bean), (type) -> {
 			Set<Method> found = BeanMethods.annotatedWith(type, Scheduled.class);
 			found.removeIf((method) -> jobSchedules(method).isEmpty());
-			BeanMethods.annotatedWith(type, RepeatIfInterrupted.class)
-				.forEach((method) -> checkRepetition(method, type));
+			for (Method method : BeanMethods.annotatedWith(type, RepeatIfInterrupted.class)) {
+				checkRepetition(method, type);
+			}
 			found.forEach((method) -> warnIfAsynchronous(method, type));
 			return found.isEmpty() ? Set.of() : found;
 		});
@@ -241,12 +243,13 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		// Number the jobs separately for each bean object, so that a bean that is
 		// re-created by a refresh gets the same job names as before.
 		Map<String, Iterator<JobMethod>> unused = new HashMap<>();
-		found.forEach((method) -> unused.put(method.getName(),
-				jobNames(method, false).stream()
-					.map((name) -> new JobMethod(bean + "." + name, maxAttempts(method)))
-					.iterator()));
 		for (Method method : found) {
-			jobNames(method, false).forEach((name) -> this.disabled.remove(bean + "." + name));
+			List<JobMethod> jobs = new ArrayList<>();
+			for (String name : jobNames(method, false)) {
+				this.disabled.remove(bean + "." + name);
+				jobs.add(new JobMethod(bean + "." + name, maxAttempts(method)));
+			}
+			unused.put(method.getName(), jobs.iterator());
 			jobNames(method, true).forEach((name) -> this.disabled.add(bean + "." + name));
 		}
 		for (Runnable task : tasks) {

@@ -5,7 +5,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -49,21 +48,24 @@ public final class SchedulerNameCheck {
 	 * @throws ClusterStartException if a bean or an injection point has the name
 	 */
 	static void check(ConfigurableListableBeanFactory beans, BooleanSupplier hasCluster) {
-		List<String> schedulers = Stream.of(TaskScheduler.class, ScheduledExecutorService.class)
-			.flatMap((type) -> Stream.of(beans.getBeanNamesForType(type, true, false)))
-			.toList();
-		boolean defined = schedulers.stream()
-			.anyMatch((name) -> name.equals(NAME) || List.of(beans.getAliases(name)).contains(NAME));
-		Optional<String> user = schedulers.stream()
-			.flatMap((name) -> Stream.of(beans.getDependentBeans(name)))
-			.filter((name) -> asksByName(beans, name))
-			.findFirst();
-		if ((!defined && user.isEmpty()) || !hasCluster.getAsBoolean()) {
+		boolean defined = false;
+		String user = null;
+		for (Class<?> type : List.of(TaskScheduler.class, ScheduledExecutorService.class)) {
+			for (String name : beans.getBeanNamesForType(type, true, false)) {
+				defined |= name.equals(NAME) || List.of(beans.getAliases(name)).contains(NAME);
+				for (String dependent : beans.getDependentBeans(name)) {
+					if (user == null && asksByName(beans, dependent)) {
+						user = dependent;
+					}
+				}
+			}
+		}
+		if ((!defined && user == null) || !hasCluster.getAsBoolean()) {
 			return;
 		}
 		String problem = defined ? "The application defines a scheduler bean named '%s'".formatted(NAME)
 				: "The bean '%s' has a field or parameter named '%s', for which Spring has injected an ordinary scheduler"
-					.formatted(user.orElseThrow(), NAME);
+					.formatted(user, NAME);
 		throw new ClusterStartException(
 				problem + ". Despite that name, a task that is submitted to the scheduler would run on every instance.",
 				ACTION + " If the tasks are meant to run on every instance, choose another name.");
