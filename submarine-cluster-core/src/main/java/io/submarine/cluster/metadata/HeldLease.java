@@ -44,8 +44,7 @@ final class HeldLease implements ClusterLease {
 		this.metadataCalls = metadataCalls;
 		this.ttl = ttl;
 		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop, this::renew,
-				this::lost)
-			.relyOn(metadataCalls.client::keepWhileResting);
+				this::lost);
 	}
 
 	private CompletableFuture<Long> renew(Duration timeout, BooleanSupplier held) {

@@ -1,23 +1,11 @@
 package io.submarine.cluster.simulation;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.client.lease.LeaseKeeper;
-import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
-import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
-import io.submarine.cluster.internal.protocol.Delete;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
-import io.submarine.cluster.internal.support.concurrent.Loop;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -66,14 +54,9 @@ class RestSimulationTests {
 
 	private SimulatedRuntime server;
 
-	private int renewals;
-
-	private boolean renewalsAreLost;
-
 	@Test
 	void restingServerIsPunctualAndTicksRarely() {
-		List<Runnable> steps = List.of(this::expireLease, this::expireEntry, this::timeOutRead, this::trackMember,
-				this::holdLease, this::keepMember);
+		List<Runnable> steps = List.of(this::expireLease, this::expireEntry, this::timeOutRead, this::trackMember);
 		Seeds.forEach(Seeds.count(40),
 				(seed) -> assertThatNoException().as("replay with -Dsimulation.seed=" + seed).isThrownBy(() -> {
 					this.time = new SimulatedScheduler(seed);
@@ -87,19 +70,6 @@ class RestSimulationTests {
 						steps.get(this.random.nextInt(steps.size())).run();
 					}
 				}));
-	}
-
-	@Test
-	void restingServerKeepsOnlyAFewOfManyLeases() {
-		this.time = new SimulatedScheduler(1);
-		this.cluster = new SimulatedCluster(this.time, (batch, applied) -> {
-		});
-		this.cluster.leaderMayRest = true;
-		pass(5_000);
-		this.server = this.cluster.leader.runtime();
-		List<Long> leases = Stream.generate(() -> grant(60_000)).limit(100).toList();
-		pass(6_000);
-		assertThat(leases.stream().map(this.server::keepWhileResting).filter(Objects::nonNull)).hasSize(64);
 	}
 
 	private void expireLease() {
@@ -130,7 +100,7 @@ class RestSimulationTests {
 
 	private void trackMember() {
 		long lease = grant(20_000);
-		register(lease);
+		write(Command.newBuilder().setReservedKeys(true).setPut(Put.newBuilder().setKey(MEMBER).setLeaseId(lease)));
 		sendHeartbeats(lease, 4);
 		int logEntries = this.cluster.log.size();
 		long before = this.server.ticks;
@@ -158,89 +128,6 @@ class RestSimulationTests {
 		expectAfter(20_000, "the member is removed", () -> this.server.state().get(MEMBER) == null);
 	}
 
-	private void holdLease() {
-		int ttl = this.random.nextInt(300, 20_000);
-		List<Loss> losses = new ArrayList<>();
-		LeaseKeeper keeper = keptLease(ttl, losses,
-				(lease) -> () -> this.server.renewAlone(KeepAlive.newBuilder().addLeaseIds(lease).build()));
-		int before = this.renewals;
-		pass(60_000);
-		assertThat(this.renewals - before).as("renewals in a minute").isLessThanOrEqualTo(2);
-		int pause = this.random.nextInt(60_000);
-		this.cluster.leader.scheduler.pause(Duration.ofMillis(pause));
-		pass(pause + this.random.nextInt(10_000));
-		assertThat(keeper.isHeld()).as("held after a pause of the process").isTrue();
-		BooleanSupplier expired = () -> this.server.state().hasLeaseEnded(keeper.id());
-		switch (this.random.nextInt(3)) {
-			case 0 -> keeper.close();
-			case 1 -> {
-				endRest();
-				pass(this.random.nextInt(30_000));
-				assertThat(keeper.isHeld()).as("held after the end of the rest").isTrue();
-				assertThat(expired.getAsBoolean()).as("expired after the end of the rest").isFalse();
-				keeper.close();
-				this.time.advance(Duration.ofMillis(ttl + LATE_MILLIS), expired);
-				assertThat(expired.getAsBoolean()).as("expired after it was given up").isTrue();
-				return;
-			}
-			default -> {
-				this.renewalsAreLost = true;
-				endRest();
-				this.time.advance(Duration.ofMillis(ttl + 1), () -> !losses.isEmpty());
-				assertThat(losses).containsExactly(Loss.UNCONFIRMED);
-				assertThat(expired.getAsBoolean()).as("expired before its holder gave it up").isFalse();
-				expectAfter(0, "the lost lease expires", expired);
-				return;
-			}
-		}
-		expectAfter(ttl, "the abandoned lease expires", expired);
-	}
-
-	private void keepMember() {
-		LeaseKeeper keeper = keptLease(9_000, new ArrayList<>(), (lease) -> {
-			register(lease);
-			return () -> heartbeat(lease);
-		});
-		int logEntries = this.cluster.log.size();
-		for (int i = 0; i < 20; i++) {
-			pass(this.random.nextInt(5_000));
-			assertThat(this.time.wallMillis() - member().getHeartbeatMillis()).as("age of the reported heartbeat")
-				.isLessThanOrEqualTo(5_000);
-		}
-		assertThat(this.cluster.log.size()).as("log entries").isEqualTo(logEntries);
-		keeper.close();
-		expectAfter(7_500, "the member becomes suspect", this::isSuspect);
-		this.time.advance(Duration.ofMillis(1_500 + LATE_MILLIS));
-		assertThat(this.server.state().get(MEMBER)).isNull();
-	}
-
-	/** Grants a lease, and waits until its keeper has handed it to the resting server. */
-	private LeaseKeeper keptLease(int ttl, List<Loss> losses, LongFunction<Supplier<KeepAliveReply>> prepare) {
-		Loop loop = this.cluster.leader.scheduler.newLoop("holder");
-		Moment sentAt = loop.clock().now();
-		long lease = grant(ttl);
-		Supplier<KeepAliveReply> renewal = prepare.apply(lease);
-		this.renewalsAreLost = false;
-		LeaseKeeper keeper = new LeaseKeeper(lease, sentAt,
-				new Policy(Duration.ofMillis(ttl / 3), Duration.ofMillis(ttl), true), loop, (timeout, held) -> {
-					this.renewals++;
-					return this.renewalsAreLost ? new CompletableFuture<>()
-							: CompletableFuture.completedFuture(renewal.get().getTtlMillis(0));
-				}, losses::add)
-			.relyOn(this.server::keepWhileResting);
-		keeper.start();
-		pass(this.random.nextInt(15_000, 25_000));
-		return keeper;
-	}
-
-	private void endRest() {
-		write(Command.newBuilder().setDelete(Delete.newBuilder().setKey("key")));
-	}
-
-	private void register(long lease) {
-		write(Command.newBuilder().setReservedKeys(true).setPut(Put.newBuilder().setKey(MEMBER).setLeaseId(lease)));
-	}
-
 	private void stepSystemClock(long lease) {
 		Duration step = Duration.ofHours(this.random.nextBoolean() ? 1 : -1);
 		for (Duration change : List.of(step, step.negated())) {
@@ -262,14 +149,12 @@ class RestSimulationTests {
 		}
 	}
 
-	private KeepAliveReply heartbeat(long lease) {
+	private void heartbeat(long lease) {
 		KeepAlive request = KeepAlive.newBuilder()
 			.addLeaseIds(lease)
 			.addHeartbeats(Heartbeat.newBuilder().setKey(MEMBER).setLeaseId(lease).setIntervalMillis(3_000))
 			.build();
-		KeepAliveReply reply = this.server.renewAlone(request);
-		assertThat(reply.getMemberLeaseIds(0)).isEqualTo(lease);
-		return reply;
+		assertThat(this.server.renewAlone(request).getMemberLeaseIds(0)).isEqualTo(lease);
 	}
 
 	private MemberStatus member() {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -17,7 +16,6 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
@@ -145,10 +143,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	@Nullable KeepAliveReply renewAlone(KeepAlive request) {
 		return this.liveness.renewAlone(request);
-	}
-
-	@Nullable CompletableFuture<Moment> keepWhileResting(long lease) {
-		return isResting() ? this.liveness.keepAlone(lease, this.rest.end(), clock()) : null;
 	}
 
 	void crash() {

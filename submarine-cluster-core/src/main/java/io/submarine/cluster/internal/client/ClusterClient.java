@@ -25,7 +25,6 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.stats.RetryQueueView;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -226,16 +225,6 @@ public interface ClusterClient extends AutoCloseable {
 	 * @return a future with the time to live of each lease in milliseconds
 	 */
 	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout, BooleanSupplier held);
-
-	/**
-	 * Lets the server in this process renew a lease for as long as that server rests.
-	 * @param leaseId the ID of the lease
-	 * @return a future as for {@link LocalServer#keepWhileResting}, or {@code null} if no
-	 * server keeps the lease
-	 */
-	default @Nullable CompletableFuture<Moment> keepWhileResting(long leaseId) {
-		return null;
-	}
 
 	/**
 	 * Returns the registry of leases that the client revokes during shutdown, while it

@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.NotAppliedException;
@@ -33,8 +32,8 @@ import io.submarine.cluster.internal.support.concurrent.BackOff;
  * cause further delays. The next message therefore does not wait long for the previous
  * one, and a response is still used after its message has timed out and been retried.
  * <p>
- * Must be used only on the client thread, except for {@link #renew}, {@link #heartbeat}
- * and {@link #keepWhileResting}.
+ * Must be used only on the client thread, except for {@link #renew} and
+ * {@link #heartbeat}.
  */
 final class KeepAlives {
 
@@ -98,11 +97,6 @@ final class KeepAlives {
 		return add(KeepAlive.newBuilder().addLeaseIds(heartbeat.getLeaseId()).addHeartbeats(heartbeat), limit,
 				Duration.ZERO, () -> true)
 			.thenApply((reply) -> new HeartbeatReply(reply.getTtlMillis(0), reply.getMemberLeaseIds(0)));
-	}
-
-	@Nullable CompletableFuture<Moment> keepWhileResting(long lease) {
-		LocalServer resting = this.router.restingServer();
-		return (resting != null) ? resting.keepWhileResting(lease, this.thread.loop.clock()) : null;
 	}
 
 	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait,

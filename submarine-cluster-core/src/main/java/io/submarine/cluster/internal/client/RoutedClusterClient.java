@@ -40,7 +40,6 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.stats.RetryQueueView;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -385,12 +384,6 @@ public final class RoutedClusterClient implements ClusterClient {
 		RunningClient running = begun();
 		return (running != null) ? running.keepAlives.renew(leaseIds, timeout, held)
 				: CompletableFuture.failedFuture(notApplied("The renewal of leases " + leaseIds));
-	}
-
-	@Override
-	public @Nullable CompletableFuture<Moment> keepWhileResting(long leaseId) {
-		RunningClient running = this.run;
-		return (running != null) ? running.keepAlives.keepWhileResting(leaseId) : null;
 	}
 
 	@Override

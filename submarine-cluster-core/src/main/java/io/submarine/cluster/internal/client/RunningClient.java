@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -134,9 +133,8 @@ final class RunningClient implements Router.Listener, TopicTransport {
 	}
 
 	@Override
-	public @Nullable CompletionStage<Void> endOfRest() {
-		LocalServer resting = this.router.restingServer();
-		return (resting != null) ? resting.endOfRest() : null;
+	public boolean isServerResting() {
+		return this.router.restingServer() != null;
 	}
 
 	@Override

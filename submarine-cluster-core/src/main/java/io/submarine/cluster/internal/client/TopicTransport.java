@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.client;
 
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -10,7 +9,6 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.support.concurrent.Loop;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives topics access to the servers for as long as the client is running.
@@ -21,13 +19,11 @@ public interface TopicTransport {
 	Loop loop();
 
 	/**
-	 * Returns a stage that completes when the rest of the local server ends. No relay can
-	 * restart before then.
-	 * @return the stage, or {@code null} unless the local server is the only server and
-	 * is resting
+	 * Returns whether the only server is the local server, and is resting.
+	 * @return {@code true} if no relay can have restarted recently
 	 */
-	default @Nullable CompletionStage<Void> endOfRest() {
-		return null;
+	default boolean isServerResting() {
+		return false;
 	}
 
 	/**

@@ -77,8 +77,7 @@ final class LockLease {
 		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
 		this.keeper = new LeaseKeeper(id, sentAt,
 				new Policy((wallMillis) -> this.trusted.get().toNanos() / RENEWALS, this.trusted, true), lockCalls.loop,
-				this::renew, (loss) -> lost(describe(loss)))
-			.relyOn(lockCalls.client::keepWhileResting);
+				this::renew, (loss) -> lost(describe(loss)));
 	}
 
 	void start() {

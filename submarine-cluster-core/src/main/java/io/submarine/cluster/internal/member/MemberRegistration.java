@@ -146,7 +146,7 @@ public final class MemberRegistration {
 	 * same key
 	 * @param settings the heartbeat settings
 	 * @param usage supplies the resource usage for the next heartbeat as JSON or as an
-	 * empty array, and must return quickly
+	 * empty array, and must not block
 	 * @param listener the listener to notify when this instance registers or is removed
 	 */
 	public MemberRegistration(ClusterClient client, Supplier<MemberRecord> record, HeartbeatSettings settings,
@@ -357,8 +357,7 @@ public final class MemberRegistration {
 			// a Raft leader election.
 			LeaseKeeper keeper = new LeaseKeeper(with, this.requestedAt,
 					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
-					(timeout, held) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)))
-				.relyOn(this.client::keepWhileResting);
+					(timeout, held) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
 			this.incarnation = keeper;
 			logger.debug("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.displayName(),
 					with);

@@ -14,16 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,27 +60,17 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	private static final int MAX_HEARTBEATS_PER_SAMPLE = 3;
 
-	private static final long MAX_WAIT_MILLIS = 100;
-
-	/** Exceeds the interval between the samples of an idle single instance. */
-	private static final Duration IDLE = Duration.ofMinutes(1);
+	private static final Duration IDLE = SAMPLE_INTERVAL.multipliedBy(2);
 
 	private final List<Source> sources;
 
 	private final ThreadPoolExecutor executor;
 
-	private final LongSupplier nanoTime;
-
-	private final long intervalNanos;
-
 	private final long heartbeatsPerSample;
 
-	/** The time of the last heartbeat. Guarded by {@code this}. */
-	private long heartbeatNanos;
-
 	/**
-	 * The number of heartbeat intervals until the next sample. The first sample covers
-	 * almost no time, so the second sample is taken early. Guarded by {@code this}.
+	 * The number of heartbeats until the next sample. The first sample covers almost no
+	 * time, so the next one follows early. Guarded by {@code this}.
 	 */
 	private long heartbeatsLeft;
 
@@ -103,14 +89,10 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	 */
 	public UsageSampler(Duration interval, Duration window, @Nullable Path directory) {
 		this(interval, window, (directory != null) ? List.of(UsageSampler::process, new Disk(directory))
-				: List.of(UsageSampler::process), Clock.SYSTEM::nanoTime);
+				: List.of(UsageSampler::process));
 	}
 
-	UsageSampler(Duration interval, Duration window, List<Supplier<Map<String, Double>>> gauges,
-			LongSupplier nanoTime) {
-		this.nanoTime = nanoTime;
-		this.intervalNanos = interval.toNanos();
-		this.heartbeatNanos = nanoTime.getAsLong();
+	UsageSampler(Duration interval, Duration window, List<Supplier<Map<String, Double>>> gauges) {
 		this.heartbeatsPerSample = Math.max(1,
 				Math.min(MAX_HEARTBEATS_PER_SAMPLE, SAMPLE_INTERVAL.dividedBy(interval)));
 		this.heartbeatsLeft = Math.min(2, this.heartbeatsPerSample);
@@ -121,57 +103,21 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		// Each source can block one thread. The additional thread detects blocked
 		// sources and reads the remaining ones.
 		this.executor = BoundedPool.withoutQueue("cluster-usage", gauges.size() + 1, IDLE);
-		sample(1);
+		sample();
 	}
 
 	/**
 	 * Returns the samples collected so far as JSON, and starts taking the next sample in
 	 * the background if one is due. Must be called once per heartbeat.
-	 * <p>
-	 * An idle single instance skips heartbeats. The next sample then gets the weight of
-	 * the time that it covers, and this method waits up to 100 ms for that sample,
-	 * because the earlier samples are outdated.
 	 */
 	@Override
-	public byte[] get() {
-		long weight = dueWeight();
-		if (weight > 1) {
-			awaitBriefly(sample(weight));
-		}
-		byte[] current = currentJson();
-		if (weight == 1) {
-			sample(weight);
-		}
-		return current;
-	}
-
-	/**
-	 * Returns how many sampling periods have elapsed since the last sample.
-	 */
-	private synchronized long dueWeight() {
-		long now = this.nanoTime.getAsLong();
-		this.heartbeatsLeft -= Math.max(1, (now - this.heartbeatNanos + this.intervalNanos / 2) / this.intervalNanos);
-		this.heartbeatNanos = now;
-		if (this.heartbeatsLeft > 0) {
-			return 0;
-		}
-		long weight = 1 - this.heartbeatsLeft / this.heartbeatsPerSample;
-		this.heartbeatsLeft = this.heartbeatsPerSample;
-		return weight;
-	}
-
-	private static void awaitBriefly(CountDownLatch sampled) {
-		try {
-			var unused = sampled.await(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	private synchronized byte[] currentJson() {
+	public synchronized byte[] get() {
 		byte[] current = (this.json != null) ? this.json : toJson();
 		this.json = current;
+		if (--this.heartbeatsLeft == 0) {
+			this.heartbeatsLeft = this.heartbeatsPerSample;
+			sample();
+		}
 		return current.clone();
 	}
 
@@ -187,17 +133,12 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	 * Reads all sources in order on a background thread. If a source blocks, the next
 	 * sample skips that source and continues with the remaining sources.
 	 */
-	private CountDownLatch sample(long weight) {
-		CountDownLatch sampled = new CountDownLatch(1);
-		this.executor.execute(() -> {
-			this.sources.forEach((source) -> read(source, weight));
-			sampled.countDown();
-		});
-		return sampled;
+	private void sample() {
+		this.executor.execute(() -> this.sources.forEach(this::read));
 	}
 
-	private void read(Source source, long weight) {
-		source.read(weight);
+	private void read(Source source) {
+		source.read();
 		synchronized (this) {
 			this.json = null;
 		}
@@ -319,7 +260,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 			return true;
 		}
 
-		void read(long weight) {
+		void read() {
 			if (!begin()) {
 				return;
 			}
@@ -329,9 +270,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 					this.reading = false;
 					this.present = true;
 					this.samples.keySet().retainAll(sample.keySet());
-					for (long i = 0; i < Math.min(weight, this.capacity); i++) {
-						sample.forEach(this::add);
-					}
+					sample.forEach(this::add);
 				}
 			}
 			catch (Throwable ex) {

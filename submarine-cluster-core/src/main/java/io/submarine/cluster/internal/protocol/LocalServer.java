@@ -3,8 +3,6 @@ package io.submarine.cluster.internal.protocol;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ClusterView;
@@ -91,20 +89,6 @@ public interface LocalServer extends ClusterService {
 	 * be sent as a regular call
 	 */
 	default @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		return null;
-	}
-
-	/**
-	 * Lets the server renew a lease itself if the server {@linkplain #isResting is
-	 * resting}. The lease does not expire before the returned future has completed, and
-	 * is then valid for its full time to live, measured from the future's value. Never
-	 * blocks, and dependent actions must not block either.
-	 * @param lease the ID of the lease
-	 * @param clock the holder's clock, which provides the future's value
-	 * @return a future that completes when the rest ends, or {@code null} if the server
-	 * does not keep the lease. A holder that gives up the lease must complete the future
-	 */
-	default @Nullable CompletableFuture<Moment> keepWhileResting(long lease, Clock clock) {
 		return null;
 	}
 

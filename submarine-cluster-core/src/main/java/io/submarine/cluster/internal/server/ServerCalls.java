@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ClusterStatus;
@@ -429,13 +428,6 @@ class ServerCalls implements ClusterService {
 		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
 			ServerRuntime present = resting();
 			return (present != null && present.node.leadsAlone()) ? present.liveness.renewAlone(request) : null;
-		}
-
-		@Override
-		public @Nullable CompletableFuture<Moment> keepWhileResting(long lease, Clock clock) {
-			ServerRuntime present = resting();
-			return (present != null && present.node.leadsAlone())
-					? present.liveness.keepAlone(lease, present.rest.end(), clock) : null;
 		}
 
 		@Override

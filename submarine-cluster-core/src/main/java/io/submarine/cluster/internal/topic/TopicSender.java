@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -42,11 +41,6 @@ final class TopicSender {
 	/** The probe interval while there are no messages that a restarted relay needs. */
 	private static final long IDLE_TICK = Duration.ofSeconds(5).toNanos();
 
-	/**
-	 * The tick interval while the only server rests. The end of the rest causes a tick.
-	 */
-	private static final long RESTING_TICK = Duration.ofHours(1).toNanos();
-
 	private static final int TIMEOUT_MILLIS = 2000;
 
 	private final TopicLog log;
@@ -74,14 +68,11 @@ final class TopicSender {
 
 	private boolean warned;
 
-	/** The last rest whose end requests a tick. Used only on the loop. */
-	private @Nullable CompletionStage<Void> awaitedRest;
-
 	TopicSender(TopicLog log, TopicTransport transport, RandomGenerator random, Consumer<List<TopicItem>> expired) {
 		this.log = log;
 		this.transport = transport;
 		this.loop = transport.loop();
-		this.ticker = new Ticker(this.loop, TICK, RESTING_TICK);
+		this.ticker = new Ticker(this.loop, TICK, IDLE_TICK);
 		this.random = random;
 		this.expired = expired;
 	}
@@ -103,11 +94,10 @@ final class TopicSender {
 		boolean warn;
 		boolean idle;
 		boolean probes;
-		CompletionStage<Void> rest = this.transport.endOfRest();
 		synchronized (this.log) {
 			this.log.expire(this.loop.clock().nanoTime());
 			idle = this.log.isEmpty();
-			probes = !idle || !this.ticked || rest == null;
+			probes = !idle || !this.ticked || !this.transport.isServerResting();
 			if (probes) {
 				this.destinations.forEach((destination) -> destination.probe = true);
 			}
@@ -124,11 +114,7 @@ final class TopicSender {
 		if (probes) {
 			updateServers(List.of());
 		}
-		else if (rest != null && !rest.equals(this.awaitedRest)) {
-			this.awaitedRest = rest;
-			var unused = rest.thenRun(Callbacks.logged(this.ticker::tickSoon));
-		}
-		return !probes ? RESTING_TICK : idle ? IDLE_TICK : TICK;
+		return idle ? IDLE_TICK : TICK;
 	}
 
 	/** Must be called on the loop. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import org.junit.jupiter.api.AfterEach;
@@ -34,8 +33,6 @@ class UsageSamplerTests {
 
 	private final CountDownLatch release = new CountDownLatch(1);
 
-	private final AtomicLong time = new AtomicLong();
-
 	private UsageSampler sampler;
 
 	@AfterEach
@@ -53,7 +50,7 @@ class UsageSamplerTests {
 	@SafeVarargs
 	@SuppressWarnings("varargs") // the list is only read
 	private void sampleFrom(Duration window, Supplier<Map<String, Double>>... sources) {
-		this.sampler = new UsageSampler(BEAT, window, List.of(sources), this.time::get);
+		this.sampler = new UsageSampler(BEAT, window, List.of(sources));
 	}
 
 	private JsonNode usage() {
@@ -114,27 +111,13 @@ class UsageSamplerTests {
 		AtomicInteger samples = new AtomicInteger();
 		AtomicInteger heartbeats = new AtomicInteger();
 		this.sampler = new UsageSampler(Duration.ofSeconds(3), Duration.ofSeconds(18),
-				List.of(() -> Map.of("COUNT", (double) samples.incrementAndGet())), this.time::get);
+				List.of(() -> Map.of("COUNT", (double) samples.incrementAndGet())));
 		JsonNode usage = await().pollInterval(Duration.ofMillis(10)).until(() -> {
 			heartbeats.incrementAndGet();
 			return usage();
 		}, (read) -> read.path("last").path("COUNT").asDouble() >= 5);
 		assertThat(heartbeats).hasValueGreaterThan(10);
 		assertThat(usage.get("COUNT").asDouble()).isEqualTo(usage.get("last").get("COUNT").asDouble() - 0.5);
-	}
-
-	@Test
-	void sampleAfterSkippedHeartbeatsHasTheWeightOfTheTimeThatItCovers() {
-		AtomicInteger samples = new AtomicInteger();
-		this.sampler = new UsageSampler(Duration.ofSeconds(1), Duration.ofSeconds(12),
-				List.of(() -> Map.of("COUNT", (double) samples.incrementAndGet())), this.time::get);
-		JsonNode usage = await().pollInterval(Duration.ofMillis(10)).until(() -> {
-			this.time.addAndGet(Duration.ofSeconds(9).toNanos());
-			return usage();
-		}, (read) -> read.path("last").path("COUNT").asDouble() >= 5);
-		// The window consists of 9 seconds of the last sample and 3 seconds of the
-		// previous one.
-		assertThat(usage.get("COUNT").asDouble()).isEqualTo(usage.get("last").get("COUNT").asDouble() - 0.25);
 	}
 
 	@Test
@@ -167,7 +150,7 @@ class UsageSamplerTests {
 		};
 		AtomicInteger count = new AtomicInteger();
 		this.sampler = new UsageSampler(BEAT, Duration.ofMinutes(5),
-				List.of(blocking, () -> Map.of("OTHER", (double) count.incrementAndGet())), this.time::get);
+				List.of(blocking, () -> Map.of("OTHER", (double) count.incrementAndGet())));
 		await().until(() -> {
 			JsonNode last = usage().get("last");
 			return last.path("OTHER").asDouble() > 10 && !last.has("BLOCKING");

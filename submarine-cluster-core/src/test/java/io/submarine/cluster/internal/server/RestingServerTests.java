@@ -3,16 +3,10 @@ package io.submarine.cluster.internal.server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Heartbeat;
-import io.submarine.cluster.internal.protocol.LeaseGrant;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,22 +76,6 @@ class RestingServerTests {
 	}
 
 	@Test
-	void restingServerKeepsALeaseUntilTheNextWrite(@TempDir Path root) {
-		try (TestCluster cluster = new TestCluster(root, 1)) {
-			RoutedClusterClient client = cluster.newClientIn(cluster.start().leader());
-			Duration limit = Duration.ofSeconds(30);
-			Command grant = Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(600_000)).build();
-			long lease = client.write("grant a lease", grant, limit).join().getLease().getId();
-			CompletableFuture<Moment> kept = TestCluster.eventually()
-				.until(() -> client.keepWhileResting(lease), Objects::nonNull);
-			assertThat(kept).isNotDone();
-			assertThat(client.keepWhileResting(lease + 1000)).as("a lease that does not exist").isNull();
-			client.write("grant another lease", grant, limit).join();
-			assertThat(kept).isCompleted();
-		}
-	}
-
-	@Test
 	void watchdogOfARestingServerKeepsMonitoringTheNetworkThreads(@TempDir Path root) {
 		try (TestCluster cluster = new TestCluster(root, 1)) {
 			cluster.start().leader();
@@ -129,15 +107,6 @@ class RestingServerTests {
 				TestCluster.eventually().until(server.rest::isResting);
 				Query query = Query.newBuilder().setMembers(MembersQuery.getDefaultInstance()).build();
 				TestCluster.eventually().untilAsserted(() -> {
-					// The registration itself reports its usage only every 30 seconds.
-					client
-						.heartbeat(Heartbeat.newBuilder()
-							.setKey(member.key())
-							.setLeaseId(registration.leaseId())
-							.setIntervalMillis(1000)
-							.setUsage(ByteString.copyFrom(new byte[] { (byte) usage.incrementAndGet() }))
-							.build(), limit)
-						.join();
 					MemberStatus read = client.query("read the members", query, limit)
 						.join()
 						.getMembers()

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
@@ -99,19 +98,18 @@ class TopicsTests {
 	}
 
 	@Test
-	void senderSleepsWhileTheServerRestsAndProbesWhenTheRestEnds() {
-		CompletableFuture<Void> endOfRest = new CompletableFuture<>();
+	void senderProbesOnlyWhileTheServerIsNotResting() {
 		TopicTransport transport = Mockito.mock(TopicTransport.class);
 		Mockito.when(transport.loop()).thenReturn(this.a.loop());
-		Mockito.when(transport.endOfRest()).thenAnswer((call) -> endOfRest.isDone() ? null : endOfRest);
+		Mockito.when(transport.isServerResting()).thenReturn(true);
 		new TopicSender(new TopicLog(4096), transport, this.cluster.random, (expired) -> {
 		}).start();
 		this.cluster.advance(10);
 		Mockito.clearInvocations(transport);
 		this.cluster.advance(60);
-		Mockito.verifyNoInteractions(transport);
-		endOfRest.complete(null);
-		this.cluster.advance(1);
+		Mockito.verify(transport, Mockito.never()).servers(List.of());
+		Mockito.when(transport.isServerResting()).thenReturn(false);
+		this.cluster.advance(5);
 		Mockito.verify(transport).servers(List.of());
 	}
 

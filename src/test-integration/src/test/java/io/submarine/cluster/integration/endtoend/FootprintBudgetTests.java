@@ -54,9 +54,9 @@ class FootprintBudgetTests {
 
 	/**
 	 * The wake-ups per second of all Java threads of an idle instance, which needs
-	 * between one and two.
+	 * between three and four.
 	 */
-	private static final int WAKE_UPS = 3;
+	private static final int WAKE_UPS = 5;
 
 	private static final int WINDOW_SECONDS = 10;
 

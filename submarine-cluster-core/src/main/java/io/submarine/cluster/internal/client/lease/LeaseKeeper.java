@@ -27,21 +27,10 @@ import org.slf4j.Logger;
  * <p>
  * Each renewal is sent on schedule, even if earlier renewals are still unanswered. That
  * way, a renewal is already pending when the cluster becomes available again.
- * <p>
- * While the only server is in the same process and rests, that server renews the lease
- * itself (see {@link #relyOn}). The lease then cannot expire, so the keeper has no
- * deadline, and sends a renewal only every 30 seconds. The end of the rest is treated as
- * a confirmed renewal.
  */
 public final class LeaseKeeper {
 
 	private static final Logger logger = Loggers.get(LeaseKeeper.class);
-
-	/**
-	 * The minimum period of the renewals while a resting server keeps the lease. The
-	 * renewals continue because a member's heartbeat also reports its resource usage.
-	 */
-	private static final long RESTING_PERIOD_NANOS = Duration.ofSeconds(30).toNanos();
 
 	private final long id;
 
@@ -67,14 +56,6 @@ public final class LeaseKeeper {
 
 	private @Nullable HeldLeases revoker;
 
-	private RestingServer server = (lease) -> null;
-
-	/**
-	 * Completes when a resting server stops keeping the lease, or is {@code null} if no
-	 * server keeps it.
-	 */
-	private @Nullable CompletableFuture<Moment> kept;
-
 	/**
 	 * Creates a keeper. Renewals begin only when {@link #start} or {@link #startNow} is
 	 * called.
@@ -96,15 +77,6 @@ public final class LeaseKeeper {
 
 	public long id() {
 		return this.id;
-	}
-
-	/**
-	 * Lets the keeper hand the lease to a resting server after a confirmed renewal.
-	 * @return this keeper
-	 */
-	public synchronized LeaseKeeper relyOn(RestingServer resting) {
-		this.server = resting;
-		return this;
 	}
 
 	/**
@@ -161,19 +133,7 @@ public final class LeaseKeeper {
 	}
 
 	private synchronized long left() {
-		if (this.kept != null) {
-			Moment end = this.kept.getNow(null);
-			if (end == null) {
-				return this.trusted.toNanos();
-			}
-			this.kept = null;
-			this.confirmedAt = end.isAfter(this.confirmedAt) ? end : this.confirmedAt;
-		}
 		return this.trusted.toNanos() - this.loop.clock().now().nanosSince(this.confirmedAt);
-	}
-
-	private synchronized boolean isKept() {
-		return this.kept != null && !this.kept.isDone();
 	}
 
 	/**
@@ -208,17 +168,12 @@ public final class LeaseKeeper {
 		this.ended = true;
 		this.nextRenewal.cancel();
 		this.deadline.cancel();
-		if (this.kept != null) {
-			this.kept.complete(this.loop.clock().now());
-		}
 		return first;
 	}
 
 	private synchronized void scheduleRenewal(long passed) {
-		long period = this.policy.period().applyAsLong(this.loop.clock().wallMillis());
-		this.nextRenewal.cancel();
 		this.nextRenewal = this.loop.schedule(this::renew,
-				(isKept() ? Math.max(period, RESTING_PERIOD_NANOS) : period) - passed);
+				this.policy.period().applyAsLong(this.loop.clock().wallMillis()) - passed);
 	}
 
 	private void renew() {
@@ -257,27 +212,16 @@ public final class LeaseKeeper {
 			this.trusted = this.policy.trusted().get();
 			if (this.trusted.compareTo(before) < 0) {
 				// Both timers were set for the longer period and would fire too late.
+				this.nextRenewal.cancel();
+				this.deadline.cancel();
 				start();
 			}
-			if (!this.ended && !isKept()) {
-				handOver();
-			}
-		}
-	}
-
-	private synchronized void handOver() {
-		CompletableFuture<Moment> end = this.server.keep(this.id);
-		if (end != null) {
-			this.kept = end;
-			start();
-			// The thread that ends the rest must not wait for this keeper's monitor.
-			var unused = end.thenRun(Callbacks.logged(() -> this.loop.execute(this::renew)));
 		}
 	}
 
 	private synchronized void watchDeadline() {
-		this.deadline.cancel();
-		if (this.policy.lossIsFinal() && isAlive() && !isKept()) {
+		if (this.policy.lossIsFinal() && isAlive()) {
+			this.deadline.cancel();
 			this.deadline = this.loop.schedule(this::watchDeadline, left());
 		}
 	}
@@ -328,22 +272,6 @@ public final class LeaseKeeper {
 		 * lease has expired or was revoked
 		 */
 		CompletableFuture<Long> send(Duration timeout, BooleanSupplier held);
-
-	}
-
-	/**
-	 * The server in the holder's process, which can renew a lease itself while it rests.
-	 */
-	@FunctionalInterface
-	public interface RestingServer {
-
-		/**
-		 * Asks the server to keep a lease, without blocking.
-		 * @return a future with the time until which the server has renewed the lease, or
-		 * {@code null} if the server is not resting. Completing the future ends the
-		 * server's renewals
-		 */
-		@Nullable CompletableFuture<Moment> keep(long lease);
 
 	}
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.protocol.Command;
@@ -118,18 +117,13 @@ final class Leases {
 		return this.endsSoon && this.ends != null;
 	}
 
-	/**
-	 * Returns the nanoseconds until the first lease expires, or 0 during an expiry.
-	 * @param ignored selects the leases that do not count
-	 */
-	long nanosUntilFirstEnd(LongPredicate ignored) {
+	/** Returns the nanoseconds until the first lease expires, or 0 during an expiry. */
+	long nanosUntilFirstEnd() {
 		Map<Long, Long> all = this.ends;
 		long first = Long.MAX_VALUE;
 		if (all != null) {
-			for (Map.Entry<Long, Long> lease : all.entrySet()) {
-				if (!ignored.test(lease.getKey())) {
-					first = Math.min(first, isEnding(lease.getValue()) ? 0 : lease.getValue() - this.time.now());
-				}
+			for (Long end : all.values()) {
+				first = Math.min(first, isEnding(end) ? 0 : end - this.time.now());
 			}
 		}
 		return first;

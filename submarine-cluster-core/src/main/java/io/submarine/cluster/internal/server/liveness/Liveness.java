@@ -2,12 +2,9 @@ package io.submarine.cluster.internal.server.liveness;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
@@ -59,8 +56,6 @@ public final class Liveness {
 
 	private final MemberTracker members;
 
-	private final KeptLeases kept;
-
 	private final Heartbeats heartbeats;
 
 	private final HeartbeatRelay relay;
@@ -93,7 +88,6 @@ public final class Liveness {
 				host::heartbeatsReceived);
 		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::relay, host.timeoutExtension(),
 				this.clock);
-		this.kept = new KeptLeases(this.leases, this.members, this.time, host);
 	}
 
 	/**
@@ -172,16 +166,6 @@ public final class Liveness {
 	}
 
 	/**
-	 * Renews a lease on behalf of its holder, as described by {@link KeptLeases}. The
-	 * caller must have verified that this server is the leader and the only voter.
-	 * @return a future with the time at which the server stopped keeping the lease, or
-	 * {@code null} if this server cannot renew the lease
-	 */
-	public @Nullable CompletableFuture<Moment> keepAlone(long lease, CompletionStage<?> endOfRest, Clock holderClock) {
-		return (this.host.notLeading() == null) ? this.kept.keep(lease, endOfRest, holderClock) : null;
-	}
-
-	/**
 	 * Adds the heartbeats that a resting server has not written to the log to the result
 	 * of a query.
 	 */
@@ -216,7 +200,6 @@ public final class Liveness {
 			return 0;
 		}
 		this.time.tick(now);
-		this.kept.tick();
 		dispatch(now);
 		if (now - this.expiredNanos >= EXPIRE_NANOS) {
 			this.expiredNanos = now;
@@ -251,12 +234,11 @@ public final class Liveness {
 	 * Returns how long a resting server may sleep. A pause of the process cannot be
 	 * detected during that time, so the server sleeps for only half of the time that any
 	 * lease or member has left. After a pause of any length, the holder still has the
-	 * other half for its renewal. Leases that the server keeps do not require this
-	 * reserve.
+	 * other half for its renewal.
 	 */
 	private long restNanos() {
-		return Math.min(RestState.MAX_TICK_NANOS, Math.min(this.leases.nanosUntilFirstEnd(this.kept::contains),
-				this.members.updateNextSuspect(this.kept::contains)) / 2);
+		return Math.min(RestState.MAX_TICK_NANOS,
+				Math.min(this.leases.nanosUntilFirstEnd(), this.members.updateNextSuspect()) / 2);
 	}
 
 	/**

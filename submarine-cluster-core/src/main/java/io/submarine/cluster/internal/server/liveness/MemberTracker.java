@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -152,18 +151,6 @@ final class MemberTracker {
 		return present;
 	}
 
-	/**
-	 * Repeats the last heartbeat of the member that holds the given lease, if there is
-	 * such a member and it has sent a heartbeat.
-	 */
-	void repeatHeartbeat(long lease) {
-		for (Tracked member : this.members.values()) {
-			if (member.lease() == lease && member.heartbeat) {
-				update(member.status, (last) -> last.repeated(this.time.latest(), this.wallClock.getAsLong()));
-			}
-		}
-	}
-
 	private long leaseOf(String key) {
 		Entry entry = MemberKeys.isMember(key) ? this.state.get().get(key) : null;
 		return (entry != null) ? entry.getLeaseId() : 0;
@@ -237,20 +224,17 @@ final class MemberTracker {
 
 	/**
 	 * Brings {@link #nextSuspectAt} up to date with the latest heartbeats, and returns
-	 * the nanoseconds until the first member can become suspect. Must be called by the
-	 * thread that calls {@link #tick}.
-	 * @param ignored selects the leases whose members do not count for the result
+	 * the nanoseconds until that time. Must be called by the thread that calls
+	 * {@link #tick}.
 	 */
-	long updateNextSuspect(LongPredicate ignored) {
+	long updateNextSuspect() {
 		long first = Long.MAX_VALUE;
-		this.nextSuspectAt = Long.MAX_VALUE;
 		for (Tracked member : this.members.values()) {
 			if (member.state != MemberState.MEMBER_STATE_SUSPECT || member.stateAt(this.time.now()) != member.state) {
-				long suspectAt = member.at + member.timeout;
-				this.nextSuspectAt = Math.min(this.nextSuspectAt, suspectAt);
-				first = ignored.test(member.lease()) ? first : Math.min(first, suspectAt);
+				first = Math.min(first, member.at + member.timeout);
 			}
 		}
+		this.nextSuspectAt = first;
 		return first - this.time.now();
 	}
 
@@ -405,11 +389,6 @@ final class MemberTracker {
 
 		MemberStatus statusAt(long now) {
 			return this.status.toBuilder().setState(stateAt(now)).build();
-		}
-
-		Tracked repeated(long now, long wallMillis) {
-			return new Tracked(now, this.timeout, this.heartbeat, true, this.state,
-					this.status.toBuilder().setHeartbeatMillis(wallMillis).build(), this.reportedAt);
 		}
 
 		Tracked reporting(long now) {

@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
@@ -52,7 +55,7 @@ class LeasesTests {
 
 	private long grant() {
 		apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(TTL_MILLIS)).build());
-		long id = this.state.leaseIds().iterator().next();
+		long id = StreamSupport.stream(this.state.leaseIds().spliterator(), false).max(Long::compare).orElseThrow();
 		this.leases.renew(List.of(id));
 		return id;
 	}
@@ -230,12 +233,14 @@ class LeasesTests {
 
 	@Test
 	void revokedLeasesAreForgottenBeforeTheirDeadlines() {
-		for (int i = 0; i < 10; i++) {
-			apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(grant())).build());
-		}
+		List<Long> revoked = Stream.generate(this::grant).limit(10).toList();
+		pass(TTL_MILLIS / 2);
 		long remaining = grant();
-		tick();
-		assertThat(this.leases.nanosUntilFirstEnd((id) -> id == remaining)).isEqualTo(Long.MAX_VALUE);
+		for (long id : revoked) {
+			apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(id)).build());
+		}
+		pass(TTL_MILLIS / 10);
+		assertThat(Duration.ofNanos(this.leases.nanosUntilFirstEnd()).toMillis()).isGreaterThan(TTL_MILLIS / 2);
 		pass(2 * TTL_MILLIS);
 		assertThat(this.expired).containsExactly(remaining);
 	}
