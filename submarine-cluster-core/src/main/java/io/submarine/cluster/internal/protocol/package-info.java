@@ -17,7 +17,7 @@
  * <li>Add a {@link io.submarine.cluster.internal.protocol.FormatLevel} for the release.
  * The leader then rejects the command until all servers can apply it.</li>
  * <li>If only the leader may create the command, add it to the commands that
- * {@code internal.server.ServerCalls} does not accept from clients, and create it only
+ * {@code internal.server.RequestHandler} does not accept from clients, and create it only
  * after the cluster has reached its format level.</li>
  * <li>If clients send strings in the command, add a case to
  * {@link io.submarine.cluster.internal.protocol.CommandText}.</li>

@@ -11,6 +11,8 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.read.PendingRead;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -27,31 +29,28 @@ final class Backup {
 	private Backup() {
 	}
 
-	static InputStream open(@Nullable ServerRuntime server, boolean local) {
-		if (server == null) {
-			throw refused("this server is not running", null);
-		}
+	static InputStream open(StatusTracker status, StateReader reader, Replica replica, boolean local) {
 		// Reject a local backup if the server has not caught up since startup, because
 		// it has applied only part of its log. Allow it if only the quorum is lost:
 		// on-quorum-loss=refuse is meant for application reads and must not prevent an
 		// operator from saving the last copy of the data.
-		Refusal refusal = server.status.now().localReadRefusal();
+		Refusal refusal = status.now().localReadRefusal();
 		if (local && refusal != null && refusal.getCode() != Refusal.Code.NO_QUORUM) {
 			throw refused(refusal.getMessage(), null);
 		}
 		if (!local) {
-			awaitAcknowledgedChanges(server);
+			awaitAcknowledgedChanges(status, reader);
 		}
-		ClusterState state = server.replica.state();
+		ClusterState state = replica.state();
 		if (state.history() == 0) {
 			throw refused("this server has no data yet", null);
 		}
 		return SnapshotWriter.stream(state.forBackup());
 	}
 
-	private static void awaitAcknowledgedChanges(ServerRuntime server) {
+	private static void awaitAcknowledgedChanges(StatusTracker status, StateReader reader) {
 		CompletableFuture<Optional<Refusal>> outcome = new CompletableFuture<>();
-		server.reader.await(Query.Consistency.LINEARIZABLE, 0, server.status.now().linearizableReadRefusal(),
+		reader.await(Query.Consistency.LINEARIZABLE, 0, status.now().linearizableReadRefusal(),
 				new PendingRead(Clock.SYSTEM.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
 						() -> outcome.complete(Optional.empty()), (refusal) -> outcome.complete(Optional.of(refusal))));
 		try {
@@ -70,7 +69,7 @@ final class Backup {
 		}
 	}
 
-	private static ReadFailedException refused(String reason, @Nullable Throwable cause) {
+	static ReadFailedException refused(String reason, @Nullable Throwable cause) {
 		return new ReadFailedException(
 				"No backup was created: %s. Try again later, or request the backup from another server."
 					.formatted(reason),

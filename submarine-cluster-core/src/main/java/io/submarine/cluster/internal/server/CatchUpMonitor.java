@@ -2,8 +2,13 @@ package io.submarine.cluster.internal.server;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.Replicators;
+import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -23,7 +28,17 @@ final class CatchUpMonitor {
 	 */
 	private static final int STALL_TIMEOUTS = 6;
 
-	private final ServerRuntime server;
+	private final ServerSettings settings;
+
+	private final ServerAddress address;
+
+	private final RaftNode node;
+
+	private final VoterDriver voters;
+
+	private final Replicators replicators;
+
+	private final Consumer<List<PeerId>> cancelCopy;
 
 	private final StallTimer stall = new StallTimer();
 
@@ -33,28 +48,33 @@ final class CatchUpMonitor {
 	 */
 	private List<PeerId> logged = List.of();
 
-	CatchUpMonitor(ServerRuntime server) {
-		this.server = server;
+	CatchUpMonitor(ServerSettings settings, ServerAddress address, RaftNode node, VoterDriver voters,
+			Replicators replicators, Consumer<List<PeerId>> cancelCopy) {
+		this.settings = settings;
+		this.address = address;
+		this.node = node;
+		this.voters = voters;
+		this.replicators = replicators;
+		this.cancelCopy = cancelCopy;
 	}
 
 	void check(long elapsedNanos) {
-		List<PeerId> newcomers = this.server.voters.newcomers();
-		this.stall.update(!newcomers.isEmpty(), this.server.node.snapshotPartsSent()
-				+ newcomers.stream().mapToLong(this.server.replicators::confirmedIndex).sum());
-		Duration limit = this.server.settings.stallTimeout().multipliedBy(STALL_TIMEOUTS);
+		List<PeerId> newcomers = this.voters.newcomers();
+		this.stall.update(!newcomers.isEmpty(),
+				this.node.snapshotPartsSent() + newcomers.stream().mapToLong(this.replicators::confirmedIndex).sum());
+		Duration limit = this.settings.stallTimeout().multipliedBy(STALL_TIMEOUTS);
 		if (this.stall.advance(elapsedNanos) <= limit.toNanos()) {
 			return;
 		}
 		this.stall.reset();
-		this.server.cancelCopy(newcomers);
+		this.cancelCopy.accept(newcomers);
 		if (!newcomers.equals(this.logged)) {
 			this.logged = newcomers;
 			logger.warn(
 					"The new servers {} cannot be promoted to voters of cluster '{}' yet because they have "
 							+ "received no data for {} s. Check their logs and disks, and check that they can connect "
 							+ "to the Raft leader at {}. The leader keeps retrying.",
-					this.server.node.addresses(newcomers), this.server.settings.displayName(), limit.toSeconds(),
-					this.server.address);
+					this.node.addresses(newcomers), this.settings.displayName(), limit.toSeconds(), this.address);
 		}
 	}
 

@@ -80,9 +80,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	private JRaftClusterServer(RuntimeFactory factory) {
-		this.settings = factory.settings;
+		this.settings = factory.settings();
 		this.factory = factory;
-		this.lifecycle = factory.lifecycle;
+		this.lifecycle = factory.lifecycle();
 		this.local = new ServerCalls.Local(this, this.lifecycle);
 	}
 
@@ -98,50 +98,50 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public ServerAddress address() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.address : this.settings.self();
+		return (server != null) ? server.address() : this.settings.self();
 	}
 
 	@Override
 	public ClusterView view() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.status.view() : this.factory.viewWithoutRuntime();
+		return (server != null) ? server.status().view() : this.factory.viewWithoutRuntime();
 	}
 
 	@Override
 	public ServerStats stats() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? StatsCollector.collect(server) : ServerStats.NONE;
+		return (server != null) ? server.stats() : ServerStats.NONE;
 	}
 
 	@Override
 	public @Nullable String failure() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.status.failure() : null;
+		return (server != null) ? server.status().failure() : null;
 	}
 
 	@Override
 	public long restarts() {
-		return this.factory.restarts.get();
+		return this.factory.restarts();
 	}
 
 	@Override
 	public long dataDiscarded() {
-		return this.factory.discarded.get();
+		return this.factory.discarded();
 	}
 
 	@Override
 	public long dataLossReports() {
-		return this.factory.dataLossReports.get();
+		return this.factory.dataLossReports();
 	}
 
 	@Override
 	public long heartbeats() {
-		return this.factory.instrumentation.heartbeats();
+		return this.factory.instrumentation().heartbeats();
 	}
 
 	@Override
 	public void observe(ServerObserver observer) {
-		this.factory.instrumentation.setObserver(observer);
+		this.factory.instrumentation().setObserver(observer);
 	}
 
 	/**
@@ -173,7 +173,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	public boolean isStandbyDuringCopy() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.status.now().client() && server.reports.isCopying(server.status.leader());
+		return server != null && server.isStandbyDuringCopy();
 	}
 
 	/**
@@ -183,7 +183,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	public boolean awaitsPromotion() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.voters.awaitsPromotion();
+		return server != null && server.voters().awaitsPromotion();
 	}
 
 	/**
@@ -192,7 +192,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	public boolean isOnlyVoterOf(long dataSet) {
 		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.voters.dataSet() == dataSet && server.voters.serverState().log().onlyVoter();
+		return server != null && server.voters().dataSet() == dataSet
+				&& server.voters().serverState().log().onlyVoter();
 	}
 
 	/**
@@ -215,7 +216,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public void stop() {
 		this.lifecycle.stop();
-		this.factory.avoidsLeadership = false;
+		this.factory.avoidLeadership(false);
 	}
 
 	/**
@@ -233,7 +234,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public CompletableFuture<Void> transferLeadership(Duration timeout) {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null && server.status.now().leading()) ? server.transfer.begin(null, timeout)
+		return (server != null && server.status().now().leading()) ? server.transferLeadership(null, timeout)
 				: failed("This server is not the leader");
 	}
 
@@ -246,10 +247,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 							+ "'%s'. The servers are %s.")
 						.formatted(target, this.settings.displayName(), view().servers())));
 		}
-		if (server == null || !server.status.now().leading()) {
+		if (server == null || !server.status().now().leading()) {
 			return failed("This server is not the leader");
 		}
-		return server.node.alive().contains(target) ? server.transfer.begin(target, timeout)
+		return server.node().alive().contains(target) ? server.transferLeadership(target, timeout)
 				: failed("Cannot transfer leadership to server %s because it is not responding".formatted(target));
 	}
 
@@ -263,36 +264,35 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (server == null) {
 			throw new IllegalStateException("This server is not running");
 		}
-		this.factory.avoidsLeadership = avoid;
-		server.transfer.avoidLeadership(avoid);
-		server.ticker.tickSoon();
+		this.factory.avoidLeadership(avoid);
+		server.avoidLeadership(avoid);
 	}
 
 	@Override
 	public boolean avoidsLeadership() {
-		return this.factory.avoidsLeadership;
+		return this.factory.avoidsLeadership();
 	}
 
 	@Override
 	public List<ServerAddress> reachableServers() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.node.alive() : List.of();
+		return (server != null) ? server.node().alive() : List.of();
 	}
 
 	@Override
 	public Optional<ReplicaView> replica() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? Optional.of(new StateView(server.replica.state())) : Optional.empty();
+		return (server != null) ? Optional.of(new StateView(server.state())) : Optional.empty();
 	}
 
 	@Override
 	public CompletableFuture<Void> takeSnapshot() {
 		ServerRuntime server = this.lifecycle.runtime();
-		if (server == null || server.failure.hasHappened()) {
-			return failed((server != null) ? "This server has failed because " + server.failure.reason()
+		if (server == null || server.failure().hasHappened()) {
+			return failed((server != null) ? "This server has failed because " + server.failure().reason()
 					: "This server is not running");
 		}
-		return server.snapshots.take();
+		return server.takeSnapshot();
 	}
 
 	@Override
@@ -303,7 +303,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public InputStream openBackup(boolean local) {
-		return Backup.open(this.lifecycle.runtime(), local);
+		ServerRuntime server = this.lifecycle.runtime();
+		if (server == null) {
+			throw Backup.refused("this server is not running", null);
+		}
+		return server.openBackup(local);
 	}
 
 	/**
@@ -327,23 +331,23 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Nullable Node currentNode() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.node.node() : null;
+		return (server != null) ? server.node().node() : null;
 	}
 
 	@Override
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
-		this.factory.listeners.add(listener);
+		this.factory.listeners().add(listener);
 	}
 
 	@Override
 	public VotersView voters() {
 		ServerRuntime server = this.lifecycle.runtime();
-		return (server != null) ? server.voters.view() : VotersView.NONE;
+		return (server != null) ? server.voters().view() : VotersView.NONE;
 	}
 
 	@Override
 	public String recover(Collection<ServerAddress> lost) {
-		return ManualRecovery.run(this.lifecycle, lost);
+		return ManualRecovery.run(this.lifecycle, this.settings.displayName(), lost);
 	}
 
 }

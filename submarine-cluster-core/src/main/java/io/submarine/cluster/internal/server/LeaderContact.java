@@ -4,7 +4,11 @@ import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.liveness.Liveness;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderContact {
 
-	private final ServerRuntime server;
+	private final ServerSettings settings;
+
+	private final StatusTracker status;
+
+	private final RaftNode node;
+
+	private final RaftTransport raft;
+
+	private final Replica replica;
+
+	private final StateReader reader;
+
+	private final Liveness liveness;
 
 	private final StallTimer reads = new StallTimer();
 
@@ -28,8 +44,15 @@ final class LeaderContact {
 
 	private long checkedNanos = Clock.SYSTEM.nanoTime();
 
-	LeaderContact(ServerRuntime server) {
-		this.server = server;
+	LeaderContact(ServerSettings settings, StatusTracker status, RaftNode node, RaftTransport raft, Replica replica,
+			StateReader reader, Liveness liveness) {
+		this.settings = settings;
+		this.status = status;
+		this.node = node;
+		this.raft = raft;
+		this.replica = replica;
+		this.reader = reader;
+		this.liveness = liveness;
 	}
 
 	/**
@@ -42,7 +65,7 @@ final class LeaderContact {
 	boolean check(long nowNanos) {
 		long elapsed = Math.min(nowNanos - this.checkedNanos, Liveness.IDLE_TICK_NANOS);
 		this.checkedNanos = nowNanos;
-		ServerStatus status = this.server.status.now();
+		ServerStatus status = this.status.now();
 		ServerAddress followed = (status.leading() || status.client()) ? null : status.leader();
 		boolean same = Objects.equals(followed, this.leader);
 		this.leader = followed;
@@ -54,28 +77,27 @@ final class LeaderContact {
 		}
 		// Record progress before advancing the timers. Otherwise a server that has just
 		// caught up would be taken out of service again.
-		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.leaderResponseCount());
-		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
-				this.server.reader.leaderResponseCount());
-		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
-		long limit = this.server.settings.quorumLossAfter().plus(this.server.node.timeoutExtension()).toNanos();
+		this.renewals.update(this.liveness.awaitsLeader(), this.liveness.leaderResponseCount());
+		this.reads.update(this.reader.awaitsLeader() || this.raft.isDown(followed), this.reader.leaderResponseCount());
+		this.entries.update(this.reader.awaitsEntries(), this.replica.appliedIndex());
+		long limit = this.settings.quorumLossAfter().plus(this.node.timeoutExtension()).toNanos();
 		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
 		boolean readsFail = this.reads.advance(elapsed) > limit;
 		boolean entriesMissing = this.entries.advance(elapsed) > limit;
-		if (this.server.status.stalenessMillis() > this.server.settings.electionTimeout().toMillis() / 2) {
+		if (this.status.stalenessMillis() > this.settings.electionTimeout().toMillis() / 2) {
 			// The leader's heartbeats have stopped as well, so an election will resolve
 			// the problem.
 			return !renewalsFail;
 		}
 		if (renewalsFail || readsFail) {
-			this.server.status.outOfTouch(followed,
+			this.status.outOfTouch(followed,
 					("this server receives messages from the Raft leader %s, but its calls to the leader get "
 							+ "no response. Check the leader's DNS record, and the network and firewalls between the "
 							+ "two servers")
 						.formatted(followed));
 		}
 		else if (entriesMissing) {
-			this.server.status
+			this.status
 				.outOfTouch(followed,
 						("this server is waiting for writes that the Raft leader %s has already committed. Either "
 								+ "a snapshot is being transferred, or the disk or network is slow")

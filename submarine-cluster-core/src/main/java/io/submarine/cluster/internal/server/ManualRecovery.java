@@ -30,7 +30,7 @@ final class ManualRecovery {
 	/**
 	 * Recovers the cluster, and returns the next steps for the operator.
 	 */
-	static String run(ServerLifecycle<ServerRuntime> lifecycle, Collection<ServerAddress> lost) {
+	static String run(ServerLifecycle<ServerRuntime> lifecycle, String cluster, Collection<ServerAddress> lost) {
 		ServerRuntime server = lifecycle.runtime();
 		if (server == null) {
 			throw new IllegalStateException("this server is not running");
@@ -39,7 +39,7 @@ final class ManualRecovery {
 		// A recovery releases all locks, but the lost servers may have confirmed a lock
 		// just before they were lost. Wait until no holder can still consider its lock
 		// valid.
-		long delay = server.reports.recoveryDelay().toNanos();
+		long delay = server.recoveryDelay().toNanos();
 		long end = Clock.SYSTEM.nanoTime() + delay;
 		for (long left = delay; left > 0; left = end - Clock.SYSTEM.nanoTime()) {
 			LockSupport.parkNanos(left);
@@ -48,7 +48,7 @@ final class ManualRecovery {
 			throw new IllegalStateException(INTERRUPTED);
 		}
 		check(server, lost);
-		List<Long> replaces = server.voters.dataSetsToReplace();
+		List<Long> replaces = server.voters().dataSetsToReplace();
 		try {
 			if (!lifecycle.tryRestartWith(server, (files) -> files.recover(replaces))) {
 				throw new IllegalStateException(INTERRUPTED);
@@ -61,19 +61,17 @@ final class ManualRecovery {
 		String advice = ("The cluster continues with the data of %s, which is now the only voter. Start all other "
 				+ "servers with empty data directories. Never start %s with the old data, because the lost "
 				+ "servers could form a second cluster.")
-			.formatted(server.address, VoterRules.names(lost));
-		logger.warn(
-				"Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
-						+ "so users have to log in again if their sessions were stored there.",
-				server.settings.displayName(), advice);
+			.formatted(server.address(), VoterRules.names(lost));
+		logger.warn("Cluster '{}' was recovered. {} All HTTP sessions and rate limits in the cluster were deleted, "
+				+ "so users have to log in again if their sessions were stored there.", cluster, advice);
 		return advice;
 	}
 
 	private static void check(ServerRuntime server, Collection<ServerAddress> lost) {
-		if (server.failure.hasHappened()) {
-			throw new IllegalStateException("this server has failed because " + server.failure.reason());
+		if (server.failure().hasHappened()) {
+			throw new IllegalStateException("this server has failed because " + server.failure().reason());
 		}
-		String refusal = server.voters.recoveryRefusal(lost);
+		String refusal = server.voters().recoveryRefusal(lost);
 		if (refusal != null) {
 			throw new IllegalStateException(refusal);
 		}

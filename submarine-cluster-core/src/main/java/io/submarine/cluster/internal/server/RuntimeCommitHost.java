@@ -1,58 +1,64 @@
 package io.submarine.cluster.internal.server;
 
+import java.util.function.LongSupplier;
+
 import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.server.lifecycle.ServerMode;
+import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives {@link GroupCommit} access to the other components of the {@link ServerRuntime}.
+ * Gives {@link GroupCommit} access to the other components of the server.
  */
-record RuntimeCommitHost(ServerRuntime server, CommitNotifier followers) implements GroupCommit.Host {
+record RuntimeCommitHost(RaftNode node, StatusTracker status, Replica replica, LogClock clock, CommitNotifier followers,
+		ServerMode mode, LongSupplier dataSet, Instrumentation instrumentation) implements GroupCommit.Host {
 
 	private static final Refusal LOGINS_SAVED = RequestRefusals
 		.unavailable("the leader has yet to record in the database that any logins that are saved there are outdated");
 
 	@Override
 	public @Nullable Refusal refusal(Command command, long term) {
-		return (this.server.replica.state().mayChangeLogins(command)
-				&& !this.server.factory.lifecycle.mode().requestChangeOfLogins(this.server.voters.dataSet(), term))
-						? LOGINS_SAVED : null;
+		return (this.replica.state().mayChangeLogins(command)
+				&& !this.mode.requestChangeOfLogins(this.dataSet.getAsLong(), term)) ? LOGINS_SAVED : null;
 	}
 
 	@Override
 	public boolean propose(Task entry) {
-		return this.server.node.apply(entry);
+		return this.node.apply(entry);
 	}
 
 	@Override
 	public long logMillis() {
-		return this.server.clock.getAsLong();
+		return this.clock.getAsLong();
 	}
 
 	@Override
 	public Refusal notLeader() {
-		return RequestRefusals.notLeader(this.server.status.leader());
+		return RequestRefusals.notLeader(this.status.leader());
 	}
 
 	@Override
 	public boolean hasSessionEnded(long session) {
-		return this.server.replica.state().hasLeaseEnded(session);
+		return this.replica.state().hasLeaseEnded(session);
 	}
 
 	@Override
 	public void proposed(int commands) {
 		this.followers.proposed();
-		this.server.instrumentation.proposed(commands);
+		this.instrumentation.proposed(commands);
 	}
 
 	@Override
 	public void idle() {
-		if (this.server.status.peers().size() > 1) {
-			this.followers.committed(this.server.replica.appliedIndex());
+		if (this.status.peers().size() > 1) {
+			this.followers.committed(this.replica.appliedIndex());
 		}
 	}
 

@@ -13,6 +13,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.lifecycle.Supervisor;
@@ -29,36 +30,33 @@ import org.slf4j.Logger;
  * and holds the listeners, counters and settings that all those runtimes share. This
  * class is thread-safe.
  */
-final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
+final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, ServerRuntime.Host {
 
 	private static final Logger logger = Loggers.get(RuntimeFactory.class);
 
-	final ServerSettings settings;
+	private final ServerSettings settings;
 
-	final TransportSettings transport;
+	private final TransportSettings transport;
 
-	/**
-	 * Returns the free bytes at a path.
-	 */
-	final ToLongFunction<Path> freeSpace;
+	private final ToLongFunction<Path> freeSpace;
 
-	final ServerLifecycle<ServerRuntime> lifecycle;
+	private final ServerLifecycle<ServerRuntime> lifecycle;
 
-	final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
+	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
 
-	final Instrumentation instrumentation = new Instrumentation();
+	private final Instrumentation instrumentation = new Instrumentation();
 
-	final AtomicLong restarts = new AtomicLong();
+	private final AtomicLong restarts = new AtomicLong();
 
-	final AtomicLong discarded = new AtomicLong();
+	private final AtomicLong discarded = new AtomicLong();
 
-	final AtomicLong dataLossReports = new AtomicLong();
+	private final AtomicLong dataLossReports = new AtomicLong();
 
 	/**
 	 * Whether the server should avoid being the Raft leader. The setting survives
 	 * restarts, but is reset when the server is shut down.
 	 */
-	volatile boolean avoidsLeadership;
+	private volatile boolean avoidsLeadership;
 
 	private volatile ClusterView viewWithoutRuntime;
 
@@ -72,6 +70,61 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 				this, Scheduler.SYSTEM, mode);
 	}
 
+	@Override
+	public ServerSettings settings() {
+		return this.settings;
+	}
+
+	@Override
+	public TransportSettings transport() {
+		return this.transport;
+	}
+
+	@Override
+	public ToLongFunction<Path> freeSpace() {
+		return this.freeSpace;
+	}
+
+	@Override
+	public ServerLifecycle<ServerRuntime> lifecycle() {
+		return this.lifecycle;
+	}
+
+	@Override
+	public ClusterService remoteCalls() {
+		return new ServerCalls(this.lifecycle);
+	}
+
+	@Override
+	public List<BiConsumer<ClusterView, ClusterView>> listeners() {
+		return this.listeners;
+	}
+
+	@Override
+	public Instrumentation instrumentation() {
+		return this.instrumentation;
+	}
+
+	long restarts() {
+		return this.restarts.get();
+	}
+
+	long discarded() {
+		return this.discarded.get();
+	}
+
+	long dataLossReports() {
+		return this.dataLossReports.get();
+	}
+
+	boolean avoidsLeadership() {
+		return this.avoidsLeadership;
+	}
+
+	void avoidLeadership(boolean avoid) {
+		this.avoidsLeadership = avoid;
+	}
+
 	ClusterView viewWithoutRuntime() {
 		return this.viewWithoutRuntime;
 	}
@@ -82,10 +135,8 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 				null, term, 0, 0, this.settings.peers(), Duration.ZERO, restarts ? StatusTracker.RESTARTING : null);
 	}
 
-	/**
-	 * Records the Raft term that the server reports while it is stopped or restarting.
-	 */
-	void stoppedIn(long term, boolean restarts) {
+	@Override
+	public void stoppedIn(long term, boolean restarts) {
 		this.viewWithoutRuntime = viewWithoutRuntime(restarts ? ClusterStatus.STARTING : ClusterStatus.STOPPED, term);
 	}
 
@@ -110,7 +161,7 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 
 	private ServerRuntime start(ServerAddress bind, ClusterView before, @Nullable String recovering) {
 		ServerRuntime runtime = ServerRuntime.start(this, bind, before, recovering);
-		runtime.transfer.avoidLeadership(this.avoidsLeadership);
+		runtime.avoidLeadership(this.avoidsLeadership);
 		return runtime;
 	}
 
@@ -120,12 +171,12 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 		// disappeared would make the server restart as a new server without data. In
 		// database mode, that is safe, because the data comes from another server or from
 		// the backup.
-		if (!failed.databaseMode) {
+		if (this.lifecycle.mode().database() == null) {
 			IdentityFile.read(this.settings.dataDirectory());
 		}
-		ServerRuntime next = start(bindAfter(failed), failed.status.view(),
+		ServerRuntime next = start(bindAfter(failed), failed.status().view(),
 				"this server has restarted and has not caught up yet. It had failed because "
-						+ failed.failure.reason());
+						+ failed.failure().reason());
 		this.restarts.incrementAndGet();
 		return next;
 	}
@@ -137,7 +188,7 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime> {
 	 */
 	private ServerAddress bindAfter(ServerRuntime failed) {
 		ServerAddress configured = this.settings.bind();
-		return (configured.port() == 0) ? new ServerAddress(configured.host(), failed.address.port()) : configured;
+		return (configured.port() == 0) ? new ServerAddress(configured.host(), failed.address().port()) : configured;
 	}
 
 	@Override

@@ -7,16 +7,25 @@ import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.server.liveness.Liveness;
+import io.submarine.cluster.internal.server.liveness.LogClock;
+import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.read.PendingRead;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
+import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Ticker;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
+import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives {@link Liveness} access to the other components of the {@link ServerRuntime}.
+ * Gives {@link Liveness} access to the other components of the server.
  */
-record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
+record RuntimeLivenessHost(StatusTracker status, Replica replica, LogClock logClock, GroupCommit commits,
+		StateReader reader, RaftTransport raft, Ticker ticker, RestState rest,
+		Instrumentation instrumentation) implements Liveness.Host {
 
 	@Override
 	public Clock clock() {
@@ -25,69 +34,69 @@ record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 
 	@Override
 	public void propose(Command command, Runnable applied, Runnable failed) {
-		this.server.commits.submit(command,
+		this.commits.submit(command,
 				(reply) -> ((reply.getFailure().getCode() == Failure.Code.INTERNAL) ? failed : applied).run(),
 				(refusal) -> failed.run());
 	}
 
 	@Override
 	public @Nullable ServerAddress leader() {
-		return this.server.status.leader();
+		return this.status.leader();
 	}
 
 	@Override
 	public @Nullable Refusal notLeading() {
-		return this.server.status.now().renewalRefusal();
+		return this.status.now().renewalRefusal();
 	}
 
 	@Override
 	public boolean isPaused() {
-		return this.server.status.now().leading() && this.server.lacksLease();
+		return this.status.now().leading() && this.status.lacksLease();
 	}
 
 	@Override
 	public ClusterState state() {
-		return this.server.replica.state();
+		return this.replica.state();
 	}
 
 	@Override
 	public long logMillis() {
-		return this.server.clock.getAsLong();
+		return this.logClock.getAsLong();
 	}
 
 	@Override
 	public void confirmLeadership(PendingRead read) {
-		this.server.reader.awaitLeadership(read);
+		this.reader.awaitLeadership(read);
 	}
 
 	@Override
 	public void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver) {
-		this.server.raft.relay(leader, request, receiver);
+		this.raft.relay(leader, request, receiver);
 	}
 
 	@Override
 	public TimeoutExtension timeoutExtension() {
-		return this.server.ticker.timeoutExtension();
+		return this.ticker.timeoutExtension();
 	}
 
 	@Override
 	public void heartbeatsReceived(int members) {
-		this.server.instrumentation.heartbeatsReceived(members);
+		this.instrumentation.heartbeatsReceived(members);
 	}
 
 	@Override
 	public void leasesExpired(int leases) {
-		this.server.instrumentation.leasesExpired(leases);
+		this.instrumentation.leasesExpired(leases);
 	}
 
 	@Override
 	public void tickSoon() {
-		this.server.ticker.tickSoon();
+		this.ticker.tickSoon();
 	}
 
 	@Override
 	public boolean isResting() {
-		return this.server.rest.isResting();
+		return this.rest.isResting();
 	}
 
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.LogId;
@@ -12,6 +13,12 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
+import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.Replicators;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -22,44 +29,43 @@ import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Ticker;
+import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The production implementation of {@link VoterHost}. Gives a {@link VoterDriver} access
- * to the Raft node, the data directory and the status of the {@link ServerRuntime}.
+ * to the Raft node, the data directory and the status of the server.
  */
-final class RuntimeVoterHost implements VoterHost {
+record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode node, RaftTransport raft,
+		Replicators replicators, LeadershipTransfer transfer, DataDirectory directory, Replica replica,
+		InitialState initialState, StatusTracker tracker, ServerFailure failure, Ticker ticker, Executor blocking,
+		Owner owner) implements VoterHost {
 
 	private static final Logger logger = Loggers.get(RuntimeVoterHost.class);
 
-	private final ServerRuntime server;
-
-	RuntimeVoterHost(ServerRuntime server) {
-		this.server = server;
-	}
-
 	@Override
 	public Status status() {
-		ServerStatus now = this.server.status.now();
+		ServerStatus now = this.tracker.now();
 		return new Status(now.leading(), now.leader(), now.term());
 	}
 
 	@Override
 	public Data data() {
-		boolean stored = this.server.directory.hasData();
-		return new Data(stored, this.server.directory.isReplaced(), this.server.node.isStarted(),
-				stored || this.server.node.lastIndex() > 0, this.server.status.nodeTerm());
+		boolean stored = this.directory.hasData();
+		return new Data(stored, this.directory.isReplaced(), this.node.isStarted(), stored || this.node.lastIndex() > 0,
+				this.tracker.nodeTerm());
 	}
 
 	@Override
 	public Store store() {
-		ClusterState state = this.server.replica.state();
+		ClusterState state = this.replica.state();
 		// Require heap space only if the store's size limit is derived from the heap
 		// sizes, not if it is configured. Cap the requirement at the limit: the store
 		// can exceed the limit by using its reserve, but a heap as large as those of the
 		// other servers must always be sufficient.
-		Limits configured = this.server.settings.limits();
+		Limits configured = this.settings.limits();
 		long bytes = state.storeBytes() + state.transientBytes();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(bytes, state.limits().getMaxStoreBytes()) : 0;
@@ -69,110 +75,112 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public long leaderlessMillis() {
-		return this.server.status.leaderlessMillis();
+		return this.tracker.leaderlessMillis();
 	}
 
 	@Override
 	public boolean hasCaughtUp() {
-		return this.server.status.hasCaughtUp();
+		return this.tracker.hasCaughtUp();
 	}
 
 	@Override
 	public long abandonedChangeTerm() {
-		return this.server.node.abandonedChangeTerm();
+		return this.node.abandonedChangeTerm();
 	}
 
 	@Override
 	public boolean isLeader() {
-		return this.server.node.isLeader();
+		return this.node.isLeader();
 	}
 
 	@Override
 	public @Nullable Voters loggedVoters() {
-		return this.server.node.loggedVoters();
+		return this.node.loggedVoters();
 	}
 
 	@Override
 	public LogId lastLogId() {
-		return this.server.lastLogId();
+		// In database mode, a takeover needs this position before the node has started.
+		return (this.node.isStarted() || !this.initialState.databaseMode()) ? this.node.lastLogId()
+				: new LogId(this.directory.lastIndex(), this.directory.lastTerm());
 	}
 
 	@Override
 	public Map<ServerAddress, Long> replicationLag(List<PeerId> further) {
-		return StatsCollector.replicationLag(this.server, further);
+		return this.replicators.lag(further);
 	}
 
 	@Override
 	public boolean isDown(ServerAddress other) {
-		return this.server.raft.isDown(other);
+		return this.raft.isDown(other);
 	}
 
 	@Override
 	public boolean isAbsent(ServerAddress other) {
-		return this.server.raft.isAbsent(other);
+		return this.raft.isAbsent(other);
 	}
 
 	@Override
 	public boolean isPortClosed(ServerAddress other) {
-		return this.server.raft.isPortClosed(other);
+		return this.raft.isPortClosed(other);
 	}
 
 	@Override
 	public Duration timeoutExtension() {
-		return this.server.node.timeoutExtension();
+		return this.node.timeoutExtension();
 	}
 
 	@Override
 	public int connected() {
-		return this.server.raft.connected();
+		return this.raft.connected();
 	}
 
 	@Override
 	public List<String> rejectedConnections() {
-		return this.server.raft.refusals();
+		return this.raft.refusals();
 	}
 
 	@Override
 	public void keepConnected(List<ServerAddress> others) {
-		this.server.raft.keepConnected(others);
+		this.raft.keepConnected(others);
 	}
 
 	@Override
 	public void storeIdentity(IdentityFile identity) {
-		this.server.directory.change(identity);
+		this.directory.change(identity);
 	}
 
 	@Override
 	public void rememberData(boolean known) {
 		if (known) {
-			KnownData.remember(this.server.directory.root());
+			KnownData.remember(this.directory.root());
 		}
 		else {
-			KnownData.forget(this.server.directory.root());
+			KnownData.forget(this.directory.root());
 		}
 	}
 
 	@Override
 	public IdentityFile bootstrap(IdentityFile identity) {
 		IdentityFile first = identity.bootstrapping();
-		if (this.server.settings.restoreFrom() != null) {
+		if (this.settings.restoreFrom() != null) {
 			// Start from a restored state so that revisions, and therefore fencing
 			// tokens, are higher than in any earlier cluster. The data set ID in the
 			// state stays 0, which makes a cluster with a server list wait for all
 			// listed servers.
-			this.server.directory.replace(first, this.server.firstState().restored(0, Clock.SYSTEM.wallMillis()));
+			this.directory.replace(first, this.initialState.load().restored(0, Clock.SYSTEM.wallMillis()));
 		}
-		this.server.directory.change(first);
+		this.directory.change(first);
 		return first;
 	}
 
 	@Override
 	public void checkBackup() {
-		Path file = this.server.settings.restoreFrom();
+		Path file = this.settings.restoreFrom();
 		// Validate the backup only if it exists. A missing backup must not prevent this
 		// server from joining the other servers.
 		if (file != null && Files.isRegularFile(file)) {
-			this.server.snapshotFiles.readBackup(file);
+			this.initialState.snapshotFiles().readBackup(file);
 		}
 	}
 
@@ -182,7 +190,7 @@ final class RuntimeVoterHost implements VoterHost {
 				"The server of cluster '{}' at {} is not restoring the backup {} because {}. A backup is "
 						+ "restored only by the server that bootstraps the cluster, and only if all listed servers "
 						+ "start without data.",
-				this.server.settings.displayName(), this.server.address, this.server.settings.restoreFrom(), reason);
+				this.settings.displayName(), this.address, this.settings.restoreFrom(), reason);
 	}
 
 	@Override
@@ -190,70 +198,73 @@ final class RuntimeVoterHost implements VoterHost {
 		return new ServerStartException(Problem.DATA_KNOWN,
 				("data directory %s contains no data, but this instance has previously seen data on the "
 						+ "listed server %s")
-					.formatted(this.server.directory.root(), this.server.address),
+					.formatted(this.directory.root(), this.address),
 				null);
 	}
 
 	@Override
 	public void startNode(@Nullable PeerId firstVoter) {
-		this.server.startNode(firstVoter);
+		this.owner.startNode(firstVoter);
 	}
 
 	@Override
 	public void setVoters(List<PeerId> voters) {
-		this.server.node.setVoters(voters);
+		this.node.setVoters(voters);
 	}
 
 	@Override
 	public void suspendElections(boolean hold) {
-		this.server.node.suspendElections(hold);
+		this.node.suspendElections(hold);
 	}
 
 	@Override
 	public void electNow() {
-		this.server.node.electAfterRestart();
+		this.node.electAfterRestart();
 	}
 
 	@Override
 	public void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {
-		this.server.node.changeVoters(before, after,
+		this.node.changeVoters(before, after,
 				(status) -> done.accept(status.isOk() ? null : String.valueOf(status.getErrorMsg())));
 	}
 
 	@Override
 	public void transferLeadership(@Nullable ServerAddress successor) {
-		var unused = this.server.transfer.begin(successor, this.server.settings.electionTimeout());
+		var unused = this.transfer.begin(successor, this.settings.electionTimeout());
 	}
 
 	@Override
 	public void locate(Map<Integer, ServerAddress> addresses) {
-		this.server.raft.locate(addresses);
-		this.server.status.update();
+		this.raft.locate(addresses);
+		this.tracker.update();
 	}
 
 	@Override
 	public void cancelCopy(List<PeerId> newcomers) {
-		this.server.cancelCopy(newcomers);
+		// JRaft has no API to abort a catch-up, but it gives up on a server that is
+		// unresponsive for an election timeout.
+		this.raft.suspend(this.node.addresses(newcomers),
+				this.settings.electionTimeout().plus(this.node.timeoutExtension()).multipliedBy(3));
 	}
 
 	@Override
 	public void reportDataLoss(String message) {
-		this.server.factory.reportDataLoss(message);
+		this.owner.reportDataLoss(message);
 	}
 
 	@Override
 	public void switchDataSet(long dataSet, @Nullable String reason) {
-		this.server.factory.lifecycle.switchDataSet(this.server, dataSet, reason);
+		this.owner.switchDataSet(dataSet, reason);
 	}
 
 	@Override
 	public void retire() {
 		// Stop the node on another thread. Stopping waits for any snapshot in progress,
 		// which the current thread has to write, so stopping here could deadlock.
-		if (!this.server.directory.isReplaced()) {
-			this.server.threads.raft.execute(this.server.node::stop);
+		if (!this.directory.isReplaced()) {
+			this.blocking.execute(this.node::stop);
 		}
-		this.server.directory.markReplaced();
+		this.directory.markReplaced();
 	}
 
 	@Override
@@ -265,32 +276,55 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public void fail(String reason) {
-		this.server.fail(reason);
+		this.failure.report(reason);
 	}
 
 	@Override
 	public void voteWith(List<ServerAddress> voters) {
-		this.server.status.votesWith(voters);
+		this.tracker.votesWith(voters);
 	}
 
 	@Override
 	public void becomeClient(String reason, @Nullable ServerAddress leader, long term, List<ServerAddress> voters) {
-		this.server.status.client(reason, leader, term, voters);
+		this.tracker.client(reason, leader, term, voters);
 	}
 
 	@Override
 	public String displayName() {
-		return this.server.settings.displayName();
+		return this.settings.displayName();
 	}
 
 	@Override
 	public void waitFor(@Nullable String reason) {
-		this.server.status.waiting(reason);
+		this.tracker.waiting(reason);
 	}
 
 	@Override
 	public void tickSoon() {
-		this.server.ticker.tickSoon();
+		this.ticker.tickSoon();
+	}
+
+	/**
+	 * The operations that involve the whole server.
+	 */
+	interface Owner {
+
+		/**
+		 * Starts the Raft node.
+		 * @param firstVoter this server's peer ID if it bootstraps a cluster, otherwise
+		 * {@code null}
+		 */
+		void startNode(@Nullable PeerId firstVoter);
+
+		/**
+		 * Restarts the server in the background, so that it can join another data set.
+		 * @param reason why the server discards its data, or {@code null} if it has no
+		 * data
+		 */
+		void switchDataSet(long dataSet, @Nullable String reason);
+
+		void reportDataLoss(String message);
+
 	}
 
 }

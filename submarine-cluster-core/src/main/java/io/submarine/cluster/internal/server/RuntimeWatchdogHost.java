@@ -11,42 +11,51 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.Replicators;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.voters.ServerReports;
+import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Ticker;
+import io.submarine.cluster.internal.transport.ClusterPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the {@link Watchdog} access to the other components of the {@link ServerRuntime}.
+ * Gives the {@link Watchdog} access to the other components of the server.
  */
-record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) implements Watchdog.Host {
+record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory directory, Replica replica,
+		ServerReports reports, StatusTracker status, GroupCommit commits, RaftStateMachine stateMachine, Ticker ticker,
+		RestState rest, ClusterPort port) implements Watchdog.Host {
 
 	@Override
 	public Watchdog.Progress progress() {
-		RaftNode node = this.server.node;
-		if (!node.isActive()) {
+		if (!this.node.isActive()) {
 			return Watchdog.Progress.NONE;
 		}
-		long last = node.lastIndex();
-		long committed = node.lastCommitted();
-		return new Watchdog.Progress(last, this.server.directory.durableIndex(), committed,
-				Math.max(node.lastApplied(), this.server.replica.appliedIndex()),
-				Math.max(committed, node.announcedCommitIndex()), node.leaderRequests(), node.isLocked(),
-				node.isWritingVote(), node.isLeader() ? leader() : null);
+		long last = this.node.lastIndex();
+		long committed = this.node.lastCommitted();
+		return new Watchdog.Progress(last, this.directory.durableIndex(), committed,
+				Math.max(this.node.lastApplied(), this.replica.appliedIndex()),
+				Math.max(committed, this.node.announcedCommitIndex()), this.node.leaderRequests(), this.node.isLocked(),
+				this.node.isWritingVote(), this.node.isLeader() ? leader() : null);
 	}
 
 	private Watchdog.Leader leader() {
-		List<PeerId> followers = this.server.replicators.all();
+		List<PeerId> followers = this.replicators.all();
 		Map<ServerAddress, ServerReport> recent = followers.isEmpty() ? Map.of()
-				: this.server.reports.since(this.server.threads.timer.clock().nanoTime() - ServerReports.VALID_NANOS);
-		List<ServerReport> reports = this.server.node.addresses(followers)
+				: this.reports.since(Clock.SYSTEM.nanoTime() - ServerReports.VALID_NANOS);
+		List<ServerReport> reports = this.node.addresses(followers)
 			.stream()
 			.map(recent::get)
 			.filter(Objects::nonNull)
 			.toList();
 		int stalled = (int) reports.stream().filter(ServerReport::getDiskStalled).count();
-		List<Long> confirmed = this.server.replicators.confirmedIndexes(this.server.node.alive());
+		List<Long> confirmed = this.replicators.confirmedIndexes(this.node.alive());
 		return new Watchdog.Leader((followers.size() + 1) / 2 + 1, reports.size() - stalled, stalled,
-				confirmed.stream().mapToLong(Long::longValue).sum(), this.server.commits.stats().waiting() > 0,
+				confirmed.stream().mapToLong(Long::longValue).sum(), this.commits.stats().waiting() > 0,
 				canReplicate(confirmed));
 	}
 
@@ -57,24 +66,23 @@ record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) 
 	 * start the transfer over.
 	 */
 	private boolean canReplicate(List<Long> followers) {
-		long first = this.server.directory.firstIndex();
-		return this.server.reports.allHaveDiskSpace()
+		long first = this.directory.firstIndex();
+		return this.reports.allHaveDiskSpace()
 				&& followers.stream().noneMatch((confirmed) -> confirmed >= 0 && confirmed < first && first > 1);
 	}
 
 	@Override
 	public void proposeEmptyWrite() {
 		// The outcome is not needed, because the watchdog observes the commit index.
-		this.server.commits.submit(Command.newBuilder().setLeaseExpire(LeaseExpire.getDefaultInstance()).build(),
-				(reply) -> {
-				}, (refusal) -> {
-				});
+		this.commits.submit(Command.newBuilder().setLeaseExpire(LeaseExpire.getDefaultInstance()).build(), (reply) -> {
+		}, (refusal) -> {
+		});
 	}
 
 	@Override
 	public void rejectWrites(@Nullable String reason) {
 		// The next tick of the server reevaluates the status.
-		this.server.status.writesStalled(reason);
+		this.status.writesStalled(reason);
 	}
 
 	@Override
@@ -90,13 +98,13 @@ record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) 
 
 	@Override
 	public boolean isTickOverdue() {
-		return this.server.ticker.overdueNanos() > Watchdog.PERIOD_NANOS;
+		return this.ticker.overdueNanos() > Watchdog.PERIOD_NANOS;
 	}
 
 	@Override
 	public boolean isResting() {
 		// A call that is stuck behind a hanging network thread could not end the rest.
-		return this.server.rest.isResting() && !this.server.port.hasNetworkThreads();
+		return this.rest.isResting() && !this.port.hasNetworkThreads();
 	}
 
 }

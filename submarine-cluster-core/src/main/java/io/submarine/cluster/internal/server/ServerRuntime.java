@@ -1,10 +1,10 @@
 package io.submarine.cluster.internal.server;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,34 +13,39 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.protocol.ClusterService;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
 import io.submarine.cluster.internal.server.lifecycle.ManagedRuntime;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.lifecycle.ServerMode;
-import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.liveness.RestState;
@@ -74,6 +79,7 @@ import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -84,6 +90,8 @@ import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Holds the components of a server from one startup to the next shutdown or failure. Each
@@ -91,7 +99,7 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
  * directory, and wires the components together. The Raft node is started afterward and
  * drives the {@link RaftStateMachine}.
  */
-final class ServerRuntime implements ManagedRuntime {
+final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 
 	private static final Logger logger = Loggers.get(ServerRuntime.class);
 
@@ -127,16 +135,16 @@ final class ServerRuntime implements ManagedRuntime {
 	 */
 	private static final int MESSAGE_OVERHEAD = 64 * 1024;
 
-	final ServerSettings settings;
+	private final ServerSettings settings;
 
-	final Instrumentation instrumentation;
+	private final Instrumentation instrumentation;
 
 	/**
 	 * The actions that close the open resources, in the order in which they must run.
 	 */
 	private final Deque<Runnable> open;
 
-	final ServerFailure failure = new ServerFailure();
+	private final ServerFailure failure = new ServerFailure();
 
 	private final Watchdog watchdog;
 
@@ -146,61 +154,59 @@ final class ServerRuntime implements ManagedRuntime {
 	 */
 	private @Nullable Thread closing;
 
-	final Threads threads;
+	private final Threads threads;
 
-	final Ticker ticker;
+	private final Ticker ticker;
 
-	final RestState rest = new RestState(Clock.SYSTEM, this::restEnded);
+	private final RestState rest = new RestState(Clock.SYSTEM, this::restEnded);
 
-	final ClusterPort port;
+	private final ClusterPort port;
 
-	final RaftTransport raft;
+	private final RaftTransport raft;
 
-	final ServerAddress address;
+	private final ServerAddress address;
 
-	final DataDirectory directory;
+	private final DataDirectory directory;
 
 	private final LockTrustFile lockTrust;
 
-	final RuntimeFactory factory;
+	private final Host host;
 
-	final boolean databaseMode;
+	private final boolean databaseMode;
 
-	final SnapshotFiles snapshotFiles;
+	private final InitialState initialState;
 
-	final Replica replica;
+	private final Replica replica;
 
-	final ServerReports reports;
+	private final ServerReports reports;
 
-	final RaftNode node;
+	private final RaftNode node;
 
-	final StateReader reader;
+	private final StateReader reader;
 
-	private final RuntimeStatusHost statusHost;
+	private final TopicRelay relay;
 
-	final TopicRelay relay;
+	private final StatusTracker status;
 
-	final StatusTracker status;
+	private final LogClock clock = new LogClock();
 
-	final LogClock clock = new LogClock();
+	private final GroupCommit commits;
 
-	final GroupCommit commits;
-
-	final Replicators replicators;
+	private final Replicators replicators;
 
 	private final LeaderContact leaderContact;
 
-	final int maxCommandBytes;
+	private final CatchUpMonitor newcomers;
 
-	final Liveness liveness;
+	private final Liveness liveness;
 
-	final SnapshotPolicy snapshots;
+	private final SnapshotPolicy snapshots;
 
-	final CorruptionCheck corruption;
+	private final CorruptionCheck corruption;
 
-	final LeadershipTransfer transfer;
+	private final LeadershipTransfer transfer;
 
-	final VoterDriver voters;
+	private final VoterDriver voters;
 
 	private final long startedMillis = Clock.SYSTEM.wallMillis();
 
@@ -210,27 +216,33 @@ final class ServerRuntime implements ManagedRuntime {
 	 */
 	private final LogId restoredEnd;
 
+	private final ClusterConfigurer configurer;
+
+	private final RoleChanges roles;
+
 	private final RaftStateMachine stateMachine;
 
-	private ServerRuntime(RuntimeFactory factory, ServerAddress bind, ClusterView before, @Nullable String recovering,
+	private final RequestHandler requests;
+
+	private ServerRuntime(Host host, ServerAddress bind, ClusterView before, @Nullable String recovering,
 			Deque<Runnable> open) {
-		ServerSettings settings = factory.settings;
-		TransportSettings transport = factory.transport;
-		ServerMode mode = factory.lifecycle.mode();
+		ServerSettings settings = host.settings();
+		TransportSettings transport = host.transport();
+		ServerMode mode = host.lifecycle().mode();
 		this.settings = settings;
-		this.factory = factory;
+		this.host = host;
 		this.databaseMode = mode instanceof DatabaseServerMode;
-		this.instrumentation = factory.instrumentation;
+		this.instrumentation = host.instrumentation();
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
-		this.ticker = new Ticker(this.threads.timer, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
+		this.ticker = new Ticker(this.threads.timer(), Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), bind, transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
 		this.raft.extendTimeouts(this.ticker.timeoutExtension());
-		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
-		ServerCalls calls = new ServerCalls(factory.lifecycle);
+		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft(), this.threads.entries());
+		ClusterService calls = host.remoteCalls();
 		this.port.serve(calls);
 		this.raft.serveKeepAlives(calls);
 		// Lock the directory before opening the port. The address may have been read from
@@ -241,43 +253,46 @@ final class ServerRuntime implements ManagedRuntime {
 		open.addLast(this.directory::close);
 		this.address = bind(this.port, settings, this.failure);
 		this.raft.identify(this.address);
-		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
+		SnapshotFiles snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
+		this.initialState = new InitialState(settings, snapshotFiles, this.databaseMode);
 		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
-				this.databaseMode, this.address, this.snapshotFiles);
+				this.databaseMode, this.address, snapshotFiles);
 		EnvironmentFile.write(settings.dataDirectory(), transport.environment());
 
 		this.lockTrust = new LockTrustFile(settings.dataDirectory());
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
-				() -> this.replica.state().snapshotBytes(), factory.freeSpace);
+				() -> this.replica.state().snapshotBytes(), host.freeSpace());
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
 				Clock.SYSTEM);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
-				this.ticker.timeoutExtension(), this.threads.raft, this.failure::report);
-		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
-		this.reader = new StateReader(this.replica, this::history, this.node, retry, this.threads.readers,
-				this.threads.streams, settings.electionTimeout(), Clock.SYSTEM);
+				this.ticker.timeoutExtension(), this.threads.raft(), this.failure::report);
+		Executor retry = (read) -> this.threads.timer().schedule(read, READ_RETRY_NANOS);
+		this.reader = new StateReader(this.replica, this::history, this.node, retry, this.threads.readers(),
+				this.threads.streams(), settings.electionTimeout(), Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
-		this.statusHost = new RuntimeStatusHost(this.node, this.reports, factory.lifecycle, this::dataSet);
+		LongSupplier dataSet = this::dataSet;
 		this.status = new StatusTracker(settings, this.address, peers,
-				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.statusHost, Clock.SYSTEM,
-				factory.listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
+				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica,
+				new RuntimeStatusHost(this.node, this.reports, host.lifecycle(), dataSet), Clock.SYSTEM,
+				host.listeners(), this.threads.listeners(), before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
-		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
+		CommitNotifier followers = new CommitNotifier(this.threads.timer(), this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.threads.timer, new RuntimeCommitHost(this, followers));
-		this.maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
-				- Math.toIntExact(settings.writes().maxBatchBytes());
-		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
-		this.relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, this.threads.streams);
-		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
-				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background, Clock.SYSTEM);
+		this.commits = new GroupCommit(settings.writes(), this.threads.timer(), new RuntimeCommitHost(this.node,
+				this.status, this.replica, this.clock, followers, mode, dataSet, this.instrumentation));
+		this.liveness = new Liveness(this.address, settings.reportInterval(),
+				new RuntimeLivenessHost(this.status, this.replica, this.clock, this.commits, this.reader, this.raft,
+						this.ticker, this.rest, this.instrumentation));
+		this.relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, this.threads.streams());
+		this.snapshots = new SnapshotPolicy(settings.snapshots(), snapshotFiles::bytes, this.directory::logBytes,
+				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background(), Clock.SYSTEM);
 		disk.watchLog(this.snapshots::isLogFull);
-		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, this.instrumentation);
-		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
+		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background(), this.instrumentation);
+		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer(),
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
 		this.restoredEnd = (old != null && !this.databaseMode && Files.isDirectory(old) && !this.directory.hasData())
@@ -288,15 +303,33 @@ final class ServerRuntime implements ManagedRuntime {
 		VoterDriver.Run run = new VoterDriver.Run(this.address,
 				freePort ? List.of(identity.server()) : settings.peers().stream().sorted().toList(), freePort,
 				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime(), settings.promotion());
-		// Passing 'this' is safe here. The following components only store the reference
-		// and do not use it before start().
-		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
-				new RuntimeVoterHost(this), mode.database(), this.reports, this.threads.background, this.threads.raft,
-				Clock.SYSTEM, new Random());
-		this.stateMachine = new RaftStateMachine(this);
-		this.leaderContact = new LeaderContact(this);
-		this.watchdog = new Watchdog(settings, new RuntimeWatchdogHost(this, this.stateMachine), Clock.SYSTEM,
-				this.threads.timer, this.port.threads(), this.threads.background);
+		// Passing 'this' is safe here, because the reference is not used before start().
+		RuntimeVoterHost voterHost = new RuntimeVoterHost(settings, this.address, this.node, this.raft,
+				this.replicators, this.transfer, this.directory, this.replica, this.initialState, this.status,
+				this.failure, this.ticker, this.threads.raft(), this);
+		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
+				mode.database(), this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM,
+				new Random());
+		this.configurer = new ClusterConfigurer(settings, this.replica, this.reports, this.voters, this.commits);
+		this.roles = new RoleChanges(this.node, this.status, this.voters, this.replica, this.clock, this.commits,
+				this.reader, this.liveness, this.transfer, this.configurer);
+		ApplyListener applyListener = new ApplyListener(this.status, this.corruption, this.reader, this.relay,
+				this.liveness, this.snapshots, this.instrumentation);
+		this.stateMachine = new RaftStateMachine(settings, this.replica, this.clock, snapshotFiles, dataSet,
+				applyListener, this.roles, this.threads.background(), this.ticker, this.failure, this.instrumentation);
+		int maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
+				- Math.toIntExact(settings.writes().maxBatchBytes());
+		this.requests = new RequestHandler(settings, this.databaseMode, maxCommandBytes, this.status, this.failure,
+				this.rest, this.voters, this.reports, this.replica, this.commits, this.snapshots, this.reader,
+				this.liveness, this.relay, this.instrumentation);
+		this.newcomers = new CatchUpMonitor(settings, this.address, this.node, this.voters, this.replicators,
+				voterHost::cancelCopy);
+		this.leaderContact = new LeaderContact(settings, this.status, this.node, this.raft, this.replica, this.reader,
+				this.liveness);
+		this.watchdog = new Watchdog(settings,
+				new RuntimeWatchdogHost(this.node, this.replicators, this.directory, this.replica, this.reports,
+						this.status, this.commits, this.stateMachine, this.ticker, this.rest, this.port),
+				Clock.SYSTEM, this.threads.timer(), this.port.threads(), this.threads.background());
 	}
 
 	private static ServerAddress bind(ClusterPort port, ServerSettings settings, ServerFailure failure) {
@@ -327,19 +360,18 @@ final class ServerRuntime implements ManagedRuntime {
 	 * @param recovering the reason why the instance acts as a client until this server
 	 * has caught up, or {@code null} if this is not a restart after a failure
 	 */
-	static ServerRuntime start(RuntimeFactory factory, ServerAddress bind, ClusterView before,
-			@Nullable String recovering) {
+	static ServerRuntime start(Host host, ServerAddress bind, ClusterView before, @Nullable String recovering) {
 		RaftEnvironment.prepare();
 		Deque<Runnable> open = new ArrayDeque<>();
 		try {
-			ServerRuntime server = new ServerRuntime(factory, bind, before, recovering, open);
+			ServerRuntime server = new ServerRuntime(host, bind, before, recovering, open);
 			server.start();
 			return server;
 		}
 		catch (RuntimeException | Error ex) {
 			closeAll(open);
 			if (ex instanceof ServerStartException refusal) {
-				refusal.setCluster(factory.settings.cluster());
+				refusal.setCluster(host.settings().cluster());
 			}
 			throw ex;
 		}
@@ -349,33 +381,31 @@ final class ServerRuntime implements ManagedRuntime {
 		this.reports.disk().check();
 		this.reader.whenWaiting(this.rest::wake);
 		this.open.push(this::stopNode);
-		this.raft.serveReports(this.voters::answer, this.threads.raft);
+		this.raft.serveReports(this.voters::answer, this.threads.raft());
 		this.raft.whenConnected(this.voters::connected);
 		this.voters.start();
 
-		LeaderProbe probe = new LeaderProbe(this.node, this.status::leader, this.threads.timer, this.threads.raft,
+		LeaderProbe probe = new LeaderProbe(this.node, this.status::leader, this.threads.timer(), this.threads.raft(),
 				this.settings.electionTimeout());
 		this.raft.whenConnectionFails(probe::connectionFailed);
 		PeerMonitor peers = new PeerMonitor(this.address, () -> this.node.addresses(this.node.voters()),
 				this.node::alive, this.raft::isDown, this.raft::isRestarting, this.raft::wasNeverReached,
 				Clock.SYSTEM::nanoTime);
-		CatchUpMonitor newcomers = new CatchUpMonitor(this);
-
 		this.directory.updateUsage();
 		Housekeeping housekeeping = new Housekeeping(Clock.SYSTEM, this.rest::isResting);
 		AtomicBoolean diskCheckQueued = new AtomicBoolean();
 		housekeeping.every(DISK_CHECK_NANOS, 2 * SECOND_NANOS,
-				() -> this.threads.disk.scheduleOnce(diskCheckQueued, this::checkDisk, 0));
+				() -> this.threads.disk().scheduleOnce(diskCheckQueued, this::checkDisk, 0));
 		housekeeping.every(SECOND_NANOS, SECOND_NANOS, this.relay::expire);
 		housekeeping.every(SECOND_NANOS, RESTING_UPKEEP_NANOS, () -> {
-			this.threads.background.execute(this.directory::tidyLog);
-			this.threads.background.execute(this.directory::updateUsage);
-			this.threads.background.execute(this::storeLockTrust);
+			this.threads.background().execute(this.directory::tidyLog);
+			this.threads.background().execute(this.directory::updateUsage);
+			this.threads.background().execute(this::storeLockTrust);
 			peers.check();
 			compareState();
-			newcomers.check(SECOND_NANOS);
+			this.newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
-				this.stateMachine.configure();
+				this.configurer.configure();
 			}
 		});
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, () -> this.rest.tick(mayRest()),
@@ -422,15 +452,8 @@ final class ServerRuntime implements ManagedRuntime {
 		return (applied != 0) ? applied : dataSet();
 	}
 
-	/**
-	 * Returns whether this server must not serve because it holds no database lease.
-	 */
-	boolean lacksLease() {
-		return this.statusHost.lacksLease();
-	}
-
 	private long nanoTime() {
-		return this.threads.timer.clock().nanoTime();
+		return this.threads.timer().clock().nanoTime();
 	}
 
 	/**
@@ -445,7 +468,7 @@ final class ServerRuntime implements ManagedRuntime {
 		Map<ServerAddress, ServerReport> recent = this.reports.since(nanoTime() - ServerReports.VALID_NANOS);
 		String reason = this.corruption.compare(Objects.requireNonNull(recent.get(this.address)), recent.values());
 		if (reason != null) {
-			this.threads.raft.execute(() -> diverged(reason));
+			this.threads.raft().execute(() -> diverged(reason));
 		}
 		else if (this.corruption.isPending()) {
 			this.reports.ask(this.voters.otherVoters(), this.voters::decideSoon);
@@ -461,7 +484,7 @@ final class ServerRuntime implements ManagedRuntime {
 	private void diverged(String reason) {
 		try {
 			this.directory.markDiverged(reason);
-			fail(reason);
+			this.failure.report(reason);
 		}
 		catch (IOException ex) {
 			this.failure.report(reason + ". Stop this instance and move its data directory to a backup location", ex,
@@ -473,7 +496,8 @@ final class ServerRuntime implements ManagedRuntime {
 		if (this.directory.hasVanished()) {
 			// Writes to the open files would still succeed, but the data would be
 			// missing after a restart.
-			fail("the server's files in %s were deleted or moved".formatted(this.settings.dataDirectory()));
+			this.failure
+				.report("the server's files in %s were deleted or moved".formatted(this.settings.dataDirectory()));
 			return;
 		}
 		this.reports.disk().check();
@@ -507,12 +531,8 @@ final class ServerRuntime implements ManagedRuntime {
 			.build();
 	}
 
-	/**
-	 * Starts the Raft node.
-	 * @param firstVoter this server's peer ID if it bootstraps a cluster, otherwise
-	 * {@code null}
-	 */
-	void startNode(@Nullable PeerId firstVoter) {
+	@Override
+	public void startNode(@Nullable PeerId firstVoter) {
 		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
 				this.instrumentation::logFsynced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
@@ -527,33 +547,14 @@ final class ServerRuntime implements ManagedRuntime {
 		this.node.start(options, storage);
 	}
 
-	/**
-	 * Aborts the catch-up of servers that are being added as voters. JRaft has no API for
-	 * this, but it gives up on a server that is unresponsive for an election timeout.
-	 * This method therefore suspends communication with those servers.
-	 */
-	void cancelCopy(List<PeerId> newcomers) {
-		this.raft.suspend(this.node.addresses(newcomers),
-				this.settings.electionTimeout().plus(this.node.timeoutExtension()).multipliedBy(3));
+	@Override
+	public void switchDataSet(long dataSet, @Nullable String reason) {
+		this.host.lifecycle().switchDataSet(this, dataSet, reason);
 	}
 
-	/**
-	 * Returns the initial state for a new cluster, which is the content of the configured
-	 * backup or, without a backup, an empty state.
-	 */
-	ClusterState firstState() {
-		String cluster = this.settings.cluster();
-		Path file = this.settings.restoreFrom();
-		if (file == null) {
-			return ClusterState.empty(cluster, DefaultLimits.limits());
-		}
-		// In database mode, the instances do not compare their directories. The
-		// operator chooses one directory and passes it to all of them, like a backup.
-		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, this.databaseMode)
-				: this.snapshotFiles.readBackup(file);
-		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})",
-				this.settings.displayName(), file, Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
-		return backup;
+	@Override
+	public void reportDataLoss(String message) {
+		this.host.reportDataLoss(message);
 	}
 
 	/**
@@ -566,8 +567,9 @@ final class ServerRuntime implements ManagedRuntime {
 	private void snapshot(Closure done, int checks) {
 		this.rest.wake();
 		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex()
-				&& this.threads.timer.schedule(() -> this.threads.background.execute(() -> snapshot(done, checks - 1)),
-						BATCH_CHECK_NANOS) != Loop.Task.DROPPED;
+				&& this.threads.timer()
+					.schedule(() -> this.threads.background().execute(() -> snapshot(done, checks - 1)),
+							BATCH_CHECK_NANOS) != Loop.Task.DROPPED;
 		if (!waits) {
 			this.node.snapshot(done);
 		}
@@ -583,7 +585,7 @@ final class ServerRuntime implements ManagedRuntime {
 		boolean reachesLeader = this.leaderContact.check(nanoTime());
 		this.status.update();
 		if (reachesLeader) {
-			this.stateMachine.catchUp();
+			this.roles.catchUp();
 		}
 		ServerStatus now = this.status.now();
 		if (now.leading() && this.status.peers().size() > 1) {
@@ -593,7 +595,7 @@ final class ServerRuntime implements ManagedRuntime {
 		}
 		this.transfer.check(nanoTime(), now.leading());
 		if (now.client()) {
-			this.relay.disconnect(ServerCalls.NO_RELAY);
+			this.relay.disconnect(RequestHandler.NO_RELAY);
 		}
 		boolean isStandby = now.client() && this.databaseMode && !this.voters.hasVote();
 		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
@@ -604,21 +606,75 @@ final class ServerRuntime implements ManagedRuntime {
 		return settled ? Long.MAX_VALUE : 0;
 	}
 
-	/**
-	 * Reports a failure, which makes the {@link Supervisor} close the cluster port and
-	 * restart the server. Never blocks.
-	 */
-	void fail(String reason) {
-		this.failure.report(reason, null, false);
+	RequestHandler requests() {
+		return this.requests;
+	}
+
+	ServerAddress address() {
+		return this.address;
+	}
+
+	StatusTracker status() {
+		return this.status;
+	}
+
+	RaftNode node() {
+		return this.node;
+	}
+
+	ClusterState state() {
+		return this.replica.state();
+	}
+
+	ServerStats stats() {
+		return StatsCollector.collect(state(), this.node, this.replicators, this.commits, this.reader, this.directory,
+				this.port);
+	}
+
+	InputStream openBackup(boolean local) {
+		return Backup.open(this.status, this.reader, this.replica, local);
+	}
+
+	CompletableFuture<Void> takeSnapshot() {
+		return this.snapshots.take();
 	}
 
 	/**
-	 * Returns the end of the Raft log. In database mode, a takeover needs that position
-	 * before the Raft node has started.
+	 * Starts a transfer of leadership to the given server, or to any server if the target
+	 * is {@code null}.
 	 */
-	LogId lastLogId() {
-		return (this.node.isStarted() || !this.databaseMode) ? this.node.lastLogId()
-				: new LogId(this.directory.lastIndex(), this.directory.lastTerm());
+	CompletableFuture<Void> transferLeadership(@Nullable ServerAddress target, Duration timeout) {
+		return this.transfer.begin(target, timeout);
+	}
+
+	void avoidLeadership(boolean avoid) {
+		this.transfer.avoidLeadership(avoid);
+		this.ticker.tickSoon();
+	}
+
+	boolean isStandbyDuringCopy() {
+		return this.status.now().client() && this.reports.isCopying(this.status.leader());
+	}
+
+	Duration recoveryDelay() {
+		return this.reports.recoveryDelay();
+	}
+
+	boolean isResting() {
+		return this.rest.isResting() && !this.failure.hasHappened()
+				&& this.status.now().status() == ClusterStatus.AVAILABLE;
+	}
+
+	CompletionStage<Void> endOfRest() {
+		return this.rest.end();
+	}
+
+	/**
+	 * Renews leases on the calling thread, or returns {@code null} unless this server is
+	 * the leader and the only voter.
+	 */
+	@Nullable KeepAliveReply renewAlone(KeepAlive request) {
+		return this.node.leadsAlone() ? this.liveness.renewAlone(request) : null;
 	}
 
 	@Override
@@ -683,13 +739,13 @@ final class ServerRuntime implements ManagedRuntime {
 	 */
 	@Override
 	public void stop() {
-		boolean restarts = this.factory.lifecycle.isRestarting();
+		boolean restarts = this.host.lifecycle().isRestarting();
 		Thread thread = close(() -> {
 			this.commits.close(RequestRefusals.unavailable("this server is stopping"));
 			// A restart replaces the data set, so a successor would have nothing to
 			// serve.
 			if (!restarts && this.status.now().leading() && canBeReplaced()) {
-				transferLeadership();
+				handOverLeadership();
 			}
 			this.raft.announceStop();
 			this.status.stopping(restarts);
@@ -710,7 +766,7 @@ final class ServerRuntime implements ManagedRuntime {
 			this.port.close();
 		}
 		this.status.stopping(restarts);
-		this.factory.stoppedIn(this.status.now().term(), restarts);
+		this.host.stoppedIn(this.status.now().term(), restarts);
 	}
 
 	@Override
@@ -720,7 +776,7 @@ final class ServerRuntime implements ManagedRuntime {
 		AppliedState applied = this.replica.withIndex(AppliedState::new);
 		// The next runtime needs the heap space.
 		this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
-		return new StoppedRuntime(this, locked, applied);
+		return new StoppedRuntime(locked, applied, this.initialState, this.clock, this.node.abandonedChangeTerm());
 	}
 
 	/**
@@ -787,7 +843,7 @@ final class ServerRuntime implements ManagedRuntime {
 		return voters > 1 && this.raft.connected() >= voters / 2;
 	}
 
-	private void transferLeadership() {
+	private void handOverLeadership() {
 		try {
 			this.commits.awaitIdle(WRITES_BEFORE_STOP_NANOS);
 			CompletableFuture<?> transferred = this.transfer.begin(null, this.settings.electionTimeout());
@@ -851,6 +907,41 @@ final class ServerRuntime implements ManagedRuntime {
 				return;
 			}
 		}
+	}
+
+	/**
+	 * The settings and services that outlive a runtime.
+	 */
+	interface Host {
+
+		ServerSettings settings();
+
+		TransportSettings transport();
+
+		/**
+		 * Returns the function that determines the free bytes at a path.
+		 */
+		ToLongFunction<Path> freeSpace();
+
+		ServerLifecycle<ServerRuntime> lifecycle();
+
+		/**
+		 * Returns the service for the requests that arrive at the cluster port.
+		 */
+		ClusterService remoteCalls();
+
+		List<BiConsumer<ClusterView, ClusterView>> listeners();
+
+		Instrumentation instrumentation();
+
+		void reportDataLoss(String message);
+
+		/**
+		 * Records the Raft term that the server reports while it is stopped or
+		 * restarting.
+		 */
+		void stoppedIn(long term, boolean restarts);
+
 	}
 
 }

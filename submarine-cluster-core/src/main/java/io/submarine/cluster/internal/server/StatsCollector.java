@@ -1,18 +1,15 @@
 package io.submarine.cluster.internal.server;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
-import com.alipay.sofa.jraft.ReplicatorGroup;
-import com.alipay.sofa.jraft.core.Replicator;
-import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MemberState;
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
+import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.Members;
@@ -27,35 +24,13 @@ final class StatsCollector {
 	private StatsCollector() {
 	}
 
-	static ServerStats collect(ServerRuntime server) {
-		ClusterState state = server.replica.state();
-		RaftNode node = server.node;
-		ClusterPort port = server.port;
+	static ServerStats collect(ClusterState state, RaftNode node, Replicators replicators, GroupCommit commits,
+			StateReader reader, DataDirectory directory, ClusterPort port) {
 		return new ServerStats(node.lastIndex(), node.lastCommitted(), node.lastApplied(), node.alive().size(),
-				replicationLag(server, List.of()), server.commits.stats(), server.reader.feedStats(),
+				replicators.lag(List.of()), commits.stats(), reader.feedStats(),
 				new Store(state.entryCount(), state.storeBytes(), state.limits().getMaxStoreBytes(), state.leaseCount(),
 						state.limits().getMaxLeases(), state.sessionCount()),
-				members(state), server.directory.usage(), port.stats());
-	}
-
-	/**
-	 * Returns the number of log entries by which each voter, and each server in
-	 * {@code further}, lags behind this server. Only the Raft leader has this
-	 * information.
-	 */
-	static Map<ServerAddress, Long> replicationLag(ServerRuntime server, List<PeerId> further) {
-		ReplicatorGroup replicators = server.raft.replicators();
-		long lastIndex = server.node.lastIndex();
-		Map<ServerAddress, Long> lag = new HashMap<>();
-		if (replicators != null) {
-			for (PeerId voter : Stream.concat(server.node.voters().stream(), further.stream()).toList()) {
-				long next = Replicator.getNextIndexUnsafe(replicators.getReplicator(voter));
-				if (next > 0) {
-					lag.put(server.node.address(voter), Math.max(0, lastIndex + 1 - next));
-				}
-			}
-		}
-		return lag;
+				members(state), directory.usage(), port.stats());
 	}
 
 	private static Members members(ClusterState state) {

@@ -192,6 +192,14 @@ final class StatusTracker {
 		return this.status.leader();
 	}
 
+	/**
+	 * Returns whether this server must not serve because it holds no database lease.
+	 * Unlike {@link #now}, the result is up to date even after a pause of the process.
+	 */
+	boolean lacksLease() {
+		return this.host.lacksLease();
+	}
+
 	List<ServerAddress> peers() {
 		return this.peers;
 	}

@@ -5,6 +5,7 @@ import java.util.List;
 import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.storage.AppliedState;
 import io.submarine.cluster.internal.server.storage.Archives;
 import io.submarine.cluster.internal.server.storage.Archives.Content;
@@ -16,21 +17,28 @@ import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the lifecycle access to the files of a {@link ServerRuntime} that has stopped.
- * This class is not thread-safe.
+ * Gives the lifecycle access to the files of a server that has stopped. This class is not
+ * thread-safe.
  */
 final class StoppedRuntime implements ServerFiles {
 
-	private final ServerRuntime server;
-
 	private final DataDirectory directory;
+
+	private final InitialState initialState;
+
+	private final LogClock clock;
+
+	private final long abandonedChangeTerm;
 
 	private @Nullable AppliedState applied;
 
-	StoppedRuntime(ServerRuntime server, DataDirectory directory, AppliedState applied) {
-		this.server = server;
+	StoppedRuntime(DataDirectory directory, AppliedState applied, InitialState initialState, LogClock clock,
+			long abandonedChangeTerm) {
 		this.directory = directory;
 		this.applied = applied;
+		this.initialState = initialState;
+		this.clock = clock;
+		this.abandonedChangeTerm = abandonedChangeTerm;
 	}
 
 	@Override
@@ -41,7 +49,7 @@ final class StoppedRuntime implements ServerFiles {
 		}
 		return new Voters(log.voters(), log.oldVoters()).describe(log.identity().peer(),
 				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()),
-				this.server.node.abandonedChangeTerm());
+				this.abandonedChangeTerm);
 	}
 
 	@Override
@@ -51,12 +59,12 @@ final class StoppedRuntime implements ServerFiles {
 
 	@Override
 	public long logMillis() {
-		return this.server.clock.getAsLong();
+		return this.clock.getAsLong();
 	}
 
 	@Override
 	public ClusterState initialState() {
-		return this.server.firstState();
+		return this.initialState.load();
 	}
 
 	@Override
@@ -90,7 +98,7 @@ final class StoppedRuntime implements ServerFiles {
 	public void recover(List<Long> replaces) {
 		// The recovery loads the state from the files, and needs the heap space.
 		this.applied = null;
-		this.directory.recover(replaces, this.server::firstState);
+		this.directory.recover(replaces, this.initialState::load);
 	}
 
 	@Override

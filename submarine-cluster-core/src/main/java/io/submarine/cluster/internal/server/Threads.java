@@ -28,47 +28,21 @@ final class Threads implements AutoCloseable {
 
 	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-	/**
-	 * Runs periodic and delayed tasks, which must not block.
-	 */
-	final Loop timer;
+	private final Loop timer;
 
-	/**
-	 * Runs the checks of the free disk space. They have a dedicated thread because they
-	 * can be slow and must not be delayed by other tasks.
-	 */
-	final Loop disk;
+	private final Loop disk;
 
-	/**
-	 * Handles requests from other servers, which may block on disk I/O.
-	 */
-	final BoundedPool raft;
+	private final BoundedPool raft;
 
-	/**
-	 * Processes, in order, the log entries from the leader that cannot be handled
-	 * directly on a network event loop.
-	 */
-	final BoundedPool entries;
+	private final BoundedPool entries;
 
-	/**
-	 * Completes reads that could not be served immediately.
-	 */
-	final BoundedPool readers;
+	private final BoundedPool readers;
 
-	/**
-	 * Serves change feeds and scans, which can occupy a thread for a long time.
-	 */
-	final BoundedPool streams;
+	private final BoundedPool streams;
 
-	/**
-	 * Writes snapshots and runs other slow tasks on a single thread.
-	 */
-	final BoundedPool background;
+	private final BoundedPool background;
 
-	/**
-	 * Calls the status listeners, which may block.
-	 */
-	final BoundedPool listeners;
+	private final BoundedPool listeners;
 
 	private final String name;
 
@@ -103,6 +77,64 @@ final class Threads implements AutoCloseable {
 		// reported as a server failure.
 		this.listeners = new BoundedPool(new DaemonThreads(name + "-listeners"), 1, IDLE, Integer.MAX_VALUE,
 				new ThreadPoolExecutor.DiscardPolicy());
+	}
+
+	/**
+	 * Runs periodic and delayed tasks, which must not block.
+	 */
+	Loop timer() {
+		return this.timer;
+	}
+
+	/**
+	 * Runs the checks of the free disk space. They have a dedicated thread because they
+	 * can be slow and must not be delayed by other tasks.
+	 */
+	Loop disk() {
+		return this.disk;
+	}
+
+	/**
+	 * Handles requests from other servers, which may block on disk I/O.
+	 */
+	BoundedPool raft() {
+		return this.raft;
+	}
+
+	/**
+	 * Processes, in order, the log entries from the leader that cannot be handled
+	 * directly on a network event loop.
+	 */
+	BoundedPool entries() {
+		return this.entries;
+	}
+
+	/**
+	 * Completes reads that could not be served immediately.
+	 */
+	BoundedPool readers() {
+		return this.readers;
+	}
+
+	/**
+	 * Serves change feeds and scans, which can occupy a thread for a long time.
+	 */
+	BoundedPool streams() {
+		return this.streams;
+	}
+
+	/**
+	 * Writes snapshots and runs other slow tasks on a single thread.
+	 */
+	BoundedPool background() {
+		return this.background;
+	}
+
+	/**
+	 * Calls the status listeners, which may block.
+	 */
+	BoundedPool listeners() {
+		return this.listeners;
 	}
 
 	private BoundedPool pool(String prefix, int threads, int queue, RejectedExecutionHandler onRejected) {

@@ -1,10 +1,11 @@
 /**
  * Implements the Raft server. Start reading at
  * {@link io.submarine.cluster.internal.server.JRaftClusterServer}, which delegates to the
- * current {@code ServerRuntime}. The runtime wires the components together.
- * {@code ServerCalls} handles client requests, {@code RaftStateMachine} applies the Raft
- * log and reacts to leader changes, and {@code StatusTracker} decides which requests the
- * server rejects. The other components are in subpackages:
+ * current {@code ServerRuntime}. The runtime wires the components together, and gives
+ * each component only the collaborators that it needs. {@code RequestHandler} handles
+ * client requests, {@code RaftStateMachine} applies the Raft log, {@code RoleChanges}
+ * reacts to leader changes, and {@code StatusTracker} decides which requests the server
+ * rejects. The other components are in subpackages:
  * <ul>
  * <li>{@code lifecycle} starts, stops and restarts the runtime.</li>
  * <li>{@code write} turns writes into Raft log entries.</li>

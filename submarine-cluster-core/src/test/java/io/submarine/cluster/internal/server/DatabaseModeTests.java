@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
+import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.MovedServers;
 import org.jspecify.annotations.Nullable;
@@ -220,15 +221,15 @@ class DatabaseModeTests {
 		ServerRuntime runtime = this.cluster.runtime('a');
 		CompletableFuture<Void> resumed = new CompletableFuture<>();
 		CompletableFuture<Void> blocked = new CompletableFuture<>();
-		runtime.threads.background.execute(resumed::join);
-		runtime.threads.timer.execute(() -> {
+		TestCluster.component(runtime, Threads.class).background().execute(resumed::join);
+		TestCluster.component(runtime, Threads.class).timer().execute(() -> {
 			blocked.complete(null);
 			resumed.join();
 		});
 		try {
 			blocked.join();
 			this.cluster.tables.restore(new InMemoryRegistry());
-			eventually().until(runtime::lacksLease);
+			eventually().until(runtime.status()::lacksLease);
 			assertThat(TestClient.await(TestClient.of(this.cluster.server('a')).submit(TestClient.put("key", "v")))
 				.getRefusal()
 				.getMessage()).contains("no lease in the database");
@@ -313,14 +314,15 @@ class DatabaseModeTests {
 		CompletableFuture<Void> blocked = new CompletableFuture<>();
 		CompletableFuture<CallReply> late;
 		try {
-			new Thread(() -> runtime.commits.submit(TestClient.put("blocker", "v"), (reply) -> {
-				blocked.complete(null);
-				resumed.join();
-			}, (refusal) -> blocked.completeExceptionally(new AssertionError(refusal)))).start();
+			new Thread(() -> TestCluster.component(runtime, GroupCommit.class)
+				.submit(TestClient.put("blocker", "v"), (reply) -> {
+					blocked.complete(null);
+					resumed.join();
+				}, (refusal) -> blocked.completeExceptionally(new AssertionError(refusal)))).start();
 			blocked.join();
 			late = TestClient.of(this.cluster.server('a')).submit(TestClient.put("late", "v"));
 			this.cluster.tables.restore(new InMemoryRegistry());
-			eventually().until(runtime::lacksLease);
+			eventually().until(runtime.status()::lacksLease);
 		}
 		finally {
 			resumed.complete(null);
@@ -410,7 +412,7 @@ class DatabaseModeTests {
 	void loginsAndEntriesSurviveAKillWhileTheLastServerWaitsForAnotherInstance() {
 		start("ab", Duration.ofSeconds(6));
 		this.cluster.server('b').applicationStopping();
-		eventually().until(() -> this.cluster.runtime('a').node.leadsAlone());
+		eventually().until(() -> this.cluster.runtime('a').node().leadsAlone());
 		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("ann", Quota.SESSIONS))));
 		applyWhenAccepted('a', sessionCommand(Command.newBuilder().setPut(session("bob", Quota.SESSIONS))));
 		this.cluster.server('a').applicationStopping();

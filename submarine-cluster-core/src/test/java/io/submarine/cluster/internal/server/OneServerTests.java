@@ -104,7 +104,7 @@ class OneServerTests {
 	void serverOnARandomPortKeepsThatPortWhenItRestartsAfterAFailure() {
 		JRaftClusterServer server = started(server("one"));
 		ServerAddress before = server.address();
-		((ServerCalls) server.local()).lifecycle.runtime().fail("of the test");
+		((ServerCalls) server.local()).runtime().failure().report("of the test");
 		TestCluster.eventually().until(() -> server.restarts() == 1 && server.failure() == null);
 		assertThat(server.address()).isEqualTo(before);
 	}

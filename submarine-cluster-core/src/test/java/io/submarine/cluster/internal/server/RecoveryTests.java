@@ -105,7 +105,7 @@ class RecoveryTests {
 		TestCluster.eventually().until(() -> Files.exists(file));
 		this.cluster.stop("a");
 		this.cluster.start("b", "ab");
-		assertThat(this.cluster.runtime('b').reports.recoveryDelay()).hasMinutes(1);
+		assertThat(this.cluster.runtime('b').recoveryDelay()).hasMinutes(1);
 		this.cluster.start("a", "ab");
 		TestCluster.eventually().until(() -> Files.notExists(file));
 	}

@@ -38,7 +38,7 @@ class ReelectedLeaderTests {
 		JRaftClusterServer server = this.cluster.server(leader);
 		Node node = server.currentNode();
 		Node other = this.cluster.server((leader == 'a') ? 'b' : 'a').currentNode();
-		RaftNode raft = this.cluster.runtime(leader).node;
+		RaftNode raft = this.cluster.runtime(leader).node();
 		this.faults.hang(server, "onLeaderStop");
 		try {
 			transferLeadership(node, other);

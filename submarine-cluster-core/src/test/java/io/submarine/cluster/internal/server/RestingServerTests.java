@@ -7,12 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
@@ -23,6 +17,11 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.read.Replica;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +41,7 @@ class RestingServerTests {
 				.build());
 		try {
 			server.start();
-			ServerRuntime runtime = ((ServerCalls) server.local()).lifecycle.runtime();
+			ServerRuntime runtime = ((ServerCalls) server.local()).runtime();
 			TestCluster.eventually().until(() -> runtime.nanosUntilStallCheck() == Watchdog.REST_NANOS);
 			faults.hang(server, "onApply");
 			CompletionStage<Void> endOfRest = server.local().endOfRest();
@@ -66,7 +65,7 @@ class RestingServerTests {
 			CompletionStage<Void> endOfRest = TestCluster.eventually()
 				.until(server.local()::endOfRest, (end) -> !end.toCompletableFuture().isDone());
 			if (fails) {
-				cluster.runtime('a').fail("the test has caused a failure");
+				cluster.runtime('a').failure().report("the test has caused a failure");
 			}
 			else {
 				server.stop();
@@ -80,7 +79,7 @@ class RestingServerTests {
 		try (TestCluster cluster = new TestCluster(root, 1)) {
 			cluster.start().leader();
 			ServerRuntime server = cluster.runtime('a');
-			TestCluster.eventually().until(server.rest::isResting);
+			TestCluster.eventually().until(server::isResting);
 			TestCluster.eventually()
 				.during(Duration.ofNanos(4 * Watchdog.PERIOD_NANOS))
 				.untilAsserted(() -> assertThat(server.nanosUntilStallCheck()).isEqualTo(Watchdog.PERIOD_NANOS));
@@ -104,7 +103,7 @@ class RestingServerTests {
 			try {
 				assertThat(registration.start()).succeedsWithin(limit);
 				// A read that waits for a member report would postpone the rest.
-				TestCluster.eventually().until(server.rest::isResting);
+				TestCluster.eventually().until(server::isResting);
 				Query query = Query.newBuilder().setMembers(MembersQuery.getDefaultInstance()).build();
 				TestCluster.eventually().untilAsserted(() -> {
 					MemberStatus read = client.query("read the members", query, limit)
@@ -112,7 +111,7 @@ class RestingServerTests {
 						.getMembers()
 						.getMembers(0)
 						.getStatus();
-					MemberStatus logged = Replica.members(server.replica.state()).get(0).getStatus();
+					MemberStatus logged = Replica.members(server.state()).get(0).getStatus();
 					assertThat(logged.getUsage()).isNotEmpty();
 					assertThat(read.getHeartbeatMillis()).isGreaterThan(logged.getHeartbeatMillis());
 					assertThat(read.getUsage().byteAt(0) - logged.getUsage().byteAt(0)).isGreaterThan(1);

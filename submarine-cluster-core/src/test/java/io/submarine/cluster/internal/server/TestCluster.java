@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -308,12 +309,29 @@ public final class TestCluster implements AutoCloseable {
 		return this.servers.get(name);
 	}
 
+	/**
+	 * Returns a private component of a server, so that a test can block its threads.
+	 */
+	static <T> T component(ServerRuntime runtime, Class<T> type) {
+		Field field = Stream.of(ServerRuntime.class.getDeclaredFields())
+			.filter((candidate) -> candidate.getType() == type)
+			.findFirst()
+			.orElseThrow();
+		field.setAccessible(true);
+		try {
+			return type.cast(field.get(runtime));
+		}
+		catch (IllegalAccessException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
 	ServerRuntime runtime(char name) {
-		return ((ServerCalls) server(name).local()).lifecycle.runtime();
+		return ((ServerCalls) server(name).local()).runtime();
 	}
 
 	ClusterState state(char name) {
-		return runtime(name).replica.state();
+		return runtime(name).state();
 	}
 
 	RegistryPoller poller(char name) {

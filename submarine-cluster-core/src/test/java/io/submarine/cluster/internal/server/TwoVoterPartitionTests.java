@@ -48,7 +48,7 @@ class TwoVoterPartitionTests {
 		// the stage never reaches the second voter.
 		this.cluster.links().cutWhile((receiver) -> {
 			if (!partitioned.isDone() && stage.isReached(leader, after)) {
-				this.cluster.links().isolate(second.address);
+				this.cluster.links().isolate(second.address());
 				partitioned.complete(null);
 			}
 			return false;
@@ -61,13 +61,14 @@ class TwoVoterPartitionTests {
 		}
 		assertThat(partitioned).succeedsWithin(Duration.ofSeconds(30));
 		TestClient client = TestClient.of(this.cluster.server(first));
-		long dataSet = leader.voters.dataSet();
+		long dataSet = leader.voters().dataSet();
 		CompletableFuture<CallReply> read = client
 			.send(TestClient.get("before", Query.Consistency.LINEARIZABLE).setDataSet(dataSet));
 		CompletableFuture<CallReply> write = client
 			.send(CallRequest.newBuilder().setCommand(TestClient.put("during", "v")).setDataSet(dataSet));
-		boolean mayTakeOver = second.node.loggedVoters()
-			.describe(second.node.node().getNodeId().getPeerId(), LogPosition.NONE, 0)
+		boolean mayTakeOver = second.node()
+			.loggedVoters()
+			.describe(second.node().node().getNodeId().getPeerId(), LogPosition.NONE, 0)
 			.inEveryQuorum();
 		assertThat(mayTakeOver).isEqualTo(before == 2 && stage != Stage.FINAL);
 		boolean written = TestClient.await(write).hasCommand();
@@ -117,9 +118,9 @@ class TwoVoterPartitionTests {
 
 		boolean isReached(ServerRuntime leader, int voters) {
 			if (this == COPYING) {
-				return !leader.voters.newcomers().isEmpty();
+				return !leader.voters().newcomers().isEmpty();
 			}
-			return JRaftNodes.hasConfiguration(leader.node.node(), voters, this == JOINT);
+			return JRaftNodes.hasConfiguration(leader.node().node(), voters, this == JOINT);
 		}
 
 	}

@@ -38,6 +38,14 @@ public final class ServerFailure {
 	}
 
 	/**
+	 * Reports a failure that makes the {@link Supervisor} close the cluster port and
+	 * restart the server.
+	 */
+	public void report(String why) {
+		report(why, null, false);
+	}
+
+	/**
 	 * Reports a failure. Has no effect if a failure has already been reported.
 	 * @param permanent whether the failure would recur after a restart, in which case the
 	 * server is not restarted

@@ -1,7 +1,10 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.Status;
@@ -51,6 +54,26 @@ public final class Replicators implements CommitNotifier.Followers {
 			.filter((follower) -> servers.contains(this.node.address(follower)))
 			.map(this::confirmedIndex)
 			.toList();
+	}
+
+	/**
+	 * Returns the number of log entries by which each voter, and each server in
+	 * {@code further}, lags behind this server. Only the Raft leader has this
+	 * information.
+	 */
+	public Map<ServerAddress, Long> lag(List<PeerId> further) {
+		ReplicatorGroup replicators = this.group.get();
+		long lastIndex = this.node.lastIndex();
+		Map<ServerAddress, Long> lag = new HashMap<>();
+		if (replicators != null) {
+			for (PeerId voter : Stream.concat(this.node.voters().stream(), further.stream()).toList()) {
+				long next = Replicator.getNextIndexUnsafe(replicators.getReplicator(voter));
+				if (next > 0) {
+					lag.put(this.node.address(voter), Math.max(0, lastIndex + 1 - next));
+				}
+			}
+		}
+		return lag;
 	}
 
 	@Override

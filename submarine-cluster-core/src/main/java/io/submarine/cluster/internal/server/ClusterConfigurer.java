@@ -1,0 +1,91 @@
+package io.submarine.cluster.internal.server;
+
+import java.util.List;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FailureText;
+import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.voters.ServerReports;
+import io.submarine.cluster.internal.server.voters.VoterDriver;
+import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import org.slf4j.Logger;
+
+/**
+ * Proposes new cluster-wide limits and a new format level if they have changed. For a new
+ * cluster, the first proposal also sets the history ID.
+ * <p>
+ * The format level is the highest level that all servers support, because a server would
+ * have to stop if it did not support the level. If no size limit is configured for the
+ * key-value store or the change feed, the limit is derived from the server with the
+ * smallest heap. The leader calls {@link #configure} periodically, because servers can be
+ * replaced at any time.
+ */
+record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports reports, VoterDriver voters,
+		GroupCommit commits) {
+
+	private static final Logger logger = Loggers.get(ClusterConfigurer.class);
+
+	/**
+	 * The ratio between the size limit of the key-value store and the size limit of the
+	 * change feed, as in the default limits of a new cluster.
+	 */
+	private static final int STORE_PER_FEED = 4;
+
+	void configure() {
+		ClusterState state = this.replica.state();
+		List<ServerAddress> servers = this.voters.otherVoters();
+		Limits.Builder limits = state.limits().toBuilder();
+		Limits configured = this.settings.limits();
+		if (configured != null) {
+			// A limit that is not configured has the value 0, so mergeFrom keeps the
+			// current value.
+			limits.mergeFrom(configured);
+			if (configured.getMaxStoreBytes() == 0) {
+				limits.setMaxStoreBytes(
+						this.reports.minimum(servers, ServerReport::getStoreBytes, limits.getMaxStoreBytes()));
+			}
+			if (configured.getFeedMaxBytes() == 0) {
+				limits.setFeedMaxBytes(this.reports.minimum(servers,
+						(report) -> report.getStoreBytes() / STORE_PER_FEED, limits.getFeedMaxBytes()));
+			}
+			// Set every quota, so that it returns to its default when its property is
+			// removed.
+			Limits quotas = configured.toBuilder().setMaxStoreBytes(limits.getMaxStoreBytes()).build();
+			limits.setSessionsBytes(Quotas.maxBytes(Quota.SESSIONS, quotas))
+				.setAnonymousSessionsBytes(Quotas.maxBytes(Quota.ANONYMOUS_SESSIONS, quotas))
+				.setRateLimitsBytes(Quotas.maxBytes(Quota.RATE_LIMITS, quotas));
+		}
+		int level = Math.max(state.formatLevel(),
+				Math.min((int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()),
+						this.voters.formatLevelOfInstances(state.formatLevel())));
+		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
+			Configure change = Configure.newBuilder()
+				.setLimits(limits)
+				.setFormatLevel(level)
+				.setHistory(this.voters.dataSet())
+				.build();
+			this.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
+				if (reply.hasFailure()) {
+					logger.error("Failed to update the limits of the cluster: {}", FailureText.of(reply.getFailure()));
+				}
+				else if (level != state.formatLevel() && state.history() != 0) {
+					logger.info(
+							"All servers of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
+									+ "From now on, you can downgrade to an older release only by restoring a backup.",
+							this.settings.displayName(), level);
+				}
+			}, (refusal) -> logger.debug(
+					"The limits of the cluster could not be updated yet. The leader will retry. Cause: {}",
+					refusal.getMessage()));
+		}
+	}
+
+}
