@@ -34,6 +34,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.event.ClusterEventPublisher;
@@ -51,6 +53,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -89,6 +92,38 @@ final class ArchitectureRules {
 			.beFreeOfCycles()
 			.ignoreDependency(this.layers.entryPoint(), this.layers.api())
 			.because("packages in a cycle are one package; break it with an interface on the lower side");
+	}
+
+	ArchRule serverClassesHaveNoCycles() {
+		DescribedPredicate<JavaClass> inServer = this.layers.in("internal.server");
+		SliceAssignment bySourceFile = new SliceAssignment() {
+
+			@Override
+			public SliceIdentifier getIdentifierOf(JavaClass type) {
+				return inServer.test(type) ? SliceIdentifier.of(type.getName().replaceAll(".*\\.|\\$.*", ""))
+						: SliceIdentifier.ignore();
+			}
+
+			@Override
+			public String getDescription() {
+				return "the top-level classes of the server";
+			}
+
+		};
+		return slices().assignedFrom(bySourceFile)
+			.should()
+			.beFreeOfCycles()
+			.because("a component must receive its collaborators instead of the class that wires them together");
+	}
+
+	ArchRule serverStateIsPrivate() {
+		return fields().that()
+			.areDeclaredInClassesThat(this.layers.in("internal.server").and(JavaClass.Predicates.TOP_LEVEL_CLASSES))
+			.and()
+			.areNotStatic()
+			.should()
+			.bePrivate()
+			.because("a component must receive its collaborators instead of finding them in another component");
 	}
 
 	ArchRule stateUsesOnlyTheProtocol() {

@@ -46,7 +46,8 @@ class ArchitectureTests {
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
 				rules.clocksAndThreadsStayInOnePackage(), rules.stateUsesOnlyTheProtocol(),
-				rules.serverIsHiddenFromTheFeatures(), rules.apiDoesNotUseItsImplementation());
+				rules.serverClassesHaveNoCycles(), rules.serverStateIsPrivate(), rules.serverIsHiddenFromTheFeatures(),
+				rules.apiDoesNotUseItsImplementation());
 	}
 
 	@ParameterizedTest
@@ -171,6 +172,8 @@ class ArchitectureTests {
 				arguments(rules.clientReadsNoWallClock(), "ReadsWallClock"),
 				arguments(rules.layersLookDownOnly(), "HasNoPlace is in a package that has no place"),
 				arguments(rules.packagesHaveNoCycles(), "Slice cluster.architecture.wrong.internal.client.feed"),
+				arguments(rules.serverClassesHaveNoCycles(), "Slice ReachesUp"),
+				arguments(rules.serverStateIsPrivate(), "SharesItsState.part"),
 				arguments(rules.packagesAreNullMarked(), "HasNoPlace"), arguments(rules.stateIsPure(), "ReadsClock"),
 				arguments(rules.stateIsPure(), "OpensFile"), arguments(rules.stateIsPure(), "StartsThread"),
 

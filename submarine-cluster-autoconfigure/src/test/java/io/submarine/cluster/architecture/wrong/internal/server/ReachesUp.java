@@ -1,0 +1,4 @@
+package io.submarine.cluster.architecture.wrong.internal.server;
+
+record ReachesUp(SharesItsState owner) {
+}

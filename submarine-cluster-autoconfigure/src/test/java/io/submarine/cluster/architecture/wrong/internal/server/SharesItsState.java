@@ -1,0 +1,7 @@
+package io.submarine.cluster.architecture.wrong.internal.server;
+
+final class SharesItsState {
+
+	final ReachesUp part = new ReachesUp(this);
+
+}
