@@ -1,7 +1,10 @@
 # Builds the image of the Submarine Cluster sample application. Build the project first, and then run the following
 # command in its root directory:
 #   docker build -f docs/deploy/Dockerfile -t submarine-workbench sample-app/target
-FROM eclipse-temurin:21-jre
+#
+# The sample needs a JDK, because it runs Java paragraphs with JShell. The library itself needs only a JRE. To run Python
+# paragraphs as well, install python3 in the image.
+FROM eclipse-temurin:21-jdk
 RUN useradd --system --uid 10001 workbench && install -d -o workbench /data
 COPY sample-app.jar /opt/sample-app.jar
 USER 10001

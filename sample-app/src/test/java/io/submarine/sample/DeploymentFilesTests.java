@@ -175,6 +175,11 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void imageContainsAJdkBecauseJavaParagraphsNeedJShell() {
+		assertThat(FILES.resolve("Dockerfile")).content().containsPattern("(?m)^FROM \\S+-jdk$");
+	}
+
+	@Test
 	void sampleHasNoDataSourceByDefault() {
 		assertThat(this.server.context().getBeanNamesForType(DataSource.class)).isEmpty();
 	}
