@@ -4,5 +4,8 @@ RUN useradd --system --uid 10001 shop && install -d -o shop /data
 COPY target/shop.jar /opt/shop.jar
 USER 10001
 VOLUME /data
+# Warning: the container accepts HTTP requests from the network, and the shop has a well-known password. Set another
+# password in the environment variable SPRING_SECURITY_USER_PASSWORD, as kubernetes.yml does.
+#
 # Starts Java without a shell, so that the JVM receives SIGTERM and shuts down gracefully.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-jar", "/opt/shop.jar", "--submarine.cluster.data-dir=/data", "--server.address=0.0.0.0"]
