@@ -38,6 +38,8 @@ class DocumentationTests {
 
 	private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
+	private static final Path README = ROOT.resolve("README.md");
+
 	private static final Path TUTORIAL = ROOT.resolve("docs/getting-started.md");
 
 	private static final Path TUTORIAL_MANIFEST = ROOT.resolve("examples/shop/kubernetes.yml");
@@ -118,11 +120,18 @@ class DocumentationTests {
 		}
 	}
 
+	/**
+	 * Only the README may show the responses of an application, because
+	 * {@code ReadmeTests} compares them with real responses.
+	 */
 	@ParameterizedTest
 	@MethodSource("pages")
-	void everyCodeBlockIsJavaYamlXmlOrMermaid(Path page) throws IOException {
-		assertThat(BLOCK.matcher(Files.readString(page)).results().map((found) -> found.group(1))).isSubsetOf("java",
-				"yaml", "xml", "mermaid");
+	void everyCodeBlockHasALanguageThatATestChecks(Path page) throws IOException {
+		List<String> checked = new ArrayList<>(List.of("java", "yaml", "xml", "mermaid"));
+		if (page.equals(README)) {
+			checked.addAll(List.of("json", "text"));
+		}
+		assertThat(BLOCK.matcher(Files.readString(page)).results().map((found) -> found.group(1))).isSubsetOf(checked);
 	}
 
 	@ParameterizedTest
