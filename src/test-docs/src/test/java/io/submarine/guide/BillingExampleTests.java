@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.job.ClusterJobs;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -79,6 +80,15 @@ class BillingExampleTests {
 	@Test
 	void jobCommitsAWriteThatIsConditionalOnHoldingItsLock() {
 		await().atMost(LIMIT).until(() -> this.cluster.metadata().get("books/closed", Boolean.class).orElse(false));
+	}
+
+	@Test
+	void nightlyJobIsAClusterJobThatSendsTheInvoices(@Autowired ClusterJobs jobs) {
+		// An imported bean is named after its class.
+		String job = Billing.class.getName() + ".sendInvoices";
+		await().atMost(LIMIT).until(() -> jobs.find(job).isPresent());
+		jobs.runNow(job);
+		await().atMost(LIMIT).until(() -> this.cluster.metadata().get("invoices/sent", Boolean.class).orElse(false));
 	}
 
 	@Test

@@ -45,8 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Runs the code examples of the README and of the guides to the key-value store, events
- * and members.
+ * Runs the code examples of the guides to the key-value store, events and members.
  */
 @SpringBootTest(classes = { Visits.class, GuideExamplesTests.Listeners.class },
 		webEnvironment = WebEnvironment.RANDOM_PORT, properties = "submarine.cluster.feed.max-items=1000")
@@ -79,28 +78,6 @@ class GuideExamplesTests {
 			.map(MetadataEntry::key)
 
 			.forEach(this.metadata::delete);
-	}
-
-	@Test
-	void readmeExampleStoresWatchesAndDeletesEntries() {
-		this.metadata.put("settings/colour", "red");
-		// @formatter:off
-		this.metadata.put("notes/7", new Note("Shopping", "milk")); // as JSON
-		Note note = this.metadata.get("notes/7", Note.class).orElseThrow();
-		this.metadata.increment("visits");
-		this.metadata.put("codes/ann", 4711, WriteOptions.expireAfter(Duration.ofMinutes(5)));
-
-		// a local copy that stays current: present entries first, then each change
-		Map<String, String> settings = new ConcurrentHashMap<>();
-		this.metadata.watch("settings/", String.class, (change) -> change.value()
-			.ifPresentOrElse((value) -> settings.put(change.key(), value), () -> settings.remove(change.key())));
-
-		// all or nothing, the event included
-		this.metadata.commit(Transaction.when("notes/7").isPresent().thenDelete("notes/7").thenPublish(new NoteTrashed("7")));
-		// @formatter:on
-		assertThat(note).isEqualTo(this.note);
-		assertThat(settings).containsEntry("settings/colour", "red");
-		assertThat(this.metadata.get("notes/7", Note.class)).isEmpty();
 	}
 
 	@Test

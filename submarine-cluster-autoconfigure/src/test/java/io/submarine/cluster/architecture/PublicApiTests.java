@@ -29,8 +29,9 @@ import org.springframework.context.ApplicationEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Enforces the section "What is stable" of the README. With {@code -Dapi.write=true}, the
- * tests update the files in {@code src/api} instead of comparing them.
+ * Enforces the section "What is stable" of docs/requirements.md. With
+ * {@code -Dapi.write=true}, the tests update the files in {@code src/api} instead of
+ * comparing them.
  */
 class PublicApiTests {
 
