@@ -58,6 +58,16 @@ class DocumentationTests {
 
 	private static final Pattern TEST_AND_MODULE = Pattern.compile("`(\\w+)` \\| `([\\w/-]+)`");
 
+	/**
+	 * Matches an abbreviated or full commit hash. It must contain a digit and a letter,
+	 * so that numbers and words do not match, and it must not be part of a UUID or a
+	 * name.
+	 */
+	private static final Pattern COMMIT_HASH = Pattern
+		.compile("(?<![\\w-])(?=[a-f]*\\d)(?=\\d*[a-f])[0-9a-f]{7,40}(?![\\w-])");
+
+	private static final int MAX_README_WORDS = 1200;
+
 	/** These pages contain meter and observation names that look like property names. */
 	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
 
@@ -148,6 +158,33 @@ class DocumentationTests {
 				assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
 			}
 		}
+	}
+
+	/**
+	 * A hash means nothing to a reader, and becomes invalid if the history is rewritten.
+	 */
+	@ParameterizedTest
+	@MethodSource("pages")
+	void noPageCitesACommitHash(Path page) throws IOException {
+		assertThat(COMMIT_HASH.matcher(Files.readString(page)).results().map(MatchResult::group))
+			.as("commit hashes in %s (describe the change or name a release instead)", page)
+			.isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "(`1a2b3c4d`)", "in abc1234.", "/commit/0123456789abcdef0123456789abcdef01234567)" })
+	void commitHashesAreRecognized(String text) {
+		assertThat(text).containsPattern(COMMIT_HASH);
+	}
+
+	/**
+	 * Counts words as {@code wc -w} does, so code blocks count too.
+	 */
+	@Test
+	void readmeIsShort() throws IOException {
+		assertThat(Pattern.compile("\\S+").matcher(Files.readString(README)).results().count())
+			.as("words in README.md (move details to the guides)")
+			.isLessThanOrEqualTo(MAX_README_WORDS);
 	}
 
 	@Test
