@@ -47,6 +47,10 @@ jobs:
         run: |
           mkdir -p /usr/lib/jvm
           ln -s "$JAVA_HOME" /usr/lib/jvm/newest
+      # .ci/run installs actionlint, ShellCheck, MySQL and the newest PostgreSQL with micromamba.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
       - name: Keep reports and logs
         if: failure()

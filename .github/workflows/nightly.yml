@@ -47,6 +47,10 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
+      # .ci/run installs MySQL and the newest PostgreSQL with micromamba.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run --install-only
       - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults ${{ matrix.options }}
       - name: Check that the process tests have run

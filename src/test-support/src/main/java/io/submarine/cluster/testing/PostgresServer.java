@@ -24,6 +24,8 @@ public final class PostgresServer implements DatabaseServer {
 
 	private final int port = FreePorts.next();
 
+	private final Path programs;
+
 	private final String password;
 
 	private final boolean fsync;
@@ -32,9 +34,8 @@ public final class PostgresServer implements DatabaseServer {
 
 	private final ServerShell shell;
 
-	private PostgresServer(String password, boolean fsync, String createData) {
-		Path programs = programs().orElseThrow(() -> new IllegalStateException(
-				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH."));
+	private PostgresServer(Path programs, String password, boolean fsync, String createData) {
+		this.programs = programs;
 		this.password = password;
 		this.fsync = fsync;
 		this.shell = openShell(signal("CONT") + "; " + CRASH);
@@ -99,7 +100,13 @@ public final class PostgresServer implements DatabaseServer {
 	 * @return the server, which runs until it is closed or the JVM exits
 	 */
 	public static PostgresServer start(boolean fsync) {
-		return new PostgresServer(UUID.randomUUID().toString(), fsync, """
+		return start(programs().orElseThrow(() -> new IllegalStateException(
+				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")),
+				fsync);
+	}
+
+	private static PostgresServer start(Path programs, boolean fsync) {
+		return new PostgresServer(programs, UUID.randomUUID().toString(), fsync, """
 				echo "$PGPASSWORD" > password
 				"$bin/initdb" -D data -U test --pwfile=password -A scram-sha-256 -E UTF8 --locale=C --no-sync
 				""");
@@ -118,7 +125,7 @@ public final class PostgresServer implements DatabaseServer {
 				echo "wal_retrieve_retry_interval = 500ms" >> data/postgresql.conf
 				"$bin/pg_ctl" reload -D data
 				""");
-		return new PostgresServer(this.password, this.fsync,
+		return new PostgresServer(this.programs, this.password, this.fsync,
 				"\"$bin/pg_basebackup\" -D data --write-recovery-conf --checkpoint=fast --no-sync -p " + this.port);
 	}
 
@@ -172,6 +179,43 @@ public final class PostgresServer implements DatabaseServer {
 	@Override
 	public void close() {
 		this.shell.close();
+	}
+
+	/**
+	 * The installations of PostgreSQL with which the SQL statements are tested.
+	 */
+	public enum Installation {
+
+		/** The installation on the path or in Debian's location. */
+		SYSTEM,
+
+		/**
+		 * A second installation, whose program {@code postgres} the environment variable
+		 * {@code NEWEST_POSTGRES} names.
+		 */
+		NEWEST;
+
+		/**
+		 * Returns whether this installation exists.
+		 * @return whether a server can be started
+		 */
+		public boolean isInstalled() {
+			return directory().isPresent();
+		}
+
+		/**
+		 * Starts a server and waits until it accepts connections.
+		 * @return the server, which runs until it is closed or the JVM exits
+		 */
+		public PostgresServer start() {
+			return PostgresServer.start(directory().orElseThrow(), false);
+		}
+
+		private Optional<Path> directory() {
+			return (this == SYSTEM) ? programs()
+					: Optional.ofNullable(System.getenv("NEWEST_POSTGRES")).map(Path::of).map(Path::getParent);
+		}
+
 	}
 
 }

@@ -46,6 +46,8 @@ import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
+import io.submarine.cluster.testing.PostgresServer.Installation;
+import io.submarine.cluster.testing.TestedDatabases;
 import liquibase.integration.spring.SpringLiquibase;
 import org.flywaydb.core.Flyway;
 import org.h2.engine.SessionLocal;
@@ -78,7 +80,7 @@ import static org.mockito.Mockito.mock;
 /** Tests the contract of the registry on every supported database. */
 @Tag("server")
 @ParameterizedClass
-@ValueSource(strings = { "h2", "postgresql", "pgbouncer", "mariadb", "mysql" })
+@ValueSource(strings = { "h2", "postgresql", "newest-postgresql", "pgbouncer", "mariadb", "mysql" })
 class JdbcRegistryTests {
 
 	private static final LogPosition EARLY = new LogPosition(Long.MAX_VALUE, 9, 100);
@@ -103,16 +105,17 @@ class JdbcRegistryTests {
 	private final JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(this.url));
 
 	JdbcRegistryTests(String product) {
-		this.product = product;
+		this.product = product.replace("newest-", "");
 	}
 
 	@BeforeParameterizedClassInvocation
 	static void startServer(String product) {
 		switch (product) {
 			case "h2" -> databases = () -> "jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID());
-			case "postgresql", "pgbouncer" -> {
-				assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
-				PostgresServer server = PostgresServer.start();
+			case "postgresql", "newest-postgresql", "pgbouncer" -> {
+				Installation installation = product.startsWith("newest-") ? Installation.NEWEST : Installation.SYSTEM;
+				assumeTrue(installation.isInstalled(), product + " is not installed");
+				PostgresServer server = installation.start();
 				servers.push(server);
 				databases = server::createDatabase;
 				if (product.equals("pgbouncer")) {
@@ -130,6 +133,7 @@ class JdbcRegistryTests {
 				databases = server::createDatabase;
 			}
 		}
+		TestedDatabases.add(JdbcRegistryTests.class, databases.get());
 	}
 
 	@AfterParameterizedClassInvocation

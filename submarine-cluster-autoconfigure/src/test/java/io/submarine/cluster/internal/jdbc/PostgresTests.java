@@ -29,14 +29,19 @@ import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
-import org.junit.jupiter.api.AfterAll;
+import io.submarine.cluster.testing.PostgresServer.Installation;
+import io.submarine.cluster.testing.TestedDatabases;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -56,6 +61,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * misinterpret.
  */
 @Tag("server")
+@ParameterizedClass
+@EnumSource(Installation.class)
 class PostgresTests {
 
 	private static final ClusterRow ROW = new ClusterRow(7, 1, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret");
@@ -76,16 +83,22 @@ class PostgresTests {
 
 	private final String worker = "worker" + UUID.randomUUID().toString().substring(0, 8);
 
-	@BeforeAll
-	static void startServer() {
-		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
-		server = PostgresServer.start();
+	/** JUnit passes an argument to {@link #startServer} only if the class declares it. */
+	@Parameter
+	Installation installation;
+
+	@BeforeParameterizedClassInvocation
+	static void startServer(Installation installation) {
+		assumeTrue(installation.isInstalled(), "This version of PostgreSQL is not installed");
+		server = installation.start();
+		TestedDatabases.add(PostgresTests.class, server.createDatabase());
 	}
 
-	@AfterAll
+	@AfterParameterizedClassInvocation
 	static void stopServer() {
 		if (server != null) {
 			server.close();
+			server = null;
 		}
 	}
 

@@ -18,6 +18,8 @@ import io.submarine.cluster.testing.DatabaseServer;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PostgresServer;
+import io.submarine.cluster.testing.PostgresServer.Installation;
+import io.submarine.cluster.testing.TestedDatabases;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,7 +73,7 @@ class JdbcSessionSupportTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "H2", "POSTGRESQL", "MARIADB", "MYSQL" })
+	@ValueSource(strings = { "H2", "POSTGRESQL", "NEWEST_POSTGRESQL", "MARIADB", "MYSQL" })
 	void instancesThatStartTogetherCreateTheTablesAndSurviveParallelRequests(String product) throws Exception {
 		createDatabase(product);
 		CyclicBarrier together = new CyclicBarrier(3);
@@ -110,9 +112,10 @@ class JdbcSessionSupportTests {
 		assertThat(admin().queryForObject("SELECT COUNT(*) FROM spring_session", Integer.class)).isEqualTo(2);
 	}
 
-	@Test
-	void existingTableWithoutAKeyKeepsWorking(CapturedOutput log) {
-		createDatabase("POSTGRESQL");
+	@ParameterizedTest
+	@ValueSource(strings = { "POSTGRESQL", "NEWEST_POSTGRESQL" })
+	void existingTableWithoutAKeyKeepsWorking(String product, CapturedOutput log) {
+		createDatabase(product);
 		admin().execute(
 				"""
 						CREATE TABLE logins (primary_id TEXT, session_id TEXT, creation_time BIGINT, last_access_time BIGINT,
@@ -157,9 +160,10 @@ class JdbcSessionSupportTests {
 			this.url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 			return;
 		}
-		if (product.equals("POSTGRESQL")) {
-			assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
-			this.server = PostgresServer.start();
+		if (product.endsWith("POSTGRESQL")) {
+			Installation installation = product.startsWith("NEWEST_") ? Installation.NEWEST : Installation.SYSTEM;
+			assumeTrue(installation.isInstalled(), product + " is not installed");
+			this.server = installation.start();
 		}
 		else {
 			MySqlServer.Product kind = MySqlServer.Product.valueOf(product);
@@ -167,6 +171,7 @@ class JdbcSessionSupportTests {
 			this.server = new MySqlServer(kind);
 		}
 		this.url = this.server.createDatabase();
+		TestedDatabases.add(JdbcSessionSupportTests.class, this.url);
 	}
 
 	private JdbcTemplate admin() {
