@@ -21,7 +21,7 @@
 		<module>rate-limits</module>
 		<module>database</module>
 		<module>console</module>
-		<module>web</module>
+		<module>sessions-and-stomp</module>
 		<module>tutorial</module>
 	</modules>
 

@@ -73,7 +73,7 @@
 				<!-- Runs this module after the fault tests and the floods, whose time limits assume that the CPU is available. -->
 				<dependency>
 					<groupId>io.submarine</groupId>
-					<artifactId>submarine-cluster-web-tests</artifactId>
+					<artifactId>submarine-cluster-session-and-stomp-tests</artifactId>
 					<version>${project.version}</version>
 					<type>pom</type>
 					<scope>test</scope>

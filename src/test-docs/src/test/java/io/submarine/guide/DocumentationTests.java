@@ -26,6 +26,7 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.PatternMatchUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,7 +78,7 @@ class DocumentationTests {
 	private static final List<String> SOURCES = List.of("src/test-docs/src/test/java/io/submarine/guide",
 			"src/test-docs/src/test/java/io/submarine/docs", "src/test-ecosystem/database/src/test/java",
 			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/internal/integration/ratelimit",
-			"src/test-ecosystem/rate-limits/src/test/java", "src/test-ecosystem/web/src/test/java",
+			"src/test-ecosystem/rate-limits/src/test/java", "src/test-ecosystem/sessions-and-stomp/src/test/java",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Matches a Java string literal. */
@@ -94,7 +95,7 @@ class DocumentationTests {
 	static List<Path> pages() throws IOException {
 		List<Path> pages = new ArrayList<>();
 		for (Path folder : List.of(ROOT, ROOT.resolve("docs"), ROOT.resolve("examples"), ROOT.resolve("benchmarks"),
-				ROOT.resolve("sample-app"))) {
+				ROOT.resolve("sample-app"), ROOT.resolve("src"))) {
 			try (Stream<Path> files = Files.list(folder)) {
 				pages.addAll(files.filter((file) -> file.toString().endsWith(".md")).sorted().toList());
 			}
@@ -194,6 +195,29 @@ class DocumentationTests {
 			if (page.startsWith(index.getParent()) && !page.equals(index)) {
 				assertThat(Files.readString(index)).contains("](" + page.getFileName() + ")");
 			}
+		}
+	}
+
+	/**
+	 * Hidden entries and the files that {@code .gitignore} lists are not checked, because
+	 * IDEs and other tools create them in a working copy.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "CONTRIBUTING.md", "src/README.md" })
+	void pageExplainsEveryEntryOfItsDirectory(String name) throws IOException {
+		Path page = ROOT.resolve(name);
+		List<String> ignored = Files.readAllLines(ROOT.resolve(".gitignore"))
+			.stream()
+			.map((pattern) -> pattern.replace("/", ""))
+			.toList();
+		String table = String.join("\n",
+				Files.readAllLines(page).stream().filter((line) -> line.startsWith("|")).toList());
+		try (Stream<Path> entries = Files.list(page.getParent())) {
+			assertThat(entries.filter((entry) -> !entry.equals(page)).map((entry) -> entry.getFileName().toString()))
+				.filteredOn((entry) -> !entry.startsWith(".") && !table.contains("`" + entry + "`"))
+				.filteredOn((entry) -> !PatternMatchUtils.simpleMatch(ignored.toArray(String[]::new), entry))
+				.as("entries that the table in %s does not explain", name)
+				.isEmpty();
 		}
 	}
 

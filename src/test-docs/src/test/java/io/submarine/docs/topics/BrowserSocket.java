@@ -13,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.context.ApplicationContext;
 
 /**
- * A WebSocket client that queues the text messages that it receives.
+ * A WebSocket client that queues the text messages that it receives. The STOMP tests in
+ * {@code src/test-ecosystem} also use this class.
  */
-final class BrowserSocket implements WebSocket.Listener, AutoCloseable {
+public final class BrowserSocket implements WebSocket.Listener, AutoCloseable {
 
-	static final String CLOSED = "closed";
+	public static final String CLOSED = "closed";
 
-	static final HttpClient HTTP = HttpClient.newHttpClient();
+	public static final HttpClient HTTP = HttpClient.newHttpClient();
 
 	private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
@@ -28,7 +29,7 @@ final class BrowserSocket implements WebSocket.Listener, AutoCloseable {
 	private final WebSocket socket;
 
 	/** Connects as the given user, or anonymously if the name is empty. */
-	BrowserSocket(ApplicationContext instance, String path, String user) {
+	public BrowserSocket(ApplicationContext instance, String path, String user) {
 		WebSocket.Builder builder = HTTP.newWebSocketBuilder();
 		if (!user.isEmpty()) {
 			builder.header("Authorization",
@@ -37,11 +38,11 @@ final class BrowserSocket implements WebSocket.Listener, AutoCloseable {
 		this.socket = builder.buildAsync(WebInstances.uri(instance, "ws", path), this).join();
 	}
 
-	void send(String text) {
+	public void send(String text) {
 		this.socket.sendText(text, true).join();
 	}
 
-	String next() throws InterruptedException {
+	public String next() throws InterruptedException {
 		return Objects.requireNonNull(this.received.poll(30, TimeUnit.SECONDS), "No message was received");
 	}
 

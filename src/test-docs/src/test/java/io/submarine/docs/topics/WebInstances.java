@@ -19,9 +19,10 @@ import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.web.SecurityFilterChain;
 
 /**
- * Starts web applications that form one cluster. The first instance is the server.
+ * Starts web applications that form one cluster. The first instance is the server. The
+ * STOMP tests in {@code src/test-ecosystem} also use this class.
  */
-final class WebInstances implements AutoCloseable {
+public final class WebInstances implements AutoCloseable {
 
 	private final Deque<ConfigurableApplicationContext> started = new ArrayDeque<>();
 
@@ -29,16 +30,16 @@ final class WebInstances implements AutoCloseable {
 
 	private final Path directory;
 
-	WebInstances(Path directory) {
+	public WebInstances(Path directory) {
 		this.directory = directory;
 	}
 
-	ConfigurableApplicationContext start(Class<?> application, String... properties) {
+	public ConfigurableApplicationContext start(Class<?> application, String... properties) {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(application, Security.class)
 			.properties("spring.config.name=none", "spring.application.name=chat", "server.port=0",
 					"server.address=127.0.0.1", "server.shutdown=immediate",
 					"submarine.server.addr=127.0.0.1:" + this.port, "submarine.cluster.data-dir=" + this.directory,
-					"submarine.cluster.await-quorum=60s",
+					"submarine.cluster.await-quorum=60s", "submarine.cluster.sessions.enabled=false",
 					"submarine.cluster.role=" + (this.started.isEmpty() ? "server" : "client"))
 			.properties(properties)
 			.run();
@@ -46,7 +47,7 @@ final class WebInstances implements AutoCloseable {
 		return context;
 	}
 
-	static URI uri(ApplicationContext instance, String scheme, String path) {
+	public static URI uri(ApplicationContext instance, String scheme, String path) {
 		return URI.create(scheme + "://127.0.0.1:" + instance.getEnvironment().getProperty("local.server.port") + path);
 	}
 

@@ -1,4 +1,4 @@
-package io.submarine.docs.topics;
+package io.submarine.cluster.integration.stomp;
 
 import org.springframework.context.annotation.Configuration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;

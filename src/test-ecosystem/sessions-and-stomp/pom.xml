@@ -8,8 +8,8 @@
 		<version>0.1.0-SNAPSHOT</version>
 	</parent>
 
-	<artifactId>submarine-cluster-web-tests</artifactId>
-	<name>Submarine Cluster's Sessions with MVC, WebFlux and Spring Security</name>
+	<artifactId>submarine-cluster-session-and-stomp-tests</artifactId>
+	<name>Submarine Cluster's Sessions and STOMP Bridge with MVC, WebFlux and Spring Security</name>
 
 	<properties>
 		<flood.requests>0</flood.requests>
@@ -64,6 +64,11 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-messaging</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.seleniumhq.selenium</groupId>
 			<artifactId>selenium-chrome-driver</artifactId>
 			<scope>test</scope>
@@ -91,11 +96,13 @@
 				<executions>
 					<execution>
 						<id>default-testCompile</id>
-						<!-- Shares the browser with the integration tests, whose processes must not find web frameworks on their class path. -->
+						<!-- Shares the browser with the integration tests, whose processes must not find web frameworks on their class path.
+						     Shares the WebSocket client and the instances with the tests of the topics guide. -->
 						<configuration>
 							<compileSourceRoots>
 								<root>${project.basedir}/src/test/java</root>
 								<root>${maven.multiModuleProjectDirectory}/src/test-integration/src/test/java</root>
+								<root>${maven.multiModuleProjectDirectory}/src/test-docs/src/test/java</root>
 							</compileSourceRoots>
 							<testIncludes>
 								<include>**/saml2/**/*.java</include>
@@ -103,6 +110,9 @@
 								<include>**/ecosystem/*.java</include>
 								<include>**/browser/Chromium.java</include>
 								<include>**/browser/package-info.java</include>
+								<include>**/stomp/*.java</include>
+								<include>**/topics/BrowserSocket.java</include>
+								<include>**/topics/WebInstances.java</include>
 							</testIncludes>
 						</configuration>
 					</execution>

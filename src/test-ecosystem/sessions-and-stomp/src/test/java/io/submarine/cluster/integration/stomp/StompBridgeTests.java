@@ -1,4 +1,4 @@
-package io.submarine.docs.topics;
+package io.submarine.cluster.integration.stomp;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.docs.topics.BrowserSocket;
+import io.submarine.docs.topics.WebInstances;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
