@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Increment;
+import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -33,10 +34,13 @@ import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import io.submarine.cluster.metadata.Transaction.Step;
 import io.submarine.cluster.metadata.WriteOptions.Life;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -47,6 +51,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * into a future.
  */
 final class MetadataCalls {
+
+	private static final Logger logger = Loggers.get(ClusterMetadataOperations.class);
 
 	/**
 	 * The maximum number of entries that a failed transaction reads in order to report
@@ -65,7 +71,7 @@ final class MetadataCalls {
 
 	final UpdateQueues updates;
 
-	private final CounterWarnings counterWarnings;
+	private final LogLimiter counterExpiryWarning;
 
 	/**
 	 * Whether the startup timeout applies. It does not apply if the caller has chosen a
@@ -74,13 +80,13 @@ final class MetadataCalls {
 	private final boolean waitsAtStartup;
 
 	MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout) {
-		this(client, observed, codec, timeout, true, new UpdateQueues(), new CounterWarnings());
+		this(client, observed, codec, timeout, true, new UpdateQueues(), new LogLimiter());
 	}
 
 	private MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout,
-			boolean waitsAtStartup, UpdateQueues updates, CounterWarnings counterWarnings) {
+			boolean waitsAtStartup, UpdateQueues updates, LogLimiter counterExpiryWarning) {
 		this.updates = updates;
-		this.counterWarnings = counterWarnings;
+		this.counterExpiryWarning = counterExpiryWarning;
 		this.waitsAtStartup = waitsAtStartup;
 		this.client = client;
 		this.observed = observed;
@@ -90,7 +96,7 @@ final class MetadataCalls {
 
 	MetadataCalls withTimeout(Duration newTimeout) {
 		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout, false, this.updates,
-				this.counterWarnings);
+				this.counterExpiryWarning);
 	}
 
 	StartupWait startupWait() {
@@ -276,9 +282,24 @@ final class MetadataCalls {
 		}
 		Command command = Command.newBuilder().setIncrement(increment).build();
 		return write(what, command, (reply) -> {
-			this.counterWarnings.check(command.getIncrement(), reply.getIncrement(), this.codec);
+			checkCounter(command.getIncrement(), reply.getIncrement());
 			return reply.getIncrement().getValue();
 		});
+	}
+
+	/**
+	 * Warns about an increment that has succeeded but probably does not have the intended
+	 * effect.
+	 */
+	private void checkCounter(Increment increment, IncrementResult result) {
+		String key = increment.getKey();
+		this.codec.checkCounter(key, result.getValue());
+		if (increment.getTtlMillis() != 0 && result.getPut().getExpiresAtWallMillis() == 0
+				&& this.counterExpiryWarning.once()) {
+			logger.warn("The counter '{}' will not expire after {} ms, because increment sets a time to live only when "
+					+ "it creates the entry, and the entry already exists without one. Delete the entry to reset "
+					+ "the counter. This warning is not repeated for other counters.", key, increment.getTtlMillis());
+		}
 	}
 
 	static <T> MetadataEntry<T> stored(String key, T value, PutResult result) {

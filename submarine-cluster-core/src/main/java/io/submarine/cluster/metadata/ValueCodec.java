@@ -3,9 +3,7 @@ package io.submarine.cluster.metadata;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,6 +15,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,14 +35,13 @@ final class ValueCodec {
 
 	private static final Logger logger = Loggers.get(ClusterMetadataOperations.class);
 
-	private static final int MAX_REPORTED = 1_000;
-
 	/**
-	 * Fingerprints of the sets of unreadable entries that have already been logged. They
-	 * prevent an application that polls a list from logging the same warning on every
-	 * call.
+	 * Remembers a fingerprint of each set of unreadable entries, so that an application
+	 * that polls a list does not log the same warning on every call.
 	 */
-	private final Set<Long> reported = new HashSet<>();
+	private final LogLimiter unreadableWarning = new LogLimiter();
+
+	private final LogLimiter counterWarning = new LogLimiter();
 
 	private final MetadataSerializer serializer;
 
@@ -130,11 +128,35 @@ final class ValueCodec {
 				Duration.ofMillis(found.getStalenessMillis()));
 	}
 
-	private synchronized boolean isFirstOccurrence(long fingerprint) {
-		if (this.reported.size() == MAX_REPORTED) {
-			this.reported.clear();
+	private boolean isFirstOccurrence(long fingerprint) {
+		// A fingerprint is obsolete as soon as one of its entries changes, so old
+		// fingerprints must not suppress new warnings permanently.
+		if (this.unreadableWarning.isFull()) {
+			this.unreadableWarning.reset();
 		}
-		return this.reported.add(fingerprint);
+		return this.unreadableWarning.onceFor(fingerprint);
+	}
+
+	/**
+	 * Logs a warning if the serializer cannot read counters. Only the first counter is
+	 * checked, because counters are incremented at a high rate.
+	 */
+	void checkCounter(String key, long value) {
+		if (this.counterWarning.once() && !canReadCounter(key, value)) {
+			logger.warn("The counter '{}' is stored as decimal text, which the application's MetadataSerializer does "
+					+ "not read correctly. The result of increment is correct, but reading a counter as a number "
+					+ "fails or returns a wrong value. Read counters as byte[] and parse the text.", key);
+		}
+	}
+
+	private boolean canReadCounter(String key, long value) {
+		try {
+			return read(key, ByteString.copyFromUtf8(Long.toString(value)),
+					ParameterizedTypeReference.<Long>forType(Long.class)) == value;
+		}
+		catch (ReadFailedException ex) {
+			return false;
+		}
 	}
 
 }

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -40,7 +41,7 @@ final class DroppedTables {
 
 	private long changedNanos;
 
-	private boolean warned;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	DroppedTables(String cluster, Schema schema, Statements statements, Clock clock, boolean sharedWithApplication) {
 		this.cluster = cluster;
@@ -68,7 +69,7 @@ final class DroppedTables {
 		try {
 			if (this.schema.exists(this.statements)) {
 				this.suspected = false;
-				this.warned = false;
+				this.failureWarning.reset();
 				this.otherTables = -1;
 			}
 			else if (isQuiet()) {
@@ -81,8 +82,7 @@ final class DroppedTables {
 		}
 		catch (SQLException ex) {
 			this.otherTables = -1;
-			if (!this.warned) {
-				this.warned = true;
+			if (this.failureWarning.once()) {
 				logger.warn("Cannot recreate the missing tables of cluster '{}'. {}",
 						JdbcRegistry.displayName(this.cluster), SqlFailure.of(ex).describe(ex));
 			}

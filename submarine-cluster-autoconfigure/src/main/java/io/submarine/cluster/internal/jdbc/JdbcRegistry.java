@@ -7,12 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.database.RecentRenewals;
 import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
@@ -22,11 +19,14 @@ import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.RecentRenewals;
 import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.instance.QuorumWait;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class JdbcRegistry implements Registry {
 
 	private final VanishedRows vanishedRows;
 
-	private final Set<Long> invalidInstances = ConcurrentHashMap.newKeySet();
+	private final LogLimiter invalidRowWarning = new LogLimiter();
 
 	private volatile @Nullable DroppedTables droppedTables;
 
@@ -351,7 +351,7 @@ public final class JdbcRegistry implements Registry {
 					(movedTo != null) ? ServerAddress.parse(movedTo) : null));
 		}
 		catch (IllegalArgumentException ex) {
-			if (this.invalidInstances.add(processId)) {
+			if (this.invalidRowWarning.onceFor(processId)) {
 				logger.warn(
 						"Cluster '{}' ignores the invalid row with process_id {} in the table submarine_instance. "
 								+ "You can delete that row. Cause: {}",

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
@@ -77,16 +77,20 @@ final class ClusterSecrets implements Supplier<List<String>> {
 	 */
 	static Supplier<List<String>> fromDatabase(String cluster, String property, Supplier<List<String>> stored) {
 		List<String> unknown = List.of(UUID.randomUUID().toString());
-		AtomicBoolean reported = new AtomicBoolean();
+		LogLimiter invalidSecretMessage = new LogLimiter();
 		return () -> {
 			List<String> secrets = stored.get();
 			String problem = SecretFormat.problem(secrets.get(0));
-			if (!reported.getAndSet(problem != null) && problem != null) {
+			if (problem == null) {
+				invalidSecretMessage.reset();
+				return secrets;
+			}
+			if (invalidSecretMessage.once()) {
 				log.error("The instances of cluster '{}' cannot connect to each other, because the secret in the table "
 						+ "submarine_cluster {}. Store the output of 'openssl rand -base64 32' in the column 'secret', "
 						+ "or set {}.", cluster, problem, property);
 			}
-			return (problem != null) ? unknown : secrets;
+			return unknown;
 		};
 	}
 

@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -205,7 +206,7 @@ final class ServerListRoleResolver {
 	 */
 	private List<String> await(List<String> hosts) {
 		long begun = Clock.SYSTEM.nanoTime();
-		Duration nextLog = Duration.ZERO;
+		LogLimiter waitMessage = new LogLimiter();
 		while (true) {
 			List<String> unknown = unknownUnlessLocal(hosts);
 			Duration waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
@@ -218,13 +219,12 @@ final class ServerListRoleResolver {
 								+ "host names to resolve: " + join(unknown) + ".",
 						"Start the application again.");
 			}
-			if (waited.compareTo(nextLog) >= 0) {
+			if (waitMessage.atMostEvery(LOG_INTERVAL, waited.toNanos())) {
 				log.info(
 						"Waiting for host names that cannot be resolved yet and may belong to this machine: {} "
 								+ "({} of {} seconds elapsed). If this instance is a client, you can skip the wait by "
 								+ "setting {}=client.",
 						join(unknown), waited.toSeconds(), this.nameTimeout.toSeconds(), this.name.property("role"));
-				nextLog = waited.plus(LOG_INTERVAL);
 			}
 			LockSupport.parkNanos(LOOK_UP_INTERVAL.toNanos());
 		}

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -35,7 +36,7 @@ final class InstanceSample implements ClientMode.AddressSearch {
 
 	private List<ServerAddress> sample = List.of();
 
-	private boolean absenceLogged;
+	private final LogLimiter absenceMessage = new LogLimiter();
 
 	private long lookedUpAt;
 
@@ -60,8 +61,7 @@ final class InstanceSample implements ClientMode.AddressSearch {
 		}
 		List<ServerAddress> found = this.running.get();
 		if (found.isEmpty()) {
-			if (this.sample.isEmpty() && !this.absenceLogged && this.routes.local() == null) {
-				this.absenceLogged = true;
+			if (this.sample.isEmpty() && this.routes.local() == null && this.absenceMessage.once()) {
 				logger.info("No running instance of cluster '{}' has been found in the table submarine_instance yet. "
 						+ "This instance will keep trying.", this.cluster);
 			}

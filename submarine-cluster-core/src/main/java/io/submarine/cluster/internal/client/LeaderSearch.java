@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ final class LeaderSearch {
 	 * How often the loss of the same leader is logged. A leader that rejects requests,
 	 * for example during a database outage, is lost and found again on every retry.
 	 */
-	private static final long LOG_INTERVAL = Duration.ofMinutes(1).toNanos();
+	private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
 	private final String cluster;
 
@@ -68,9 +69,9 @@ final class LeaderSearch {
 	private @Nullable ServerRoute loggedLeader;
 
 	/**
-	 * When the loss of the leader was last logged in the current term.
+	 * Limits the messages about the loss of the leader in the current term.
 	 */
-	private @Nullable Long lossLoggedAt;
+	private final LogLimiter lossMessage = new LogLimiter();
 
 	LeaderSearch(String cluster, ServerRoutes routes, StatusRequests statusRequests, Router.Listener listener) {
 		this.cluster = cluster;
@@ -138,7 +139,7 @@ final class LeaderSearch {
 		this.lost = null;
 		boolean repeated = newTerm == this.term && route == this.loggedLeader;
 		if (newTerm != this.term) {
-			this.lossLoggedAt = null;
+			this.lossMessage.reset();
 		}
 		this.loggedLeader = route;
 		this.term = newTerm;
@@ -184,9 +185,8 @@ final class LeaderSearch {
 			this.lost = route.isTo(named) ? new Lost(named, ofUsed.term(), now) : null;
 		}
 		if (route == this.leader) {
-			boolean repeated = this.lossLoggedAt != null && now - this.lossLoggedAt < LOG_INTERVAL;
+			boolean repeated = !this.lossMessage.atMostEvery(LOG_INTERVAL, now);
 			if (!repeated) {
-				this.lossLoggedAt = now;
 				this.loggedLeader = null;
 			}
 			logger.atLevel(logLevel(repeated))

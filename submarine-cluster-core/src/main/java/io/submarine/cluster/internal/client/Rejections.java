@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ final class Rejections {
 
 	private final Set<ServerAddress> rejecting = new HashSet<>();
 
-	private final Set<String> loggedFailures = new HashSet<>();
+	private final LogLimiter failureMessage = new LogLimiter(MAX_LOGGED_FAILURES);
 
 	private long rejectedByAllSince;
 
@@ -84,8 +85,7 @@ final class Rejections {
 	 * not started yet.
 	 */
 	void logBeforeFirstAnswer(LinkException failure) {
-		if (this.routes.local() == null && this.loggedFailures.size() < MAX_LOGGED_FAILURES
-				&& this.loggedFailures.add(String.valueOf(failure.getMessage()))) {
+		if (this.routes.local() == null && this.failureMessage.onceFor(String.valueOf(failure.getMessage()))) {
 			logger.info("No server of cluster '{}' has responded yet. This instance will keep trying. Cause: {}",
 					this.cluster, failure.getMessage());
 		}

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ final class ServerListDataSetChoice implements DataSetChoice {
 	 */
 	private @Nullable Long doubtedSince;
 
-	private boolean conflictLogged;
+	private final LogLimiter conflictMessage = new LogLimiter();
 
 	ServerListDataSetChoice(String cluster, int listed) {
 		this.cluster = cluster;
@@ -148,13 +149,12 @@ final class ServerListDataSetChoice implements DataSetChoice {
 	private void choose(long dataSet) {
 		this.chosen = dataSet;
 		this.doubtedSince = null;
-		this.conflictLogged = false;
+		this.conflictMessage.reset();
 		logConflict();
 	}
 
 	private void logConflict() {
-		if (!this.conflictLogged && count(this.chosen) < this.reported.size()) {
-			this.conflictLogged = true;
+		if (count(this.chosen) < this.reported.size() && this.conflictMessage.once()) {
 			logger.error(
 					"The servers of cluster '{}' do not share the same data, because they report different "
 							+ "data set IDs: {}. This instance uses data set {} and ignores servers with other data. "

@@ -4,10 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.submarine.cluster.internal.database.SavedSessions.Term;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +48,7 @@ final class LoginBackup {
 
 	private boolean marked;
 
-	private boolean warned;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	private volatile LogPosition position = LogPosition.NONE;
 
@@ -101,8 +103,7 @@ final class LoginBackup {
 		}
 		catch (RegistryException ex) {
 			// A server that has stopped in the meantime stores its final backup instead.
-			if (!this.warned && this.settled.get() != null) {
-				this.warned = true;
+			if (this.settled.get() != null && this.failureWarning.once()) {
 				logger.warn("The last server could not save the logins in the database during its shutdown, and will "
 						+ "keep trying. If the server is killed before its final backup, users have to log in again. "
 						+ "Cause: {}", ex.getMessage());

@@ -1,7 +1,5 @@
 package io.submarine.cluster.internal.event;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +15,7 @@ import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventExce
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -50,7 +49,7 @@ final class EventDelivery {
 
 	private final DeadLetters deadLetters;
 
-	private final Set<String> unregistered = new HashSet<>();
+	private final LogLimiter unregisteredTypeWarning = new LogLimiter(MAX_LOGGED_TYPES);
 
 	private Observation lastCall = Observation.NOOP;
 
@@ -93,7 +92,7 @@ final class EventDelivery {
 		if (!this.target.isRaw()) {
 			Class<?> payload = this.events.codec.payloadOf(event.type());
 			if (payload == null) {
-				if (this.unregistered.size() < MAX_LOGGED_TYPES && this.unregistered.add(event.type())) {
+				if (this.unregisteredTypeWarning.onceFor(event.type())) {
 					logger.warn(
 							"Listener '{}' ignores events of type '{}' because no @ClusterEventType class with that "
 									+ "name is registered on this instance. First ignored event: {}",

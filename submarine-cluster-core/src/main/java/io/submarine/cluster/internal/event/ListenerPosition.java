@@ -14,6 +14,7 @@ import java.util.zip.CRC32C;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.file.DurableFile;
@@ -58,7 +59,7 @@ final class ListenerPosition {
 
 	private boolean scheduled;
 
-	private boolean failing;
+	private final LogLimiter saveWarning = new LogLimiter();
 
 	ListenerPosition(String listener, @Nullable Path directory, Loop background) {
 		this.listener = listener;
@@ -154,16 +155,15 @@ final class ListenerPosition {
 			DurableFile.write(file(this.directory),
 					(content + "crc32c=" + checksum(content) + "\n").getBytes(StandardCharsets.UTF_8));
 			this.saved = cursor();
-			this.failing = false;
+			this.saveWarning.reset();
 		}
 		catch (IOException | UncheckedIOException ex) {
-			if (!this.failing) {
+			if (this.saveWarning.once()) {
 				logger.warn(
 						"Cannot save the position of listener '{}'. The listener keeps running, but after an "
 								+ "application restart, the events since revision {} will be redelivered.",
 						this.listener, (this.saved != null) ? this.saved.nextRevision() : 0, ex);
 			}
-			this.failing = true;
 		}
 	}
 

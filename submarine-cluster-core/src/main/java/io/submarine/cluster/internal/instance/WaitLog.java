@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -33,7 +34,7 @@ final class WaitLog {
 
 	private final Supplier<List<ServerAddress>> unreached;
 
-	private Duration next = QUIET;
+	private final LogLimiter limiter = new LogLimiter();
 
 	/**
 	 * Creates the log for one wait.
@@ -47,9 +48,8 @@ final class WaitLog {
 		this.unreached = unreached;
 	}
 
-	synchronized void waited(Duration waited) {
-		if (waited.compareTo(this.next) >= 0) {
-			this.next = waited.plus(INTERVAL);
+	void waited(Duration waited) {
+		if (waited.compareTo(QUIET) >= 0 && this.limiter.atMostEvery(INTERVAL, waited.toNanos())) {
 			logger.info("Application startup is waiting for cluster '{}' ({} s elapsed). {}", this.cluster,
 					waited.toSeconds(), state());
 		}

@@ -110,11 +110,10 @@ public final class JobControl implements ClusterJobs {
 	private void await(String name, Instruction instruction) {
 		awaitClient();
 		if (instruction != Instruction.PAUSE && CallingThread.isInTransaction()) {
-			this.transactionWarning.log(("Job '%.400s' was told to run or resume inside a database transaction. The "
+			this.transactionWarning.log("Job '{}' was told to run or resume inside a database transaction. The "
 					+ "job can start before the commit and miss the changes of the transaction, and a rollback does "
 					+ "not undo the request. Call ClusterJobs after the commit, for example in a "
-					+ "@TransactionalEventListener method.")
-				.formatted(name));
+					+ "@TransactionalEventListener method.", "%.400s".formatted(name));
 		}
 		try {
 			ReplyReader.ofWrite("change job '" + name + "'", submit(name, instruction), (record) -> record).await();

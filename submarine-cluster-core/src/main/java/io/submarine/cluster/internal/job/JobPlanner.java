@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
@@ -223,10 +224,9 @@ final class JobPlanner {
 	 * Explains why a job seems to stand still after it has run on a clock that was ahead.
 	 */
 	private void warnIfHeldBack(JobRecord record, Instant now) {
-		if (!currentLeadership().reportedSkew && record.coveredUntil().isAfter(now.plus(NOTICEABLE_SKEW))
-				&& !isAhead(record, now) && this.job.schedule() instanceof Cron cron
-				&& cron.first(now, record.coveredUntil()) != null) {
-			currentLeadership().reportedSkew = true;
+		if (record.coveredUntil().isAfter(now.plus(NOTICEABLE_SKEW)) && !isAhead(record, now)
+				&& this.job.schedule() instanceof Cron cron && cron.first(now, record.coveredUntil()) != null
+				&& currentLeadership().skewWarning.once()) {
 			logger.warn(
 					"Job '{}' waits until {}, because it has already run up to that time on a clock that was ahead. "
 							+ "The clock of this instance shows {}. Check the clocks of all instances.",
@@ -626,7 +626,7 @@ final class JobPlanner {
 
 		private boolean sawPause;
 
-		private boolean reportedSkew;
+		private final LogLimiter skewWarning = new LogLimiter();
 
 		Leadership(Instant since, Duration waited, BooleanSupplier holds) {
 			this.since = since;

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
@@ -45,7 +46,7 @@ final class JobProgress {
 
 	private Loop.Task longRunWarning = Loop.Task.DROPPED;
 
-	private boolean failureReported;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	JobProgress(String job, Loop loop, Duration longRunThreshold) {
 		this.job = job;
@@ -91,7 +92,7 @@ final class JobProgress {
 	 * record.
 	 */
 	void recordChanged() {
-		this.failureReported = false;
+		this.failureWarning.reset();
 		notDue();
 	}
 
@@ -131,8 +132,7 @@ final class JobProgress {
 	}
 
 	void reportFailure(Throwable failure) {
-		if (!this.failureReported) {
-			this.failureReported = true;
+		if (this.failureWarning.once()) {
 			logger.warn("Job '{}' cannot run. This instance will keep retrying. Cause: {}", this.job,
 					failure.toString());
 		}

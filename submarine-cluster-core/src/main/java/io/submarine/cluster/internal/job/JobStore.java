@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.job.JobRun;
@@ -60,7 +61,7 @@ final class JobStore {
 
 	final String key;
 
-	private boolean sizeReported;
+	private final LogLimiter sizeWarning = new LogLimiter();
 
 	JobStore(ClusterClient client, Loop loop, Duration timeout, String job) {
 		this.client = client;
@@ -110,8 +111,7 @@ final class JobStore {
 			if (!isPermanent(failure) || smaller.equals(record)) {
 				return CompletableFuture.failedFuture(failure);
 			}
-			if (!this.sizeReported) {
-				this.sizeReported = true;
+			if (this.sizeWarning.once()) {
 				logger.warn(
 						"The history of job '{}' cannot be stored, so older runs and exception messages are discarded. Cause: {}",
 						record.name(), unwrap(failure).getMessage());

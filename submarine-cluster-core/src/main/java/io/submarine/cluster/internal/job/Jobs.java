@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
@@ -71,7 +71,7 @@ public final class Jobs {
 	 */
 	private final Executor spareThreads;
 
-	private final AtomicBoolean spareThreadReported = new AtomicBoolean();
+	private final LogLimiter spareThreadMessage = new LogLimiter();
 
 	// The next four fields are guarded by "this".
 
@@ -249,7 +249,7 @@ public final class Jobs {
 
 	void runOnSpareThread(JobGroup group, String job, Runnable task) {
 		// Registered jobs use the spare threads as a matter of routine.
-		if (group == this.annotated && this.spareThreadReported.compareAndSet(false, true)) {
+		if (group == this.annotated && this.spareThreadMessage.once()) {
 			logger.info("Job '{}' uses a spare thread because the task scheduler has not started it in time, so the "
 					+ "job may overlap other scheduled methods. If two methods must not overlap, annotate both with @ClusterLocked "
 					+ "and the same lock name. You can add threads with spring.task.scheduling.pool.size. This message "

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ final class RunQueue {
 
 	private boolean congested;
 
-	private boolean longWaitReported;
+	private final LogLimiter longWaitWarning = new LogLimiter();
 
 	RunQueue(Jobs jobs, int limit) {
 		this.jobs = jobs;
@@ -88,8 +89,7 @@ final class RunQueue {
 
 	private void reportLongWait(Waiting next) {
 		Duration waited = Duration.ofNanos(this.jobs.loop.clock().nanoTime() - next.since);
-		if (!this.longWaitReported && waited.compareTo(LONG_WAIT) > 0) {
-			this.longWaitReported = true;
+		if (waited.compareTo(LONG_WAIT) > 0 && this.longWaitWarning.once()) {
 			logger.warn("Job '{}' starts {} s late, because at most {} registered jobs run at the same time "
 					+ "(submarine.cluster.jobs.max-concurrent-runs). Spread the schedules of your jobs, or increase that "
 					+ "limit together with the size of your connection pool. This warning is logged only once.",

@@ -143,7 +143,10 @@ final class HeldLock implements ClusterLock {
 			tasks = List.copyOf(this.begun.values());
 		}
 		if (CallingThread.isInTransaction() && this.lease.isHeld()) {
-			this.lockCalls.misuse.warn(Misuse.Kind.CLOSED_IN_TRANSACTION, Ticket.nameOf(this.key));
+			this.lockCalls.warnOfMisuse(Ticket.nameOf(this.key),
+					"was closed inside a transaction. The next holder can therefore read data before the "
+							+ "transaction commits, and then overwrite the transaction's changes. Acquire and close "
+							+ "the lock outside the transaction, or use @ClusterLocked");
 		}
 		if (CallingThread.isNonBlocking()) {
 			var unused = release();

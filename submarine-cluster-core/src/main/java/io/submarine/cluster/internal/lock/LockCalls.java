@@ -25,14 +25,20 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.slf4j.Logger;
 
 /**
  * Sends the cluster requests that the lock protocol needs. This class is also the
  * executor for the loop on which the responses are handled.
  */
 final class LockCalls implements Executor {
+
+	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -55,8 +61,6 @@ final class LockCalls implements Executor {
 
 	final Loop loop;
 
-	final Misuse misuse = new Misuse();
-
 	/**
 	 * The view of {@link #loop} for protocol steps, which runs {@link #recovery} after a
 	 * step has failed.
@@ -64,6 +68,8 @@ final class LockCalls implements Executor {
 	private final Loop steps;
 
 	private final AtomicInteger deletionQueries = new AtomicInteger();
+
+	private final LogLimiter misuseWarning = new LogLimiter();
 
 	private volatile Runnable recovery = () -> {
 	};
@@ -90,6 +96,19 @@ final class LockCalls implements Executor {
 
 	long nanoTime() {
 		return this.loop.clock().nanoTime();
+	}
+
+	/**
+	 * Warns about a call that is probably a programming error, and includes the caller's
+	 * stack trace. Each problem is logged only once, because the usage may be
+	 * intentional. Any thread can call this method.
+	 * @param problem a constant text that follows the name of the lock
+	 */
+	void warnOfMisuse(String lock, String problem) {
+		if (this.misuseWarning.onceFor(problem)) {
+			logger.warn("Lock '{}' {}. This warning is logged only once.", lock, problem,
+					new Throwable("Stack trace of the call"));
+		}
 	}
 
 	/**

@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class LockQueue {
 
 	private @Nullable Turn turn;
 
-	private boolean warned;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	LockQueue(String name, TicketLocks locks, LockCalls lockCalls) {
 		this.name = name;
@@ -193,10 +194,8 @@ final class LockQueue {
 		this.waiters.forEach((waiter) -> waiter.failed(failure));
 		// Do not warn if the cluster is unavailable, because that condition and its
 		// reason are logged elsewhere.
-		if (!this.warned && first() != null && failure instanceof NotAppliedException rejected
-				&& rejected.reason() != Reason.NO_QUORUM
-				&& this.lockCalls.client.view().status() == ClusterStatus.AVAILABLE) {
-			this.warned = true;
+		if (first() != null && failure instanceof NotAppliedException rejected && rejected.reason() != Reason.NO_QUORUM
+				&& this.lockCalls.client.view().status() == ClusterStatus.AVAILABLE && this.failureWarning.once()) {
 			logger.warn("This instance cannot join the queue for lock '{}' and will keep retrying. Cause: {}",
 					this.name, failure.getMessage());
 		}
@@ -345,7 +344,7 @@ final class LockQueue {
 			this.deleted.forEach(this.line::remove);
 			this.deleted.clear();
 			LockQueue.this.backOff.succeeded();
-			LockQueue.this.warned = false;
+			LockQueue.this.failureWarning.reset();
 			this.state = State.WAITING;
 			lineChanged();
 			if (isWaiting() && this.expectsShortWait && LockQueue.this.lockCalls.canListAfterDeletion()) {

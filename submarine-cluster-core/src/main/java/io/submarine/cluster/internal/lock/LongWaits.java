@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
@@ -25,15 +26,13 @@ public final class LongWaits {
 	private final Loop loop;
 
 	/**
-	 * The time until which threads without locks are not reported. Any number of those
-	 * threads can queue up behind a deadlock, and would bury the warnings that explain
-	 * it. Accessed only on the loop.
+	 * Limits the warnings about threads without locks. Any number of those threads can
+	 * queue up behind a deadlock, and would bury the warnings that explain it.
 	 */
-	private long quietUntil;
+	private final LogLimiter bystanderWarning = new LogLimiter();
 
 	public LongWaits(Loop loop) {
 		this.loop = loop;
-		this.quietUntil = loop.clock().nanoTime();
 	}
 
 	/**
@@ -52,13 +51,11 @@ public final class LongWaits {
 	private void warn(String thread, String name, String holder, List<ClusterLock> held) {
 		String wait = "Thread '%s' has been waiting for %s s for lock '%.400s', which is held by %s.".formatted(thread,
 				THRESHOLD.toSeconds(), name, holder);
-		long now = this.loop.clock().nanoTime();
 		if (!held.isEmpty()) {
 			logger.warn("{} The waiting thread holds {}. If the holder is waiting for one of those locks, the two are "
 					+ "deadlocked. Acquire locks in the same order everywhere, or use a timeout.", wait, held);
 		}
-		else if (now - this.quietUntil >= 0) {
-			this.quietUntil = now + THRESHOLD.toNanos();
+		else if (this.bystanderWarning.atMostEvery(THRESHOLD, this.loop.clock().nanoTime())) {
 			logger.warn("{} The thread continues to wait, and other threads may be waiting too. If this is "
 					+ "unexpected, check whether the holder is stuck or has not closed the lock.", wait);
 		}

@@ -285,7 +285,10 @@ public final class TicketLocks implements ClusterLocks {
 
 	private Waiter newWaiter(String name, long waitNanos, String purpose) {
 		if (this.elections.containsKey(name)) {
-			this.lockCalls.misuse.warn(Misuse.Kind.ELECTION, name);
+			this.lockCalls.warnOfMisuse(name,
+					"has the same name as an election in which this instance is a candidate, so the election "
+							+ "leader holds that lock. Use a different name for the lock, or call ClusterLocks.holder "
+							+ "to find the election leader");
 		}
 		return new Waiter(name, (waitNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
 	}
@@ -328,7 +331,10 @@ public final class TicketLocks implements ClusterLocks {
 				throw notAcquired(waiter, noAnswer());
 			}
 			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
-				this.lockCalls.misuse.warn(Misuse.Kind.NESTED, waiter.name);
+				this.lockCalls.warnOfMisuse(waiter.name,
+						"was requested by a thread that already holds it. The lock is not reentrant, so the "
+								+ "thread waits for itself unless another thread closes the lock. Pass the acquired "
+								+ "ClusterLock to the code that needs it, or use @ClusterLocked, which is reentrant");
 			}
 			// The library's own waits have a purpose, and their callers report a timeout.
 			if (!waiter.result.isDone() && waiter.purpose.isEmpty()) {

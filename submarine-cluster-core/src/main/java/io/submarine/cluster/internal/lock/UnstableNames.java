@@ -1,9 +1,9 @@
 package io.submarine.cluster.internal.lock;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -18,14 +18,14 @@ final class UnstableNames {
 
 	private static final Pattern IDENTITY = Pattern.compile("[.\\[][A-Z][\\w$]*+;?@[0-9a-f]{5,8}(?![\\w.])");
 
-	private final AtomicBoolean reported = new AtomicBoolean();
+	private final LogLimiter warning = new LogLimiter();
 
 	void check(String name) {
-		if (name.indexOf('@') < 0 || this.reported.get()) {
+		if (name.indexOf('@') < 0) {
 			return;
 		}
 		Matcher identity = IDENTITY.matcher(name);
-		if (identity.find() && this.reported.compareAndSet(false, true)) {
+		if (identity.find() && this.warning.once()) {
 			logger
 				.warn("A lock name contains '{}', which looks like an object without a toString() method. Equal objects "
 						+ "can then select different locks, which do not exclude each other. Build the name or the key from "

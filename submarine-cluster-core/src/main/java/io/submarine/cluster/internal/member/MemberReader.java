@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.member.MemberReport;
@@ -202,7 +203,7 @@ final class MemberReader {
 		 */
 		private volatile FeedCursor notBefore = known();
 
-		private boolean failing;
+		private final LogLimiter failureMessage = new LogLimiter();
 
 		@Override
 		public FeedFilter filter() {
@@ -212,7 +213,7 @@ final class MemberReader {
 		@Override
 		public CompletableFuture<Start> read() {
 			return readNotBefore(this.notBefore).thenApply((members) -> () -> {
-				this.failing = false;
+				this.failureMessage.reset();
 				synchronized (MemberReader.this) {
 					if (!this.follower.isStopped()) {
 						MemberReader.this.history = members.history();
@@ -227,11 +228,10 @@ final class MemberReader {
 		public void onReadFailed(Throwable failure) {
 			// Log only the first failure, and only if the cluster is available. If it is
 			// not available, its status and the reason have already been logged.
-			if (!this.failing && MemberReader.this.client.view().status() == ClusterStatus.AVAILABLE) {
+			if (this.failureMessage.once() && MemberReader.this.client.view().status() == ClusterStatus.AVAILABLE) {
 				logger.info("The members of cluster {} could not be read. The read will be retried. Cause: {}",
 						MemberReader.this.client.displayName(), failure.getMessage());
 			}
-			this.failing = true;
 		}
 
 		@Override

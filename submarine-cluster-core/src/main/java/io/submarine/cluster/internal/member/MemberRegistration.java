@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Moment;
@@ -79,7 +80,11 @@ public final class MemberRegistration {
 
 	private final AtomicBoolean closed = new AtomicBoolean();
 
-	private final AtomicBoolean recordFailed = new AtomicBoolean();
+	private final LogLimiter failureMessage = new LogLimiter();
+
+	private final LogLimiter recordWarning = new LogLimiter();
+
+	private final LogLimiter usageWarning = new LogLimiter();
 
 	private final CompletableFuture<Void> first = new CompletableFuture<>();
 
@@ -126,10 +131,6 @@ public final class MemberRegistration {
 	private State state = State.JOINING;
 
 	private Activity activity = Activity.IDLE;
-
-	private boolean failing;
-
-	private boolean usageFailed;
 
 	private boolean startedUnderLock;
 
@@ -348,7 +349,7 @@ public final class MemberRegistration {
 			return;
 		}
 		this.backOff.succeeded();
-		this.failing = false;
+		this.failureMessage.reset();
 		joined();
 		if (leaseId() != with && this.lease == with) {
 			this.rank = with;
@@ -411,7 +412,7 @@ public final class MemberRegistration {
 		if (this.state == State.OVER) {
 			return;
 		}
-		if (this.failing || this.client.view().status() != ClusterStatus.AVAILABLE) {
+		if (!this.failureMessage.once() || this.client.view().status() != ClusterStatus.AVAILABLE) {
 			// Use the debug level for repeated failures and while the cluster is not
 			// available. The cluster status and the reason for it are logged elsewhere.
 			logger.debug("Could not register this instance as a member. The registration will be retried.", failure);
@@ -420,7 +421,6 @@ public final class MemberRegistration {
 			logger.info("Could not register this instance as a member of cluster '{}'. The registration will be "
 					+ "retried. Cause: {}", this.client.displayName(), failure.toString());
 		}
-		this.failing = true;
 		this.unwritten = true;
 		this.activity = Activity.PAUSING;
 		this.loop.schedule(() -> {
@@ -439,11 +439,11 @@ public final class MemberRegistration {
 	private MemberRecord createRecord() {
 		try {
 			MemberRecord created = this.record.get();
-			this.recordFailed.set(false);
+			this.recordWarning.reset();
 			return created;
 		}
 		catch (RuntimeException | Error ex) {
-			if (!this.closed.get() && !this.recordFailed.getAndSet(true)) {
+			if (!this.closed.get() && this.recordWarning.once()) {
 				logger.warn("Cannot create the member record of this instance for cluster '{}'. The other instances "
 						+ "do not see the record until a retry succeeds.", this.client.displayName(), ex);
 			}
@@ -471,11 +471,10 @@ public final class MemberRegistration {
 			return ByteString.copyFrom(this.usage.get());
 		}
 		catch (Throwable ex) {
-			if (!this.usageFailed) {
+			if (this.usageWarning.once()) {
 				logger.warn("Could not sample the resource usage of this instance. Heartbeats are sent without usage "
 						+ "data while sampling fails. This warning is logged only once.", ex);
 			}
-			this.usageFailed = true;
 			return ByteString.EMPTY;
 		}
 	}

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -240,7 +241,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		 */
 		private boolean present;
 
-		private boolean warned;
+		private final LogLimiter failureWarning = new LogLimiter();
 
 		Source(Supplier<Map<String, Double>> gauges, int capacity) {
 			this.gauges = gauges;
@@ -291,13 +292,12 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 		private void failed(String what, @Nullable Throwable failure) {
 			this.present = false;
-			if (!this.warned) {
+			if (this.failureWarning.once()) {
 				logger.warn(
 						"Reading the resource usage of this instance {}. The affected values are omitted from "
 								+ "heartbeats until they can be read again. This warning is logged only once.",
 						what, failure);
 			}
-			this.warned = true;
 		}
 
 		synchronized void report(Map<String, Object> means, Map<String, Double> last) {

@@ -1,9 +1,13 @@
 package io.submarine.cluster.internal.server;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.OperationResult;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.read.StateReader;
@@ -12,6 +16,7 @@ import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.state.EndedSession;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -22,6 +27,8 @@ import org.slf4j.Logger;
 final class ApplyListener {
 
 	private static final Logger logger = Loggers.get(ApplyListener.class);
+
+	private static final Duration EVICTION_WARNING_INTERVAL = Duration.ofMinutes(10);
 
 	private final StatusTracker status;
 
@@ -37,7 +44,7 @@ final class ApplyListener {
 
 	private final Instrumentation instrumentation;
 
-	private final EvictionWarnings evictionWarnings = new EvictionWarnings(logger::warn);
+	private final LogLimiter evictionWarning = new LogLimiter();
 
 	/**
 	 * The revision up to which published events have been counted for metrics.
@@ -59,7 +66,7 @@ final class ApplyListener {
 		this.corruption.applied(applied.state(), index);
 		announceEndedSessions(applied);
 		if (this.status.hasCaughtUp()) {
-			this.evictionWarnings.applied(before, applied.state());
+			warnOfEvictions(before, applied.state());
 		}
 	}
 
@@ -105,6 +112,29 @@ final class ApplyListener {
 		if (state.endedSessionCount() > 0) {
 			this.relay.skipPermanent(state.history(), state.endedSessionCount(),
 					state.timeMillis() + state.wallOffsetMillis());
+		}
+	}
+
+	/**
+	 * Warns that a quota is evicting entries. A quota can stay full for a long time, so
+	 * the warning is not repeated for every eviction.
+	 */
+	private void warnOfEvictions(ClusterState before, ClusterState after) {
+		long nowNanos = TimeUnit.MILLISECONDS.toNanos(after.timeMillis());
+		for (Quota quota : Quotas.ALL) {
+			if (after.evictions(quota) > before.evictions(quota)
+					&& this.evictionWarning.atMostEvery(EVICTION_WARNING_INTERVAL, nowNanos, quota)) {
+				String consequence = switch (quota) {
+					case SESSIONS -> "The users of evicted sessions have to log in again.";
+					case RATE_LIMITS -> "The consumption of evicted buckets is retained with less precision.";
+					default -> "The visitors of evicted sessions lose their session data, such as a login in progress.";
+				};
+				logger
+					.warn("The quota '{}' has reached its limit of {} bytes, so the cluster is evicting entries of the "
+							+ "application that uses the most. {} Unless the cause is a flood of requests, increase {} and "
+							+ "the heap size on every server.", Quotas.label(quota),
+							Quotas.maxBytes(quota, after.limits()), consequence, Quotas.property(quota.name()));
+			}
 		}
 	}
 

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.StateChecksum;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ final class CorruptionCheck {
 
 	private long mismatchIndex;
 
-	private boolean mismatchLogged;
+	private final LogLimiter mismatchMessage = new LogLimiter();
 
 	CorruptionCheck(Supplier<List<PeerId>> voters, Executor background, Instrumentation instrumentation) {
 		this.voters = voters;
@@ -221,7 +222,7 @@ final class CorruptionCheck {
 			if (equal != null && equal.size() >= majority) {
 				this.decidedIndex = index;
 				if (others.isEmpty()) {
-					this.mismatchLogged = false;
+					this.mismatchMessage.reset();
 					this.instrumentation.stateCompared(true);
 				}
 			}
@@ -246,8 +247,7 @@ final class CorruptionCheck {
 		if (index > this.mismatchIndex) {
 			this.mismatchIndex = index;
 			this.instrumentation.stateCompared(false);
-			if (!this.mismatchLogged) {
-				this.mismatchLogged = true;
+			if (this.mismatchMessage.once()) {
 				logger.error("The state of server {} differs from the state of {} at log index {}. A server whose "
 						+ "state differs from a majority of the voters stops automatically. If no server stops, "
 						+ "start any voters that are down so that a majority can form, or take a backup on each "

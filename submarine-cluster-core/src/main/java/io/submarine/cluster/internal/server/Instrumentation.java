@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -12,6 +11,7 @@ import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerObserver.ChangeOutcome;
 import io.submarine.cluster.internal.stats.ServerObserver.Consistency;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -24,7 +24,7 @@ final class Instrumentation {
 
 	private static final Logger logger = Loggers.get(Instrumentation.class);
 
-	private final AtomicBoolean failureLogged = new AtomicBoolean();
+	private final LogLimiter failureMessage = new LogLimiter();
 
 	/**
 	 * Counted here instead of being reported, because heartbeats also arrive at an idle
@@ -115,7 +115,7 @@ final class Instrumentation {
 			event.accept(this.observer);
 		}
 		catch (RuntimeException ex) {
-			if (this.failureLogged.compareAndSet(false, true)) {
+			if (this.failureMessage.once()) {
 				logger.error("The ServerObserver of this server threw an exception. Further exceptions from the "
 						+ "observer will not be logged.", ex);
 			}

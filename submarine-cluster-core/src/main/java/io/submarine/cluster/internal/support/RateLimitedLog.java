@@ -1,21 +1,25 @@
 package io.submarine.cluster.internal.support;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import org.slf4j.Logger;
 
 /**
  * A rate-limited logger for warnings about failures that remote peers can trigger
  * arbitrarily often. At most one warning is logged per minute, and an identical warning
- * is not logged again for as long as it keeps recurring. This class is thread-safe.
+ * is not logged again for as long as it keeps recurring. The warnings are compared by
+ * their text, so use a {@link LogLimiter} instead if the text is expensive to build. This
+ * class is thread-safe.
  */
 public final class RateLimitedLog {
 
-	private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+	private static final Duration INTERVAL = Duration.ofMinutes(1);
 
 	/**
 	 * How long a warning must not have occurred before the same warning can be logged
@@ -33,7 +37,7 @@ public final class RateLimitedLog {
 	 */
 	private final Map<String, Long> lastOccurrences = new HashMap<>();
 
-	private long lastNanos;
+	private final LogLimiter limiter = new LogLimiter();
 
 	private long suppressed;
 
@@ -48,7 +52,6 @@ public final class RateLimitedLog {
 	RateLimitedLog(Logger log, LongSupplier clock) {
 		this.log = log;
 		this.clock = clock;
-		this.lastNanos = clock.getAsLong() - INTERVAL_NANOS;
 	}
 
 	/**
@@ -62,12 +65,11 @@ public final class RateLimitedLog {
 		synchronized (this) {
 			long now = this.clock.getAsLong();
 			this.lastOccurrences.values().removeIf((occurred) -> now - occurred > PAUSE_NANOS);
-			if (this.lastOccurrences.replace(message, now) != null || now - this.lastNanos < INTERVAL_NANOS) {
+			if (this.lastOccurrences.replace(message, now) != null || !this.limiter.atMostEvery(INTERVAL, now)) {
 				this.suppressed++;
 				return;
 			}
 			this.lastOccurrences.put(message, now);
-			this.lastNanos = now;
 			before = this.suppressed;
 			this.suppressed = 0;
 		}

@@ -4,8 +4,11 @@
  * ({@code caller}), durable files ({@code file}), JSON serialization ({@code json}) and a
  * check of the class path ({@code classpath}).
  * <p>
- * This package itself contains the thread-safe {@code RateLimitedLog}, which prevents a
- * repeated message from flooding the log.
+ * To log a message once, once for each key or at most once per interval, use a
+ * {@link io.submarine.cluster.internal.support.concurrent.LogLimiter} instead of a flag
+ * or a timestamp. Two classes build on the limiter. {@code RateLimitedLog} also counts
+ * the warnings that it suppresses, and {@code CallSiteWarning} uses the application's
+ * calling method as the key.
  */
 @NullMarked
 package io.submarine.cluster.internal.support;

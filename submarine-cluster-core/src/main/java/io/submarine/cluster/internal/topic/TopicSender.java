@@ -9,9 +9,6 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -22,10 +19,12 @@ import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
-import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Sends the messages of this instance to every server, with one request in flight per
@@ -66,7 +65,7 @@ final class TopicSender {
 	/** The highest cursor that any server has acknowledged. */
 	private long acknowledged;
 
-	private boolean warned;
+	private final LogLimiter lossWarning = new LogLimiter();
 
 	TopicSender(TopicLog log, TopicTransport transport, RandomGenerator random, Consumer<List<TopicItem>> expired) {
 		this.log = log;
@@ -91,7 +90,7 @@ final class TopicSender {
 	}
 
 	private long tick() {
-		boolean warn;
+		boolean lost;
 		boolean idle;
 		boolean probes;
 		synchronized (this.log) {
@@ -101,12 +100,13 @@ final class TopicSender {
 			if (probes) {
 				this.destinations.forEach((destination) -> destination.probe = true);
 			}
-			boolean lost = this.ticked && this.acknowledged < this.log.droppedEnd();
-			warn = lost && !this.warned;
-			this.warned = lost;
+			lost = this.ticked && this.acknowledged < this.log.droppedEnd();
 			this.ticked = true;
 		}
-		if (warn) {
+		if (!lost) {
+			this.lossWarning.reset();
+		}
+		else if (this.lossWarning.once()) {
 			logger.warn("Topic messages were dropped before any server had received them, because the servers are "
 					+ "unreachable or the messages are published too quickly. Subscribers on other instances will be "
 					+ "notified of a gap. To absorb larger bursts, increase submarine.cluster.topics.buffer-size.");

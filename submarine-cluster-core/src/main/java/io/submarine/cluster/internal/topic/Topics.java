@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.support.caller.AfterCommit;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.metadata.MetadataSerializer;
@@ -50,7 +51,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private static final long FLUSH_MILLIS = 1000;
 
-	private static final long ERROR_INTERVAL = Duration.ofMinutes(1).toNanos();
+	private static final Duration ERROR_INTERVAL = Duration.ofMinutes(1);
 
 	private final long bufferBytes;
 
@@ -387,7 +388,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private final Consumer<List<String>> onGap;
 
-		private long loggedAt = now() - ERROR_INTERVAL;
+		private final LogLimiter failureMessage = new LogLimiter();
 
 		Delivery(String topic, Function<ByteString, T> decoder, Consumer<T> onMessage, Consumer<List<String>> onGap) {
 			this.topic = topic;
@@ -426,8 +427,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private void failed(String what, Exception failure) {
 			Topics.this.failures.increment();
-			if (now() - this.loggedAt >= ERROR_INTERVAL) {
-				this.loggedAt = now();
+			if (this.failureMessage.atMostEvery(ERROR_INTERVAL, now())) {
 				logger.error("A listener of topic '{}' {}. Further failures of this listener are only counted during "
 						+ "the next minute.", this.topic, what, failure);
 			}

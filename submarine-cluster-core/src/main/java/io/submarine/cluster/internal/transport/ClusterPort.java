@@ -34,6 +34,7 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
@@ -252,7 +253,7 @@ public final class ClusterPort implements AutoCloseable {
 	 * and a temporary shortage must not stop a server that serves its own instance.
 	 */
 	private synchronized void startServerWithRetries() throws IOException, InterruptedException {
-		boolean warned = false;
+		LogLimiter retryWarning = new LogLimiter();
 		while (!this.closed) {
 			try {
 				startServer();
@@ -266,10 +267,9 @@ public final class ClusterPort implements AutoCloseable {
 				if (!(cause instanceof IOException) || !boundSocket().isOpen()) {
 					throw ex;
 				}
-				if (!warned) {
+				if (retryWarning.once()) {
 					logger.warn("Cluster port {} cannot accept connections yet and will keep trying. Cause: {}",
 							this.number, cause.getMessage());
-					warned = true;
 				}
 				closeServer();
 				this.server = null;

@@ -2,11 +2,11 @@ package io.submarine.cluster.internal.actuator.endpoint;
 
 import java.security.Principal;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +38,9 @@ public class ClusterEndpointWebExtension {
 
 	private final Console console;
 
-	private final AtomicBoolean warnAboutAnonymousAccess = new AtomicBoolean();
+	private final LogLimiter anonymousAccessWarning = new LogLimiter();
+
+	private boolean loginExpected;
 
 	/**
 	 * Creates the extension.
@@ -54,10 +56,11 @@ public class ClusterEndpointWebExtension {
 
 	/**
 	 * Makes the extension log a warning for the first request without a login. Only a
-	 * request shows reliably what the application's security rules permit.
+	 * request shows reliably what the application's security rules permit. Call this
+	 * method before the extension serves requests.
 	 */
 	public void expectLogin() {
-		this.warnAboutAnonymousAccess.set(true);
+		this.loginExpected = true;
 	}
 
 	/**
@@ -79,7 +82,7 @@ public class ClusterEndpointWebExtension {
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> clusters(@Nullable String console, @Nullable Principal user) {
-		if (user == null && this.warnAboutAnonymousAccess.compareAndSet(true, false)) {
+		if (user == null && this.loginExpected && this.anonymousAccessWarning.once()) {
 			logger.warn("The Actuator endpoint 'cluster' has served a request without a login on the application's "
 					+ "own port. Anyone who can reach the application can therefore open the console, which shows "
 					+ "the addresses of the instances and the names of the jobs. Require a login for "

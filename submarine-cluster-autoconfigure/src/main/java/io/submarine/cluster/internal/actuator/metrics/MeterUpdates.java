@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,9 @@ final class MeterUpdates {
 
 	private final Executor thread;
 
-	private volatile boolean failureLogged;
+	private final LogLimiter failureWarning = new LogLimiter();
+
+	private final LogLimiter overflowWarning = new LogLimiter();
 
 	// The fields below are guarded by "this".
 
@@ -40,8 +43,6 @@ final class MeterUpdates {
 
 	/** Whether a call of {@link #apply} is pending or running. */
 	private boolean scheduled = true;
-
-	private boolean overflowLogged;
 
 	MeterUpdates(Scheduler scheduler) {
 		this.scheduler = scheduler;
@@ -84,8 +85,7 @@ final class MeterUpdates {
 		if (essential || this.waiting.size() < CAPACITY) {
 			this.waiting.add(update);
 		}
-		else if (!this.overflowLogged) {
-			this.overflowLogged = true;
+		else if (this.overflowWarning.once()) {
 			logger.warn("The cluster's measurements are being dropped because {} updates are waiting for the meter "
 					+ "registry. Timers and counters will be too low. Use a thread dump to find out what blocks the "
 					+ "thread 'submarine-cluster-meters'.", CAPACITY);
@@ -116,7 +116,7 @@ final class MeterUpdates {
 		List<Update> batch = this.waiting;
 		this.waiting = new ArrayList<>();
 		if (batch.size() < CAPACITY) {
-			this.overflowLogged = false;
+			this.overflowWarning.reset();
 		}
 		return batch;
 	}
@@ -126,8 +126,7 @@ final class MeterUpdates {
 			update.run();
 		}
 		catch (ReflectiveOperationException ex) {
-			if (!this.failureLogged) {
-				this.failureLogged = true;
+			if (this.failureWarning.once()) {
 				logger.warn("Failed to update a meter, so the cluster's metrics are incomplete. Further failures "
 						+ "will not be logged.", ex);
 			}

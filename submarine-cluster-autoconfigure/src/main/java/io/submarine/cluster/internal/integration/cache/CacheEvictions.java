@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
@@ -19,6 +18,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.metadata.WatchListener;
@@ -86,9 +86,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 */
 	private final AtomicLongArray changes = new AtomicLongArray(1024);
 
-	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+	private final LogLimiter keyWarning = new LogLimiter();
 
-	private final Set<String> warnedOfReactiveTransaction = ConcurrentHashMap.newKeySet();
+	private final LogLimiter reactiveWarning = new LogLimiter();
 
 	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventPublisher>> events) {
 		this.names = names;
@@ -152,7 +152,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	void send(String cache, Object key) {
 		Eviction eviction = Eviction.of(cache, key);
-		if (eviction.key() == null && this.warned.add(cache)) {
+		if (eviction.key() == null && this.keyWarning.onceFor(cache)) {
 			logger.warn("A cache key of {} cannot be sent to other instances, so changing its entry clears the "
 					+ "entire cache '{}' on those instances. To evict individual entries, use short keys that "
 					+ "consist of String, Long, Integer, Boolean or UUID values.", key.getClass(), cache);
@@ -163,7 +163,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	void send(Eviction eviction) {
 		if (!isLocalOnly()) {
 			if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()
-					&& this.warnedOfReactiveTransaction.add(eviction.cache())) {
+					&& this.reactiveWarning.onceFor(eviction.cache())) {
 				logger
 					.warn("Cache '{}' was changed while a reactive transaction was open. If the change is part of that "
 							+ "transaction, instances can cache the old value again before the commit. Evict the entry "

@@ -164,8 +164,9 @@ final class LockInterceptor implements MethodInterceptor {
 			return copy;
 		}
 		if (result instanceof Future<?>) {
-			method.warnOnce("The method returned a Future that has not completed, but its lock is released now. To "
-					+ "hold the lock until the work has finished, return a CompletableFuture.");
+			method
+				.warnOnce(() -> "The method returned a Future that has not completed, but its lock is released now. To "
+						+ "hold the lock until the work has finished, return a CompletableFuture.");
 		}
 		else {
 			method.checkValue(result);

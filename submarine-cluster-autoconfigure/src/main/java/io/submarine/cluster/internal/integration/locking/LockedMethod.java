@@ -7,9 +7,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class LockedMethod {
 	 */
 	final boolean reactive;
 
-	private final AtomicBoolean warned = new AtomicBoolean();
+	private final LogLimiter usageWarning = new LogLimiter();
 
 	private final Method method;
 
@@ -163,7 +164,7 @@ final class LockedMethod {
 	void checkValue(@Nullable Object value) {
 		Class<?> deferred = DeferredWork.inValue(value);
 		if (deferred != null) {
-			warnOnce(deferredWorkProblem(deferred));
+			warnOnce(() -> deferredWorkProblem(deferred));
 		}
 	}
 
@@ -218,9 +219,9 @@ final class LockedMethod {
 	 * Logs a warning about a usage error that can be detected only when the method is
 	 * called. At most one warning is logged for each method.
 	 */
-	void warnOnce(String problem) {
-		if (this.warned.compareAndSet(false, true)) {
-			logger.warn("{} This warning is logged only once.", problem(this.method, problem));
+	void warnOnce(Supplier<String> problem) {
+		if (this.usageWarning.once()) {
+			logger.warn("{} This warning is logged only once.", problem(this.method, problem.get()));
 		}
 	}
 

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.classpath.BeanMethods;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +47,9 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	private final Map<Class<?>, Set<Method>> checked = new ConcurrentHashMap<>();
 
-	/**
-	 * The inferred destroy methods that have been reported.
-	 */
-	private final Set<Method> destroyMethods = ConcurrentHashMap.newKeySet();
+	private final LogLimiter destroyMethodWarning = new LogLimiter();
 
-	private final AtomicBoolean warned = new AtomicBoolean();
+	private final LogLimiter noClusterWarning = new LogLimiter();
 
 	private @Nullable ConfigurableListableBeanFactory beanFactory;
 
@@ -85,7 +82,8 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 						.formatted(reason)));
 		}
 		// Only warn, because the method may be intended for calls through the proxy.
-		if (ContainerCallbacks.isInferredDestroyMethod(method, type, definition) && this.destroyMethods.add(method)) {
+		if (ContainerCallbacks.isInferredDestroyMethod(method, type, definition)
+				&& this.destroyMethodWarning.onceFor(method)) {
 			logger.warn(LockedMethod.problem(method,
 					("Spring calls this method when it destroys bean '%s'. That call bypasses the proxy and does not "
 							+ "acquire the lock. Move the work to a method with a different name.")
@@ -113,7 +111,7 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 					("%s calls this method on 'this', which bypasses the proxy and does not acquire the lock. "
 							+ "Move one of the two methods to a different bean.")
 						.formatted(call.caller()))));
-		if (!beans().containsBeanDefinition(ADVISOR) && this.warned.compareAndSet(false, true)) {
+		if (!beans().containsBeanDefinition(ADVISOR) && this.noClusterWarning.once()) {
 			logger.warn("@ClusterLocked methods, such as {}, run without a lock because this application context "
 					+ "has no cluster. Either submarine.cluster.enabled is false, or the context is a test " + "slice.",
 					ClassUtils.getQualifiedMethodName(methods.iterator().next()));

@@ -69,9 +69,9 @@ final class LockedMono {
 			}
 		}
 		if (TRANSACTIONS && Transactions.isOpen(context)) {
-			this.method
-				.warnOnce("The method was called inside a reactive transaction, so its lock is released before the "
-						+ "transaction commits. Move the annotation to the method that starts the transaction.");
+			this.method.warnOnce(
+					() -> "The method was called inside a reactive transaction, so its lock is released before the "
+							+ "transaction commits. Move the annotation to the method that starts the transaction.");
 		}
 		return this.locks.withLock(this.name, this.method.timeout, (lock) -> run(lock, context));
 	}

@@ -40,11 +40,10 @@ final class PersistenceContexts {
 			.values()
 			.stream()
 			.anyMatch(PersistenceContexts::mayContainEntities)) {
-			WARNING.log(("JPA entities that were loaded before %s was acquired may be stale. Changing such an entity "
+			WARNING.log("JPA entities that were loaded before {} was acquired may be stale. Changing such an entity "
 					+ "can overwrite or conflict with an update by the previous lock holder, even if you query the "
 					+ "entity again. Acquire the lock before you start the transaction or load entities, and set "
-					+ "spring.jpa.open-in-view=false in a web application.")
-				.formatted(lock));
+					+ "spring.jpa.open-in-view=false in a web application.", lock);
 		}
 	}
 

@@ -10,6 +10,7 @@ import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.github.bucket4j.distributed.versioning.Versions;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import org.jspecify.annotations.Nullable;
@@ -28,19 +29,18 @@ final class LocalBuckets {
 
 	private static final long BYPASS_NANOS = Duration.ofSeconds(1).toNanos();
 
-	private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+	private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
 	private final Clock clock;
 
 	private final Map<String, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
 
-	private long nextWarning;
+	private final LogLimiter fallbackWarning = new LogLimiter();
 
 	private long calls;
 
 	LocalBuckets(Clock clock) {
 		this.clock = clock;
-		this.nextWarning = clock.nanoTime();
 	}
 
 	/**
@@ -65,8 +65,7 @@ final class LocalBuckets {
 		if (slot.state == null) {
 			slot.state = sharedState;
 		}
-		if (slot.failedAt - this.nextWarning >= 0) {
-			this.nextWarning = slot.failedAt + WARNING_INTERVAL_NANOS;
+		if (this.fallbackWarning.atMostEvery(WARNING_INTERVAL, slot.failedAt)) {
 			logger.warn("A rate limit is using a local bucket because the shared bucket is unavailable. Until the "
 					+ "cluster responds again, each instance allows the full rate. This warning is logged at most "
 					+ "once per minute. Cause: {}", failure.toString());

@@ -119,10 +119,9 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 	private void warnIfInTransaction(String name) {
 		if (CallingThread.isInTransaction()) {
 			this.transactionWarning
-				.log(("Job '%s' was registered, rescheduled or removed inside a database transaction. A new job can "
+				.log("Job '{}' was registered, rescheduled or removed inside a database transaction. A new job can "
 						+ "start before the commit, and a rollback does not undo the call. Call ClusterScheduler after the commit, "
-						+ "for example in a @TransactionalEventListener method.")
-					.formatted(name));
+						+ "for example in a @TransactionalEventListener method.", name);
 		}
 	}
 

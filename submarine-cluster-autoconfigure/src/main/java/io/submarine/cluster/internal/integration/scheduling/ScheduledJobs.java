@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.support.classpath.BeanMethods;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobSchedule;
@@ -80,6 +81,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	private final Map<Class<?>, Set<Method>> methods = new ConcurrentHashMap<>();
 
+	private final LogLimiter setupWarning = new LogLimiter();
+
 	private @Nullable ConfigurableApplicationContext applicationContext;
 
 	// The fields below are guarded by "this".
@@ -108,8 +111,6 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * Whether the application context has been refreshed and is not paused.
 	 */
 	private boolean running;
-
-	private boolean warned;
 
 	@Override
 	public void setApplicationContext(ApplicationContext applicationContext) {
@@ -345,9 +346,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return null;
 	}
 
-	private synchronized void warnOnce(String message) {
-		if (!this.warned) {
-			this.warned = true;
+	private void warnOnce(String message) {
+		if (this.setupWarning.once()) {
 			logger.warn(message);
 		}
 	}

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.internal.server.voters.PromotionSettings;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -388,7 +389,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 
 		private final long begunNanos = ServerLifecycle.this.scheduler.clock().nanoTime();
 
-		private boolean logged;
+		private final LogLimiter delayMessage = new LogLimiter();
 
 		private Shutdown() {
 		}
@@ -418,8 +419,7 @@ public final class ServerLifecycle<R extends ManagedRuntime> {
 						runtime.description(), TimeUnit.NANOSECONDS.toSeconds(waited));
 				return true;
 			}
-			if (!this.logged && waited > QUIET_HANDOVER.toNanos()) {
-				this.logged = true;
+			if (waited > QUIET_HANDOVER.toNanos() && this.delayMessage.once()) {
 				logger.info(
 						"{} is delaying its shutdown until the other instances have taken over or have finished "
 								+ "their work, for at most {} s.",

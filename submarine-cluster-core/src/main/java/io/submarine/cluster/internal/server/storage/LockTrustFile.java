@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.slf4j.Logger;
@@ -27,7 +28,7 @@ public final class LockTrustFile {
 
 	private long storedMillis;
 
-	private boolean warned;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	/**
 	 * Reads the file from the given data directory, if it exists.
@@ -62,11 +63,10 @@ public final class LockTrustFile {
 				CheckedProperties.write(this.file, Map.of(MILLIS, Long.toString(millis)));
 			}
 			this.storedMillis = millis;
-			this.warned = false;
+			this.failureWarning.reset();
 		}
 		catch (IOException ex) {
-			if (!this.warned) {
-				this.warned = true;
+			if (this.failureWarning.once()) {
 				logger.warn("Failed to update {}, which records that another server has a longer heartbeat timeout. "
 						+ "The update will be retried. If this server restarts first and then recovers the cluster, "
 						+ "a lock can briefly have two holders. Cause: {}", this.file, ex.toString());

@@ -1,11 +1,11 @@
 package io.submarine.cluster.internal.support.caller;
 
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * A warning that is logged once for each application method that causes it. If it were
@@ -16,7 +16,7 @@ public final class CallSiteWarning {
 	private static final List<String> INFRASTRUCTURE = List.of("io.submarine.cluster.internal.",
 			"io.submarine.cluster.metadata.", "org.springframework.", "net.javacrumbs.shedlock.", "java.");
 
-	private final Set<String> callers = ConcurrentHashMap.newKeySet();
+	private final LogLimiter limiter = new LogLimiter();
 
 	private final Logger logger;
 
@@ -24,14 +24,20 @@ public final class CallSiteWarning {
 		this.logger = Loggers.get(category);
 	}
 
-	public void log(String message) {
+	/**
+	 * Logs the warning unless it has already been logged for the calling method.
+	 * @param message the warning, with an SLF4J placeholder for each argument
+	 * @param arguments the arguments, which are formatted only if the warning is logged
+	 */
+	public void log(String message, Object... arguments) {
 		String caller = StackWalker.getInstance()
 			.walk((frames) -> frames.map((frame) -> frame.getClassName() + "." + frame.getMethodName())
 				.filter((method) -> INFRASTRUCTURE.stream().noneMatch(method::startsWith))
 				.findFirst())
 			.orElse("framework code");
-		if (this.callers.add(caller)) {
-			this.logger.warn("{} This warning is logged only once for {}.", message,
+		if (this.limiter.onceFor(caller)) {
+			this.logger.warn("{} This warning is logged only once for {}.",
+					MessageFormatter.basicArrayFormat(message, arguments),
 					caller.replaceFirst("\\$\\$SpringCGLIB\\$\\$\\d+", ""), new Throwable("Stack trace of the call"));
 		}
 	}

@@ -18,7 +18,7 @@ final class ThreadStarter {
 
 	private static final Duration RETRY = Duration.ofMillis(200);
 
-	private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
+	private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
 	private final String name;
 
@@ -28,7 +28,7 @@ final class ThreadStarter {
 
 	private final AtomicBoolean retrying = new AtomicBoolean();
 
-	private volatile long warnedAt = Clock.SYSTEM.nanoTime() - WARNING_INTERVAL;
+	private final LogLimiter failureWarning = new LogLimiter();
 
 	/**
 	 * Creates a starter.
@@ -56,17 +56,12 @@ final class ThreadStarter {
 		}
 		catch (OutOfMemoryError ex) {
 			this.timer.scheduleOnce(this.retrying, this::start, RETRY.toNanos());
-			warn(ex);
-		}
-	}
-
-	private void warn(OutOfMemoryError failure) {
-		long now = Clock.SYSTEM.nanoTime();
-		if (now - this.warnedAt >= WARNING_INTERVAL) {
-			this.warnedAt = now;
-			logger.warn("Cannot start a thread for '{}'. Its tasks are delayed until a thread is available, and the "
-					+ "library keeps retrying. Check the number of threads in this process and its limits, such as "
-					+ "'ulimit -u' or the process limit of the container. Cause: {}", this.name, failure.toString());
+			if (this.failureWarning.atMostEvery(WARNING_INTERVAL, Clock.SYSTEM.nanoTime())) {
+				logger
+					.warn("Cannot start a thread for '{}'. Its tasks are delayed until a thread is available, and the "
+							+ "library keeps retrying. Check the number of threads in this process and its limits, such as "
+							+ "'ulimit -u' or the process limit of the container. Cause: {}", this.name, ex.toString());
+			}
 		}
 	}
 
