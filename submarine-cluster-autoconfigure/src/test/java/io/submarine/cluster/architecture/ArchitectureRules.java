@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -55,6 +56,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** The architecture rules for a library whose packages are below {@code base}. */
@@ -254,6 +256,24 @@ final class ArchitectureRules {
 			case "Utils" -> name.matches("fsync|atomicMoveFile");
 			default -> false;
 		};
+	}
+
+	/**
+	 * The rule recognizes a flag by its name. In the exempt classes, the flag also
+	 * controls something other than its message, such as a counter or a message about the
+	 * recovery.
+	 */
+	ArchRule recurringMessagesUseTheLogLimiter() {
+		return noFields().that()
+			.haveNameMatching("warned.*|logged|reported|.*(Warned|Logged|Reported)")
+			.and()
+			.areDeclaredInClassesThat()
+			.haveNameNotMatching(".*\\.(ElasticPool\\$Threads|JobPlanner|ReasonLog|Watchdog)")
+			.should()
+			.haveRawType(boolean.class)
+			.orShould()
+			.haveRawType(AtomicBoolean.class)
+			.because("a LogLimiter already logs a message once, once for each key or at most once per interval");
 	}
 
 	ArchRule noThreadIsSharedWithTheApplication() {

@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -97,6 +98,24 @@ class ArchitectureTests {
 		assertThat(rule.evaluate(new ClassFileImporter().importClasses(DoesNotRetry.class))
 			.getFailureReport()
 			.getDetails()).hasSize(3);
+	}
+
+	@Test
+	void recurringMessagesAreNotLimitedWithPrivateFlags() {
+		class UsesFlags {
+
+			@SuppressWarnings("unused")
+			boolean warned;
+
+			@SuppressWarnings("unused")
+			final AtomicBoolean failureLogged = new AtomicBoolean();
+
+		}
+		ArchRule rule = new ArchitectureRules(BASE).recurringMessagesUseTheLogLimiter();
+		rule.check(LIBRARY);
+		assertThat(
+				rule.evaluate(new ClassFileImporter().importClasses(UsesFlags.class)).getFailureReport().getDetails())
+			.hasSize(2);
 	}
 
 	@Test
