@@ -447,7 +447,7 @@ final class LockQueue {
 		private void offer(Waiter waiter) {
 			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
 					oldest().getCreateRevision(), this::release);
-			LockQueue.this.locks.held.incrementAndGet();
+			LockQueue.this.locks.countAcquired();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;
@@ -455,7 +455,7 @@ final class LockQueue {
 				taken(oldest());
 			}
 			else {
-				LockQueue.this.locks.held.decrementAndGet();
+				LockQueue.this.locks.countReleased();
 			}
 		}
 
@@ -466,7 +466,7 @@ final class LockQueue {
 		private CompletableFuture<?> release() {
 			LockQueue.this.lockCalls.execute(() -> {
 				if (isCurrent()) {
-					LockQueue.this.locks.held.decrementAndGet();
+					LockQueue.this.locks.countReleased();
 				}
 				delete();
 			});
@@ -482,8 +482,7 @@ final class LockQueue {
 			if (this.state == State.HELD && this.lock != null) {
 				logger.warn("Lock '{}' is lost: {}. Another caller may now acquire the lock.", LockQueue.this.name,
 						why);
-				LockQueue.this.locks.held.decrementAndGet();
-				LockQueue.this.locks.lost.incrementAndGet();
+				LockQueue.this.locks.countLost();
 				this.lock.lost();
 			}
 			decide();

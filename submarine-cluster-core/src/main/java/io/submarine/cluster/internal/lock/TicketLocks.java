@@ -64,9 +64,9 @@ public final class TicketLocks implements ClusterLocks {
 
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
-	final AtomicInteger held = new AtomicInteger();
+	private final AtomicInteger held = new AtomicInteger();
 
-	final AtomicLong lost = new AtomicLong();
+	private final AtomicLong lost = new AtomicLong();
 
 	private final UnstableNames unstableNames = new UnstableNames();
 
@@ -432,6 +432,19 @@ public final class TicketLocks implements ClusterLocks {
 
 	void forget(String name, LockQueue queue) {
 		this.queues.remove(name, queue);
+	}
+
+	void countAcquired() {
+		this.held.incrementAndGet();
+	}
+
+	void countReleased() {
+		this.held.decrementAndGet();
+	}
+
+	void countLost() {
+		this.held.decrementAndGet();
+		this.lost.incrementAndGet();
 	}
 
 	String self() {
