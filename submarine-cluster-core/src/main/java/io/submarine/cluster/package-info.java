@@ -92,7 +92,7 @@
  * <p>
  * <b>Takeovers.</b> In database mode, one instance takes over a cluster that has lost its
  * quorum. {@code internal.server.voters.DataSetRules} makes that decision from the rows
- * that were last read, and {@code VoterDriver} passes it to
+ * that were last read, and {@code DatabaseVoterDriver} passes it to
  * {@code internal.database.DatabaseDriver}, which runs {@code Takeover}.
  * {@code internal.server.lifecycle.ServerLifecycle} stops the server, lets
  * {@code Takeover} claim the cluster's row and install the data, and starts the server

@@ -23,8 +23,9 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.server.voters.DatabaseModeHost;
+import io.submarine.cluster.internal.server.voters.ServerListHost;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
-import io.submarine.cluster.internal.server.voters.VoterHost;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -35,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The production implementation of {@link VoterHost}. Gives a {@link VoterDriver} access
+ * The production host for both modes. Gives a {@link VoterDriver} access
  * to the Raft node, the data directory and the status of the server.
  */
 record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode node, RaftTransport raft,
 		Replicators replicators, LeadershipTransfer transfer, DataDirectory directory, Replica replica,
 		InitialState initialState, StatusTracker tracker, ServerFailure failure, Ticker ticker, Executor blocking,
-		Owner owner) implements VoterHost {
+		Owner owner) implements ServerListHost, DatabaseModeHost {
 
 	private static final Logger logger = Loggers.get(RuntimeVoterHost.class);
 
@@ -268,13 +269,6 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	}
 
 	@Override
-	public void restartAsNew() {
-		logger.info("The cluster that this server was about to join no longer exists. The server is looking "
-				+ "for another cluster to join.");
-		switchDataSet(0, null);
-	}
-
-	@Override
 	public void fail(String reason) {
 		this.failure.report(reason);
 	}
@@ -287,11 +281,6 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	@Override
 	public void becomeClient(String reason, @Nullable ServerAddress leader, long term, List<ServerAddress> voters) {
 		this.tracker.client(reason, leader, term, voters);
-	}
-
-	@Override
-	public String displayName() {
-		return this.settings.displayName();
 	}
 
 	@Override

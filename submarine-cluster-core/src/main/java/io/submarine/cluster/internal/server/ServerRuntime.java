@@ -33,6 +33,7 @@ import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -74,6 +75,8 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
+import io.submarine.cluster.internal.server.voters.DatabaseVoterDriver;
+import io.submarine.cluster.internal.server.voters.ServerListVoterDriver;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -300,16 +303,20 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		// If port 0 is configured, the stored identity contains the port that was
 		// assigned at the first startup, so use that address as the server list.
 		boolean freePort = settings.self().port() == 0;
-		VoterDriver.Run run = new VoterDriver.Run(this.address,
+		VoterDriver.Run run = new VoterDriver.Run(settings.displayName(), this.address,
 				freePort ? List.of(identity.server()) : settings.peers().stream().sorted().toList(), freePort,
-				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime(), settings.promotion());
+				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime());
 		// Passing 'this' is safe here, because the reference is not used before start().
 		RuntimeVoterHost voterHost = new RuntimeVoterHost(settings, this.address, this.node, this.raft,
 				this.replicators, this.transfer, this.directory, this.replica, this.initialState, this.status,
 				this.failure, this.ticker, this.threads.raft(), this);
-		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
-				mode.database(), this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM,
-				new Random());
+		DatabaseDriver database = mode.database();
+		this.voters = (database != null)
+				? new DatabaseVoterDriver(run, identity, Objects.requireNonNull(settings.promotion()), database,
+						voterHost, this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM,
+						new Random())
+				: new ServerListVoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
+						this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM, new Random());
 		this.configurer = new ClusterConfigurer(settings, this.replica, this.reports, this.voters, this.commits);
 		this.roles = new RoleChanges(this.node, this.status, this.voters, this.replica, this.clock, this.commits,
 				this.reader, this.liveness, this.transfer, this.configurer);

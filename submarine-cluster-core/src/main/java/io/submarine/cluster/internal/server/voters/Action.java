@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A side effect that a {@link VoterStep} requests and that the {@link VoterDriver} then
- * executes. Most actions correspond to a method of {@link VoterHost}, which documents
- * their effect.
+ * executes. Most actions correspond to a method of {@link ServerListHost} or
+ * {@link DatabaseModeHost}, or of an interface that both extend. That method documents
+ * the effect.
  */
 sealed interface Action {
 

@@ -56,7 +56,7 @@ final class DatabaseRules {
 
 	private final Voters voters;
 
-	private final VoterHost.Store store;
+	private final StorageAccess.Store store;
 
 	private final Collection<ServerReport> reports;
 
@@ -76,7 +76,7 @@ final class DatabaseRules {
 	 * @param isLost tests whether a voter that is not responding is treated as lost
 	 * @param isOnProbation tests whether a standby must not be promoted yet
 	 */
-	DatabaseRules(PromotionSettings settings, Voters voters, long dataSet, VoterHost.Store store,
+	DatabaseRules(PromotionSettings settings, Voters voters, long dataSet, StorageAccess.Store store,
 			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<ServerReport> isOnProbation) {
 		this.settings = settings;
 		this.voters = voters;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * another voter has succeeded
  */
 record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderContact contact, Progress progress,
-		Lifecycle lifecycle, Probations probations, @Nullable Long transferWantedNanos) implements VoterState.Mode {
+		Lifecycle lifecycle, Probations probations,
+		@Nullable Long transferWantedNanos) implements VoterState.Mode<DatabaseState> {
 
 	static DatabaseState initial(PromotionSettings settings, long nanos) {
 		return new DatabaseState(settings, KnownInstances.NONE, new LeaderContact(List.of(), false, false, null, nanos),
@@ -34,8 +35,8 @@ record DatabaseState(PromotionSettings settings, KnownInstances known, LeaderCon
 	}
 
 	@Override
-	public VoterStep newStep(VoterState state, Moment now) {
-		return new DatabaseStep(state, this, now);
+	public DatabaseStep newStep(VoterState<DatabaseState> state, Moment now) {
+		return new DatabaseStep(state, now);
 	}
 
 	@Override

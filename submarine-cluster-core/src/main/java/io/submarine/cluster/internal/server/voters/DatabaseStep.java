@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * leader polls all other instances only at startup and when it has been without a leader
  * for some time.
  */
-final class DatabaseStep extends VoterStep {
+final class DatabaseStep extends VoterStep<DatabaseState> {
 
 	private static final Decision STANDBY = Reason.STANDBY.with();
 
@@ -95,8 +94,9 @@ final class DatabaseStep extends VoterStep {
 
 	@Nullable Long transferWantedNanos;
 
-	DatabaseStep(VoterState state, DatabaseState mode, Moment now) {
+	DatabaseStep(VoterState<DatabaseState> state, Moment now) {
 		super(state, now);
+		DatabaseState mode = state.mode();
 		this.settings = mode.settings();
 		this.known = mode.known();
 		this.contact = mode.contact();
@@ -144,7 +144,7 @@ final class DatabaseStep extends VoterStep {
 	 * server ID.
 	 */
 	@Override
-	void start(VoterHost.Data data) {
+	void start(StorageAccess.Data data) {
 		this.actions.add(new Action.SetVoters(identity().voters()));
 		if (dataSet() != 0) {
 			ignoreBackup("this instance already belongs to a cluster");
@@ -515,11 +515,11 @@ final class DatabaseStep extends VoterStep {
 		// An instance that follows a leader does not poll, because the leader's requests
 		// tell it everything that it needs.
 		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		return new Polling((leading() || !stable) ? pause : Polling.NEVER, leading());
+		return new Polling((leading() || !stable) ? pause : Polling.NEVER, leading(), true);
 	}
 
 	@Override
-	boolean isStable(VoterHost.Status status) {
+	boolean isStable(StatusAccess.Status status) {
 		// A probation needs about as many requests as a voter receives heartbeats.
 		return this.before.isStable(status) && !this.lifecycle.application().isLeaving() && this.probations.isEmpty();
 	}
@@ -556,20 +556,24 @@ final class DatabaseStep extends VoterStep {
 		return this.settings.heartbeatTimeout().toNanos();
 	}
 
-	@Override
+	/**
+	 * Returns whether the process may exit during a graceful shutdown.
+	 */
 	boolean mayExit() {
 		return this.lifecycle.application() == Application.RELEASED;
 	}
 
-	@Override
-	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
-		Map<ServerAddress, ServerReport> recent = answers.get().since(this.run.createdNanos());
+	/**
+	 * Implements {@link VoterDriver#formatLevelOfInstances}.
+	 */
+	int formatLevelOfInstances(int present, ServerReports.Answers answers) {
+		Map<ServerAddress, ServerReport> recent = answers.since(this.run.createdNanos());
 		return !new DataSetRules(this).mayRaiseFormatLevel(recent) ? present
 				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
 	}
 
 	@Override
-	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+	void describe(ServerReport.Builder report, StorageAccess.Data data, StorageAccess.Store store) {
 		Application application = this.lifecycle.application();
 		List<ServerAddress> admitted = this.known.admitted();
 		if (admitted != null && !this.contact.led()
@@ -602,7 +606,7 @@ final class DatabaseStep extends VoterStep {
 
 	@Override
 	Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
-			VoterHost.Store store) {
+			StorageAccess.Store store) {
 		return Reason.RECOVERY_IS_AUTOMATIC.with();
 	}
 

@@ -140,7 +140,7 @@ record LastVoterRules(DatabaseStep step, Round round) {
 		return new LastVoterLimits(this.step.settings.shutdownTimeout(), store().bytes());
 	}
 
-	private VoterHost.Store store() {
+	private StorageAccess.Store store() {
 		return this.round.survey().store();
 	}
 

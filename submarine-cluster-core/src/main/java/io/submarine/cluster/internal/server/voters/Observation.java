@@ -17,7 +17,7 @@ sealed interface Observation {
 	/**
 	 * The server is starting with the given data directory.
 	 */
-	record Started(VoterHost.Data data) implements Observation {
+	record Started(StorageAccess.Data data) implements Observation {
 	}
 
 	/**
@@ -119,9 +119,9 @@ sealed interface Observation {
 	 * list
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed,
-			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
-			int connected, @Nullable String unlistedCaller, Duration leaderless, Duration timeoutExtension, int random,
-			@Nullable DatabaseStatus database) implements Observation {
+			ServerReports.Answers answers, StorageAccess.Data data, StorageAccess.Store store,
+			StatusAccess.Status status, int connected, @Nullable String unlistedCaller, Duration leaderless,
+			Duration timeoutExtension, int random, @Nullable DatabaseStatus database) implements Observation {
 	}
 
 }

@@ -28,13 +28,16 @@ final class Overviews {
 
 	private final ReasonLog log;
 
-	private final VoterHost host;
+	private final TransportAccess transport;
+
+	private final StatusAccess server;
 
 	private volatile Overview current = Overview.getDefaultInstance();
 
-	Overviews(String name, VoterHost host) {
+	Overviews(String name, TransportAccess transport, StatusAccess server) {
 		this.log = new ReasonLog(name);
-		this.host = host;
+		this.transport = transport;
+		this.server = server;
 	}
 
 	Overview current() {
@@ -44,22 +47,22 @@ final class Overviews {
 	/**
 	 * Publishes a new overview and the reason why this server is waiting.
 	 */
-	void show(Overview next, Decision waitingFor, VoterStep rules, String hints) {
-		VoterState state = rules.before;
+	void show(Overview next, Decision waitingFor, VoterStep<?> rules, String hints) {
+		VoterState<?> state = rules.before;
 		long now = rules.now.nanos();
 		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + hints;
-		List<String> refusals = this.host.rejectedConnections();
+		List<String> refusals = this.transport.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
 		if (!refusals.isEmpty()
-				&& (state.leadership().leading() || !state.hasVote() || this.host.status().leader() == null)) {
+				&& (state.leadership().leading() || !state.hasVote() || this.server.status().leader() == null)) {
 			reason += ("%sConnections between this server and other servers are rejected (%s). Check that "
 					+ "submarine.server.addr, submarine.cluster.security.* and submarine.cluster.environment "
 					+ "match on all servers")
 				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
 		}
 		if (!reason.equals(this.current.getWaitingFor())) {
-			this.host.waitFor(reason.isEmpty() ? null : reason);
+			this.server.waitFor(reason.isEmpty() ? null : reason);
 		}
 		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now,
 				rules.quietNanos());

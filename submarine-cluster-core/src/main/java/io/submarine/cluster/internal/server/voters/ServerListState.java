@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.support.concurrent.Moment;
  * election since it started
  */
 record ServerListState(boolean knowsData, boolean askedByVoter, long quorumNanos,
-		boolean mayElectEarly) implements VoterState.Mode {
+		boolean mayElectEarly) implements VoterState.Mode<ServerListState> {
 
 	ServerListState withKnowsData(boolean known) {
 		return new ServerListState(known, this.askedByVoter, this.quorumNanos, this.mayElectEarly);
@@ -37,8 +37,8 @@ record ServerListState(boolean knowsData, boolean askedByVoter, long quorumNanos
 	}
 
 	@Override
-	public VoterStep newStep(VoterState state, Moment now) {
-		return new ServerListStep(state, this, now);
+	public ServerListStep newStep(VoterState<ServerListState> state, Moment now) {
+		return new ServerListStep(state, now);
 	}
 
 	@Override

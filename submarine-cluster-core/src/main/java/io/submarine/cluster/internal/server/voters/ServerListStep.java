@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Bootstrapping} while the server has no data, {@link VoterRules} to change the
  * voters, and {@link Recovery} to detect that a recovery has replaced the local data.
  */
-final class ServerListStep extends VoterStep {
+final class ServerListStep extends VoterStep<ServerListState> {
 
 	static final Decision REPLACED = Reason.DATA_REPLACED.with();
 
@@ -39,9 +38,9 @@ final class ServerListStep extends VoterStep {
 
 	private ServerListState state;
 
-	ServerListStep(VoterState before, ServerListState state, Moment now) {
+	ServerListStep(VoterState<ServerListState> before, Moment now) {
 		super(before, now);
-		this.state = state;
+		this.state = before.mode();
 	}
 
 	@Override
@@ -60,7 +59,7 @@ final class ServerListStep extends VoterStep {
 	}
 
 	@Override
-	void start(VoterHost.Data data) {
+	void start(StorageAccess.Data data) {
 		this.actions.add(new Action.SetVoters(identity().voters()));
 		connectToNamed(List.of());
 		boolean alone = others().isEmpty();
@@ -331,11 +330,13 @@ final class ServerListStep extends VoterStep {
 	@Override
 	Polling polling(boolean stable, boolean serving) {
 		boolean asks = !stable || serving || !this.before.hasVote() || !this.run.listed().contains(identity().server());
-		return new Polling(asks ? 0 : Polling.NEVER, false);
+		// No round is skipped, because a new server bootstraps a cluster unless a leader
+		// calls it in time.
+		return new Polling(asks ? 0 : Polling.NEVER, false, false);
 	}
 
 	@Override
-	boolean isStable(VoterHost.Status status) {
+	boolean isStable(StatusAccess.Status status) {
 		return this.before.isStable(status);
 	}
 
@@ -370,17 +371,7 @@ final class ServerListStep extends VoterStep {
 	}
 
 	@Override
-	boolean mayExit() {
-		return true;
-	}
-
-	@Override
-	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
-		return Integer.MAX_VALUE;
-	}
-
-	@Override
-	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+	void describe(ServerReport.Builder report, StorageAccess.Data data, StorageAccess.Store store) {
 		report.setKnowsData(this.state.knowsData() || this.state.askedByVoter());
 	}
 
@@ -391,7 +382,7 @@ final class ServerListStep extends VoterStep {
 
 	@Override
 	Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
-			VoterHost.Store store) {
+			StorageAccess.Store store) {
 		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
 				this.before.rules(voters(), store, recent), recent.values(), lost);
 	}

@@ -140,10 +140,14 @@ public final class ServerReports {
 	}
 
 	/**
-	 * Ignores all responses that do not meet the given condition.
+	 * Ignores all reports that do not meet the given condition.
 	 */
 	void acceptOnly(Predicate<ServerReport> condition) {
 		this.accepted = condition;
+	}
+
+	boolean accepts(ServerReport report) {
+		return this.accepted.test(report);
 	}
 
 	public DiskMonitor disk() {
@@ -201,7 +205,7 @@ public final class ServerReports {
 			this.exchange.ask(server, own, (report) -> {
 				// Ignore empty reports, which a server sends while it is still checking
 				// its files.
-				if (!report.getAddress().isEmpty() && this.accepted.test(report)
+				if (!report.getAddress().isEmpty() && accepts(report)
 						&& receive(server, new Received(report, now), own)) {
 					news.run();
 				}

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,9 +18,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.LocalLog;
-import io.submarine.cluster.internal.database.LogPosition;
-import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.DatabaseStatus;
 import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -43,8 +40,12 @@ import org.slf4j.Logger;
  * Decisions run on a single loop, which may be busy writing a snapshot. To avoid waiting
  * for that loop, other observations are processed on the thread that delivers them.
  * Examples are a request from another server and the completion of a membership change.
+ * <p>
+ * Each mode has a subclass, which executes the actions that only the rules of that mode
+ * request. {@link DatabaseVoterDriver} also overrides the methods that involve the
+ * database. Their implementations in this class apply to a server list.
  */
-public final class VoterDriver {
+public abstract sealed class VoterDriver permits ServerListVoterDriver, DatabaseVoterDriver {
 
 	private static final Logger logger = Loggers.get(VoterDriver.class);
 
@@ -77,9 +78,13 @@ public final class VoterDriver {
 
 	private final Run run;
 
-	private final VoterHost host;
+	private final NodeAccess node;
 
-	private final @Nullable DatabaseDriver database;
+	private final TransportAccess transport;
+
+	private final StorageAccess storage;
+
+	private final StatusAccess server;
 
 	private final ServerReports reports;
 
@@ -93,13 +98,6 @@ public final class VoterDriver {
 
 	private final Overviews overviews;
 
-	/**
-	 * The lock that guards state transitions. It is held only while a step is computed
-	 * and never while actions are executed. A JRaft callback may run a step while holding
-	 * the lock of the Raft node, so calling JRaft with this lock held could deadlock.
-	 */
-	private final Object stepping = new Object();
-
 	private final AtomicBoolean deciding = new AtomicBoolean();
 
 	/**
@@ -108,8 +106,6 @@ public final class VoterDriver {
 	 * trigger each other's requests endlessly.
 	 */
 	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
-
-	private volatile VoterState state;
 
 	/**
 	 * Whether {@link #start} has completed. Requests from other servers are already
@@ -122,11 +118,6 @@ public final class VoterDriver {
 	 */
 	private volatile boolean undecided;
 
-	/**
-	 * The end of the Raft log when it could last be read.
-	 */
-	private volatile LogPosition logEnd = LogPosition.NONE;
-
 	private volatile long decidedNanos;
 
 	private long roundNanos;
@@ -135,33 +126,41 @@ public final class VoterDriver {
 
 	/**
 	 * Creates a driver that has not been started yet.
-	 * @param knowsData the value that {@link VoterHost#rememberData} last stored
-	 * @param database the connection to the database, or {@code null} with a server list
 	 * @param loop the executor for decisions, which write files and must run one at a
 	 * time
 	 * @param blocking the executor for tasks that may block until JRaft releases the lock
 	 * of the Raft node
 	 */
-	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, VoterHost host,
-			@Nullable DatabaseDriver database, ServerReports reports, Executor loop, Executor blocking, Clock clock,
-			RandomGenerator random) {
+	<H extends NodeAccess & TransportAccess & StorageAccess & StatusAccess> VoterDriver(Run run, H host,
+			ServerReports reports, Executor loop, Executor blocking, Clock clock, RandomGenerator random) {
 		this.run = run;
-		this.state = VoterState.initial(run, identity,
-				(database != null) ? DatabaseState.initial(Objects.requireNonNull(run.promotion()), run.createdNanos())
-						: new ServerListState(knowsData, false, 0, true));
-		this.database = database;
-		this.host = host;
+		this.node = host;
+		this.transport = host;
+		this.storage = host;
+		this.server = host;
 		this.reports = reports;
 		this.loop = loop;
 		this.blocking = blocking;
 		this.clock = clock;
 		this.random = random;
-		this.overviews = new Overviews("The instance of cluster '" + host.displayName() + "' at " + run.address(),
+		this.overviews = new Overviews("The instance of cluster '" + run.displayName() + "' at " + run.address(), host,
 				host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 		this.decidedNanos = run.createdNanos();
 		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
-		reports.acceptOnly(this::admits);
+	}
+
+	/**
+	 * Returns the holder of the state, which the subclass creates for its mode.
+	 */
+	abstract VoterMachine<?> machine();
+
+	private VoterState<?> state() {
+		return machine().state();
+	}
+
+	private VoterStep<?> rules() {
+		return machine().rules(this.clock);
 	}
 
 	/**
@@ -169,7 +168,7 @@ public final class VoterDriver {
 	 * must be checked first.
 	 */
 	public void start() {
-		step(new Observation.Started(this.host.data()));
+		step(new Observation.Started(this.storage.data()));
 		this.started = true;
 	}
 
@@ -181,22 +180,15 @@ public final class VoterDriver {
 	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		VoterStep rules = rules();
+		VoterStep<?> rules = rules();
 		if (this.run.hasFreePort() || (rules.isAlone() && rules.leadership.confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
-		VoterHost.Status status = this.host.status();
+		StatusAccess.Status status = this.server.status();
 		boolean stable = rules.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
-		if (this.database != null && this.state.hasVote() && !this.database.poller().lease().isHeld(dataSet())) {
-			// A new voter may renew as soon as it has caught up, which causes no
-			// decision.
-			this.database.poller().serverChanged();
-		}
-		else if (this.database != null && stable && this.state.others().isEmpty() && !needsDecision()) {
-			// Only a poll of the database can reveal another instance, and each poll
-			// triggers a decision.
+		if (onTick() && stable && state().others().isEmpty() && !needsDecision()) {
 			return Long.MAX_VALUE;
 		}
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
@@ -210,11 +202,11 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Returns the rules for the current state, for queries that do not change the state.
+	 * Performs the mode's part of a tick, and returns whether the ticks may pause while
+	 * this server is stable and knows of no other server.
 	 */
-	private VoterStep rules() {
-		VoterState present = this.state;
-		return present.mode().newStep(present, this.clock.now());
+	boolean onTick() {
+		return false;
 	}
 
 	/**
@@ -222,17 +214,15 @@ public final class VoterDriver {
 	 * @param leader the Raft leader, or {@code null} if this server is not stable
 	 */
 	private void round(VoterStep.Polling polling, @Nullable ServerAddress leader, long now) {
-		List<ServerAddress> voters = polling.voters() ? this.state.otherVoters() : List.of();
+		List<ServerAddress> voters = polling.voters() ? state().otherVoters() : List.of();
 		List<ServerAddress> due = voters;
 		if (now - this.askedAllNanos >= polling.allNanos()) {
 			this.askedAllNanos = now;
-			due = this.state.others();
+			due = state().others();
 		}
-		// With a server list, no round is skipped, because a new server bootstraps a
-		// cluster unless a leader calls it in time. A standby needs each decision to
-		// notice the loss of its leader.
 		boolean quiet = false;
-		if (this.database != null && leader != null && this.state.hasVote()) {
+		// A standby needs each decision to notice the loss of its leader.
+		if (polling.onChange() && leader != null && state().hasVote()) {
 			if (this.reports.noticeOwnChange() && due.isEmpty() && !leader.equals(this.run.address())) {
 				due = List.of(leader);
 			}
@@ -255,11 +245,11 @@ public final class VoterDriver {
 	 */
 	private boolean isQuiet(List<ServerAddress> polled) {
 		for (ServerAddress voter : polled) {
-			if (this.host.isDown(voter) || !this.reports.hasRespondedWithin(voter, 2 * CONFIRM_NANOS)) {
+			if (this.transport.isDown(voter) || !this.reports.hasRespondedWithin(voter, 2 * CONFIRM_NANOS)) {
 				return false;
 			}
 		}
-		return this.reports.haveSettled() && this.state.leadership().attempt() == null
+		return this.reports.haveSettled() && state().leadership().attempt() == null
 				&& this.overviews.current().getWaitingFor().isEmpty();
 	}
 
@@ -299,45 +289,15 @@ public final class VoterDriver {
 
 	/**
 	 * Describes this server to the {@link DatabaseDriver}. Never blocks.
+	 * @throws IllegalStateException if the server uses a server list
 	 */
 	public ServerState serverState() {
-		VoterState present = this.state;
-		DatabaseState instance = (DatabaseState) present.mode();
-		boolean nodeStarted = this.host.data().nodeStarted();
-		ServerState.Role role = this.host.isLeader() ? ServerState.Role.LEADER
-				: (present.hasVote() && this.host.status().leader() != null) ? ServerState.Role.FOLLOWER
-						: (nodeStarted && instance.contact().led()) ? ServerState.Role.STANDBY
-								: ServerState.Role.LEADERLESS;
-		return new ServerState(present.identity().dataSet(), role, instance.lifecycle().application().isLeaving(),
-				this.reports.disk().problem() == null && instance.progress().refusal() == null,
-				this.host.store().revision(), localLog());
+		throw new IllegalStateException("A server with a server list has no database");
 	}
 
 	/** Returns, in database mode, whether a graceful shutdown has started. */
 	public boolean isLeaving() {
-		return ((DatabaseState) this.state.mode()).lifecycle().application().isLeaving();
-	}
-
-	private LocalLog localLog() {
-		VoterState present = this.state;
-		RegistryPoller poller = Objects.requireNonNull(this.database).poller();
-		LogPosition current = null;
-		// Reading the log takes the lock of the Raft node, so avoid it while serving.
-		if (this.host.status().leader() == null || !poller.lease().isHeld(dataSet())) {
-			LogId last = this.host.lastLogId();
-			if (last.getIndex() > 0) {
-				current = new LogPosition(present.identity().dataSet(), last.getTerm(), last.getIndex());
-				this.logEnd = current;
-			}
-		}
-		LocalLog log = present.voters()
-			.describe(present.identity().peer(), (current != null) ? current : this.logEnd,
-					this.host.abandonedChangeTerm());
-		// Two old copies can elect a leader, but they get no lease.
-		if (!this.host.data().stored() || (this.host.hasCaughtUp() && poller.lease().wasHeld(dataSet()))) {
-			log = log.afterCatchUp();
-		}
-		return (current != null) ? log : log.possiblyLonger();
+		return false;
 	}
 
 	/**
@@ -345,7 +305,7 @@ public final class VoterDriver {
 	 * called. Always {@code true} with a server list.
 	 */
 	public boolean mayStop() {
-		return rules().mayExit();
+		return true;
 	}
 
 	/**
@@ -354,10 +314,7 @@ public final class VoterDriver {
 	 * negative or zero if there is no such need.
 	 */
 	public Duration remainingHandoverExtension() {
-		return (this.state.mode() instanceof DatabaseState instance) ? instance.lifecycle()
-			.handover()
-			.limit()
-			.minusNanos(this.clock.nanoTime() - instance.lifecycle().sinceNanos()) : Duration.ZERO;
+		return Duration.ZERO;
 	}
 
 	/**
@@ -365,7 +322,7 @@ public final class VoterDriver {
 	 * leader is about to promote it. Always {@code false} with a server list.
 	 */
 	public boolean awaitsPromotion() {
-		return rules() instanceof DatabaseStep instance && instance.awaitsPromotion();
+		return false;
 	}
 
 	/**
@@ -375,24 +332,15 @@ public final class VoterDriver {
 	 * ready. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
-		return rules().formatLevelOfInstances(present, this.reports::answers);
-	}
-
-	/**
-	 * Returns whether a report may be used. In database mode, a system that was restored
-	 * from a dump has the same secret, and one of its instances can receive the address
-	 * of a stopped instance.
-	 */
-	private boolean admits(ServerReport report) {
-		return this.database == null || this.database.poller().isAdmitted(report.getProcessId());
+		return Integer.MAX_VALUE;
 	}
 
 	private boolean needsDecision() {
-		return this.undecided || this.clock.nanoTime() - this.state.leadership().changedNanos() < WAITING_NANOS;
+		return this.undecided || this.clock.nanoTime() - state().leadership().changedNanos() < WAITING_NANOS;
 	}
 
 	void askOthers() {
-		this.reports.ask(this.state.others(), this::decideSoon);
+		this.reports.ask(state().others(), this::decideSoon);
 	}
 
 	/**
@@ -401,18 +349,18 @@ public final class VoterDriver {
 	 * If that report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
-		if (!admits(caller)) {
+		if (!this.reports.accepts(caller)) {
 			return this.reports.own();
 		}
 		step(new Observation.Asked(caller));
 		if (rules().storesRequestOf(caller) && this.reports.receiveQuestion(caller)) {
 			decideSoon();
 		}
-		for (ServerAddress other : this.state.others()) {
+		for (ServerAddress other : state().others()) {
 			if (other.toString().equals(caller.getAddress()) && this.reports.isNews(other, caller)
 					&& this.askedBack.add(other)) {
 				this.reports.ask(List.of(other), this::decideSoon);
-				this.host.tickSoon();
+				this.server.tickSoon();
 			}
 		}
 		return this.reports.answer(caller);
@@ -436,7 +384,7 @@ public final class VoterDriver {
 			catch (ServerStartException ex) {
 				// The Raft node cannot start, so the server fails. The 'deciding' flag
 				// stays set, which prevents further decisions.
-				this.host.fail("the server could not finish starting: " + ex.messageWithAction());
+				this.server.fail("the server could not finish starting: " + ex.messageWithAction());
 				return;
 			}
 			catch (RuntimeException ex) {
@@ -446,11 +394,9 @@ public final class VoterDriver {
 			}
 			this.decidedNanos = this.clock.nanoTime();
 			this.deciding.set(false);
-			if (this.database != null) {
-				this.database.poller().serverChanged();
-			}
-			if (needsDecision() || !this.state.isStable(this.host.status())) {
-				this.host.tickSoon();
+			afterDecision();
+			if (needsDecision() || !state().isStable(this.server.status())) {
+				this.server.tickSoon();
 			}
 		});
 	}
@@ -458,27 +404,44 @@ public final class VoterDriver {
 	private void decide() {
 		// Observe the leadership and the voters first, because this server's own report
 		// in the survey is derived from them.
-		step(new Observation.Leadership(this.host.isLeader()));
+		step(new Observation.Leadership(this.node.isLeader()));
 		readVoters();
-		if (this.database != null) {
-			step(new Observation.Admitted(this.database.poller().addresses(), this.clock.nanoTime()));
-		}
+		beforeSurvey();
 		// Read the clock before the reports, so that the survey contains every response
 		// that had arrived by the time of the decision.
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
-		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
-		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
-		step(new Observation.Survey(down, absent, closed, this.reports.answers(), this.host.data(), this.host.store(),
-				this.host.status(), this.host.connected(), this.reports.unlistedCaller(),
-				Duration.ofMillis(this.host.leaderlessMillis()), this.host.timeoutExtension(), this.random.nextInt(),
-				(this.database != null) ? this.database.status(localLog()) : null), now);
+		List<ServerAddress> absent = state().others().stream().filter(this.transport::isAbsent).toList();
+		List<ServerAddress> closed = absent.stream().filter(this.transport::isPortClosed).toList();
+		step(new Observation.Survey(down, absent, closed, this.reports.answers(), this.storage.data(),
+				this.storage.store(), this.server.status(), this.transport.connected(), this.reports.unlistedCaller(),
+				Duration.ofMillis(this.server.leaderlessMillis()), this.node.timeoutExtension(), this.random.nextInt(),
+				databaseStatus()), now);
+	}
+
+	/**
+	 * Passes the observations of the mode to the rules, before the reports are read.
+	 */
+	void beforeSurvey() {
+	}
+
+	/**
+	 * Returns what is known about the database, or {@code null} with a server list.
+	 */
+	@Nullable DatabaseStatus databaseStatus() {
+		return null;
+	}
+
+	/**
+	 * Called after each decision, unless the decision has made the server fail.
+	 */
+	void afterDecision() {
 	}
 
 	private List<ServerAddress> down() {
-		VoterState present = this.state;
+		VoterState<?> present = state();
 		return Stream.concat(present.others().stream(), present.otherVoters().stream())
-			.filter(this.host::isDown)
+			.filter(this.transport::isDown)
 			.toList();
 	}
 
@@ -488,11 +451,11 @@ public final class VoterDriver {
 	 * ones that it read earlier.
 	 */
 	private synchronized Voters readVoters() {
-		Voters logged = this.host.loggedVoters();
+		Voters logged = this.node.loggedVoters();
 		if (logged != null) {
 			step(new Observation.Logged(logged));
 		}
-		return this.state.voters();
+		return state().voters();
 	}
 
 	/**
@@ -501,38 +464,41 @@ public final class VoterDriver {
 	 * {@link #readVoters} to avoid publishing outdated voters.
 	 */
 	private synchronized void voteWithLogged() {
-		VoterState present = this.state;
-		this.host.voteWith(present.addresses(present.voters().all()));
+		VoterState<?> present = state();
+		this.server.voteWith(present.addresses(present.voters().all()));
 	}
 
-	private void step(Observation observation) {
+	final void step(Observation observation) {
 		step(observation, this.clock.now());
 	}
 
 	private void step(Observation observation, Moment now) {
-		VoterStep.Result result;
-		synchronized (this.stepping) {
-			result = VoterStep.step(this.state, observation, now);
-			this.state = result.state();
+		for (Action action : machine().step(observation, now)) {
+			perform(action);
 		}
-		result.actions().forEach(this::perform);
 	}
 
-	private void perform(Action action) {
-		if (action instanceof Action.Plain plain) {
-			performPlain(plain);
+	/**
+	 * Executes an action that both modes use. Subclasses handle their own actions first.
+	 */
+	void perform(Action action) {
+		if (action instanceof Action.SetVoters set) {
+			this.node.setVoters(set.voters());
 		}
-		else if (action instanceof Action.Bootstrap bootstrap) {
-			step(new Observation.Bootstrapped(this.host.bootstrap(bootstrap.identity())));
+		else if (action instanceof Action.HoldElections elections) {
+			this.node.suspendElections(elections.hold());
+		}
+		else if (action instanceof Action.StartNode start) {
+			this.node.startNode(start.firstVoter());
 		}
 		else if (action instanceof Action.Join join) {
-			this.host.storeIdentity(join.identity());
-			this.host.startNode(null);
+			this.storage.storeIdentity(join.identity());
+			this.node.startNode(null);
 			step(new Observation.Joined(join.identity()));
 		}
 		else if (action instanceof Action.ChangeVoters change) {
 			step(new Observation.ChangeBegins(change));
-			this.host.changeVoters(change.before(), change.after(),
+			this.node.changeVoters(change.before(), change.after(),
 					(failure) -> step(new Observation.ChangeEnded(change, failure)));
 		}
 		else if (action instanceof Action.Announce announce) {
@@ -540,93 +506,55 @@ public final class VoterDriver {
 			// node on this thread.
 			this.blocking.execute(this::askOthers);
 			logger.info("A membership change has completed. The servers of cluster '{}' are now {}.",
-					this.host.displayName(), this.state.addresses(announce.voters()));
-		}
-		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.leadership().proposed())),
-					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
-		}
-		else if (action instanceof Action.StartNode start) {
-			this.host.startNode(start.firstVoter());
-		}
-		else if (action instanceof Action.SetVoters set) {
-			this.host.setVoters(set.voters());
-		}
-		else if (action instanceof Action.HoldElections elections) {
-			this.host.suspendElections(elections.hold());
-		}
-		else if (action instanceof Action.Connect connect) {
-			this.host.keepConnected(connect.others());
-			this.host.tickSoon();
-		}
-		else if (action instanceof Action.RememberData data) {
-			this.host.rememberData(data.known());
-			step(new Observation.DataRemembered(data.known()));
-		}
-		else if (action instanceof Action.IgnoreBackup backup) {
-			this.host.ignoreBackup(backup.reason());
-		}
-		else if (action instanceof Action.VoteWith vote) {
-			this.host.voteWith(vote.voters());
-		}
-		else if (action instanceof Action.BecomeClient client) {
-			this.host.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
+					this.run.displayName(), state().addresses(announce.voters()));
 		}
 		else if (action instanceof Action.TransferLeadership transfer) {
-			this.host.transferLeadership(transfer.successor());
+			this.node.transferLeadership(transfer.successor());
 		}
-		else if (action instanceof Action.Locate locate) {
-			this.host.locate(locate.addresses());
+		else if (action instanceof Action.Connect connect) {
+			this.transport.keepConnected(connect.others());
+			this.server.tickSoon();
 		}
-		else if (action instanceof Action.CancelCopy cancel) {
-			this.host.cancelCopy(cancel.newcomers());
+		else if (action instanceof Action.IgnoreBackup backup) {
+			this.storage.ignoreBackup(backup.reason());
 		}
-		else if (action instanceof Action.AbandonHandover handover) {
-			logger
-				.warn("The last server of cluster '{}' is shutting down, and has no time left to copy its data to {}. "
-						+ "The server stores a final backup instead, so the remaining instances lose their locks and must "
-						+ "wait for a takeover. Check that those instances respond, and that they have enough CPU time, "
-						+ "heap and disk space.", this.host.displayName(), handover.successors());
+		else if (action instanceof Action.VoteWith vote) {
+			this.server.voteWith(vote.voters());
 		}
-		else if (action instanceof Action.AbandonWork work) {
-			logger.warn("The last server of cluster '{}' stores its final backup {} s after the start of its shutdown, "
-					+ "although {} did not finish shutting down. Their remaining calls to the cluster fail, and "
-					+ "they lose their locks. To allow more time, increase both the grace period of your platform and "
-					+ "spring.lifecycle.timeout-per-shutdown-phase.", this.host.displayName(),
-					work.waited().toSeconds(), work.instances());
+		else if (action instanceof Action.BecomeClient client) {
+			this.server.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
 		}
-		else if (action instanceof Action.ReportDataLoss report) {
-			this.host.reportDataLoss(Messages.of(report.loss()));
+		else if (action instanceof Action.Show show) {
+			show(Overviews.withLag(show.overview(), this.node.replicationLag(state().leadership().proposed())),
+					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
-		else if (action instanceof Action.SwitchDataSet other) {
-			this.host.switchDataSet(other.dataSet(), other.reason());
-			step(new Observation.RestartBegun());
+		else if (action == Action.Plain.ASK_OTHERS) {
+			askOthers();
 		}
-	}
-
-	private void performPlain(Action.Plain action) {
-		switch (action) {
-			case ASK_OTHERS -> askOthers();
-			case DECIDE_AGAIN -> decideSoon();
-			case CHECK_BACKUP -> this.host.checkBackup();
-			case REFUSE_EMPTY_START -> throw this.host.dataIsKnown();
-			case RESTART_AS_NEW -> this.host.restartAsNew();
-			case ELECT_NOW -> this.host.electNow();
-
-			case TAKE_OVER -> Objects.requireNonNull(this.database).requestTakeover();
-			case RETIRE -> this.host.retire();
-			case VOTE_WITH_LOGGED -> voteWithLogged();
-			case STORE_IDENTITY -> this.host.storeIdentity(this.state.identity());
+		else if (action == Action.Plain.DECIDE_AGAIN) {
+			decideSoon();
+		}
+		else if (action == Action.Plain.CHECK_BACKUP) {
+			this.storage.checkBackup();
+		}
+		else if (action == Action.Plain.VOTE_WITH_LOGGED) {
+			voteWithLogged();
+		}
+		else if (action == Action.Plain.STORE_IDENTITY) {
+			this.storage.storeIdentity(state().identity());
+		}
+		else {
+			throw new IllegalStateException("This mode does not support the action " + action);
 		}
 	}
 
 	private void show(Overview overview, Decision waitingFor) {
-		VoterStep rules = rules();
+		VoterStep<?> rules = rules();
 		this.overviews.show(overview, waitingFor, rules, this.reports.configurationHints(rules.reportsAliases()));
 	}
 
 	public long dataSet() {
-		return this.state.identity().dataSet();
+		return state().identity().dataSet();
 	}
 
 	/**
@@ -634,7 +562,7 @@ public final class VoterDriver {
 	 * recoveries.
 	 */
 	public List<Long> replaces() {
-		return this.state.identity().replaces();
+		return state().identity().replaces();
 	}
 
 	/**
@@ -643,7 +571,7 @@ public final class VoterDriver {
 	 * another disk during the change could make the cluster permanently unavailable.
 	 */
 	public boolean hasVote() {
-		return this.state.hasVote();
+		return state().hasVote();
 	}
 
 	/**
@@ -653,7 +581,7 @@ public final class VoterDriver {
 	 * leader.
 	 */
 	public boolean isBootstrapped() {
-		return readVoters().all().size() > 1 || this.run.listed().size() == 1 || this.host.store().bootstrapped();
+		return readVoters().all().size() > 1 || this.run.listed().size() == 1 || this.storage.store().bootstrapped();
 	}
 
 	/**
@@ -661,7 +589,7 @@ public final class VoterDriver {
 	 * to become voters.
 	 */
 	public List<PeerId> newcomers() {
-		return this.state.newcomers();
+		return state().newcomers();
 	}
 
 	/**
@@ -669,7 +597,7 @@ public final class VoterDriver {
 	 * voters.
 	 */
 	public List<ServerAddress> otherVoters() {
-		return this.state.otherVoters();
+		return state().otherVoters();
 	}
 
 	/**
@@ -677,11 +605,11 @@ public final class VoterDriver {
 	 * its leader.
 	 */
 	public ServerReport.Builder report() {
-		VoterStep rules = rules();
-		VoterState present = rules.before;
+		VoterStep<?> rules = rules();
+		VoterState<?> present = rules.before;
 		IdentityFile identity = present.identity();
-		VoterHost.Status status = this.host.status();
-		VoterHost.Data data = this.host.data();
+		StatusAccess.Status status = this.server.status();
+		StorageAccess.Data data = this.storage.data();
 		ServerReport.Builder report = ServerReport.newBuilder()
 			.setId(identity.id())
 			.setDataSet(identity.dataSet())
@@ -692,25 +620,20 @@ public final class VoterDriver {
 			.setHasVote(present.hasVote())
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
-			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
+			.setBootstrapped(this.storage.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
 			.setRestores(this.run.restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
-		rules.describe(report, data, this.host.store());
-		if (this.database != null) {
-			RegistryPoller poller = this.database.poller();
-			report.setProcessId(poller.processId()).setRenewsLease(poller.lease().isBeingRenewed(identity.dataSet()));
-			report.setProbationMillis(this.database.probationMillis());
-			report.setPaused(poller.lease().wasHeld(identity.dataSet()) && !poller.lease().isHeld(identity.dataSet()));
-		}
-		if (this.host.isLeader()) {
+		rules.describe(report, data, this.storage.store());
+		describeDatabase(report, identity.dataSet());
+		if (this.node.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
 			// Report the voters only when the server is serving as leader. Until then,
 			// the term and the voters may be left over from an earlier term in which it
 			// was the leader.
 			if (status.leading()) {
-				VoterStep leader = rules();
+				VoterStep<?> leader = rules();
 				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership.confirmed()))
 					.addAllReleased(leader.released());
 			}
@@ -719,10 +642,16 @@ public final class VoterDriver {
 			report.setLeader(status.leader().toString());
 		}
 		else {
-			LogId last = this.host.lastLogId();
+			LogId last = this.node.lastLogId();
 			report.setLastLogTerm(last.getTerm()).setLastLogIndex(last.getIndex());
 		}
 		return report;
+	}
+
+	/**
+	 * Adds the fields to this server's report that come from its database connection.
+	 */
+	void describeDatabase(ServerReport.Builder report, long dataSet) {
 	}
 
 	/**
@@ -730,13 +659,13 @@ public final class VoterDriver {
 	 * this server's own view if no overview from the leader applies.
 	 */
 	public VotersView view() {
-		VoterStep rules = rules();
+		VoterStep<?> rules = rules();
 		if (rules.isAlone()) {
 			return new VotersView(List
 				.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L, false, null)),
 					null);
 		}
-		ServerAddress leader = this.host.status().leader();
+		ServerAddress leader = this.server.status().leader();
 		Overview ofLeader = (leader != null && rules.hearsFromLeader()) ? this.reports.overviewOf(leader) : null;
 		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
 	}
@@ -747,7 +676,7 @@ public final class VoterDriver {
 	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
-		if (this.host.data().replaced()) {
+		if (this.storage.data().replaced()) {
 			return Messages.of(ServerListStep.REPLACED);
 		}
 		String diskProblem = this.reports.disk().problem();
@@ -764,7 +693,7 @@ public final class VoterDriver {
 
 	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent) {
 		readVoters();
-		Decision decision = rules().mayRecover(lost, recent, this.host.store());
+		Decision decision = rules().mayRecover(lost, recent, this.storage.store());
 		return (decision instanceof Wait refusal) ? Messages.of(refusal) : null;
 	}
 
@@ -772,14 +701,14 @@ public final class VoterDriver {
 	 * Returns the IDs of the data sets that a recovery on this server would replace.
 	 */
 	public List<Long> dataSetsToReplace() {
-		IdentityFile identity = this.state.identity();
+		IdentityFile identity = state().identity();
 		return Stream.concat(identity.replaces().stream(), Stream.of(identity.dataSet())).toList();
 	}
 
 	private Map<ServerAddress, ServerReport> awaitNewReports() {
 		long begin = this.clock.nanoTime();
 		askOthers();
-		while (!this.reports.answers().areComplete(this.state.others(), down(), begin, this.clock.nanoTime())) {
+		while (!this.reports.answers().areComplete(state().others(), down(), begin, this.clock.nanoTime())) {
 			LockSupport.parkNanos(POLL_NANOS);
 		}
 		return this.reports.since(this.run.createdNanos());
@@ -789,16 +718,16 @@ public final class VoterDriver {
 	 * The values that stay constant from the start of a server until it stops or
 	 * restarts.
 	 *
+	 * @param displayName the name that identifies the cluster in messages
 	 * @param address the address of the server, with the port that is actually in use
-	 * @param listed the sorted server list
+	 * @param listed the sorted server list. In database mode, it contains only this
+	 * server
 	 * @param hasFreePort whether the server binds to an arbitrary free port, in which
 	 * case it always remains a single-server cluster
 	 * @param restores whether the server is configured to restore a backup
-	 * @param promotion the settings for database mode, or {@code null} with a server
-	 * list. In database mode, {@code listed} contains only this server
 	 */
-	public record Run(ServerAddress address, List<ServerAddress> listed, boolean hasFreePort, boolean restores,
-			Duration electionTimeout, long createdNanos, @Nullable PromotionSettings promotion) {
+	public record Run(String displayName, ServerAddress address, List<ServerAddress> listed, boolean hasFreePort,
+			boolean restores, Duration electionTimeout, long createdNanos) {
 
 	}
 

@@ -17,15 +17,17 @@ import org.jspecify.annotations.Nullable;
  * The membership state of a server, which is kept from the start of the server until it
  * stops or restarts. It is immutable, and only {@link VoterStep} computes the next state.
  *
+ * @param <M> the type of the state that depends on the mode
  * @param run the values that do not change until the server stops
  * @param membership the identity and the role of this server
  * @param leadership the progress of this server as the Raft leader
  * @param mode the state that depends on how the servers find each other
  */
-record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, Mode mode) {
+record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership membership, Leadership leadership,
+		M mode) {
 
-	static VoterState initial(VoterDriver.Run run, IdentityFile identity, Mode mode) {
-		return new VoterState(
+	static <M extends Mode<M>> VoterState<M> initial(VoterDriver.Run run, IdentityFile identity, M mode) {
+		return new VoterState<>(
 				run, new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING,
 						Voters.of(identity.voters()), List.of()),
 				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), mode);
@@ -82,7 +84,7 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * unavailable while the lock of the Raft node is held, so a running node that knows
 	 * of voters is also treated as having data.
 	 */
-	boolean hasData(VoterHost.Data data) {
+	boolean hasData(StorageAccess.Data data) {
 		return data.hasEntries() || (data.nodeStarted() && !identity().voters().isEmpty());
 	}
 
@@ -91,23 +93,23 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * log. The log shows that the server is being added or removed before the leader
 	 * confirms the change, so a mismatch means that the server should poll more often.
 	 */
-	boolean isStable(VoterHost.Status status) {
+	boolean isStable(StatusAccess.Status status) {
 		return status.leader() != null && this.membership.role() == (identity().isVoter() ? Role.VOTER : Role.CLIENT);
 	}
 
-	VoterRules rules(Voters known, VoterHost.Store store, Map<ServerAddress, ServerReport> reports) {
+	VoterRules rules(Voters known, StorageAccess.Store store, Map<ServerAddress, ServerReport> reports) {
 		return new VoterRules(known, identity().dataSet(), store.formatLevel(), store.neededBytes(), reports);
 	}
 
 	/**
 	 * The part of the state that depends on how the servers find each other.
 	 */
-	sealed interface Mode permits ServerListState, DatabaseState {
+	sealed interface Mode<M extends Mode<M>> permits ServerListState, DatabaseState {
 
 		/**
 		 * Creates a step that applies the rules of this mode to the given state.
 		 */
-		VoterStep newStep(VoterState state, Moment now);
+		VoterStep<M> newStep(VoterState<M> state, Moment now);
 
 		/**
 		 * Returns the address of each server ID, for servers that Raft identifies only by

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -37,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  * rejects client requests. Raft remains safe when a removed node keeps running, so no
  * harm is done if a server wrongly concludes from an outdated report that it has been
  * removed.
+ *
+ * @param <M> the type of the state that the subclass maintains
  */
-abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
+abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerListStep, DatabaseStep {
 
-	final VoterState before;
+	final VoterState<M> before;
 
 	final VoterDriver.Run run;
 
@@ -52,7 +53,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 
 	VoterState.Leadership leadership;
 
-	VoterStep(VoterState state, Moment now) {
+	VoterStep(VoterState<M> state, Moment now) {
 		this.before = state;
 		this.run = state.run();
 		this.now = now;
@@ -60,17 +61,17 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 		this.leadership = state.leadership();
 	}
 
-	static Result step(VoterState state, Observation observation, Moment now) {
-		VoterStep step = state.mode().newStep(state, now);
+	static <M extends VoterState.Mode<M>> Result<M> step(VoterState<M> state, Observation observation, Moment now) {
+		VoterStep<M> step = state.mode().newStep(state, now);
 		step.observe(observation);
-		return new Result(new VoterState(step.run, step.membership, step.leadership, step.mode()), step.actions);
+		return new Result<>(new VoterState<>(step.run, step.membership, step.leadership, step.mode()), step.actions);
 	}
 
 	/**
 	 * Handles the start of the server. Starts the Raft node, unless the reports of other
 	 * servers must be checked first.
 	 */
-	abstract void start(VoterHost.Data data);
+	abstract void start(StorageAccess.Data data);
 
 	/**
 	 * Handles a request from another server for this server's report.
@@ -82,7 +83,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	/**
 	 * Returns the part of the next state that the subclass maintains.
 	 */
-	abstract VoterState.Mode mode();
+	abstract M mode();
 
 	// The driver calls the following queries on a step that it then discards.
 
@@ -97,7 +98,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	 * Returns whether nothing is expected to change soon, so that the server can poll
 	 * less often.
 	 */
-	abstract boolean isStable(VoterHost.Status status);
+	abstract boolean isStable(StatusAccess.Status status);
 
 	/**
 	 * Returns whether this server knows of no other server and cannot discover one.
@@ -132,19 +133,9 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	abstract long quietNanos();
 
 	/**
-	 * Returns whether the process may exit during a graceful shutdown.
-	 */
-	abstract boolean mayExit();
-
-	/**
-	 * Implements {@link VoterDriver#formatLevelOfInstances}.
-	 */
-	abstract int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers);
-
-	/**
 	 * Adds the fields to this server's report that depend on how servers find each other.
 	 */
-	abstract void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store);
+	abstract void describe(ServerReport.Builder report, StorageAccess.Data data, StorageAccess.Store store);
 
 	/**
 	 * Returns, on the leader, the IDs of the instances that are shutting down and may
@@ -158,7 +149,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	 * @param recent the reports that were collected for the request
 	 */
 	abstract Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
-			VoterHost.Store store);
+			StorageAccess.Store store);
 
 	void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
@@ -411,7 +402,7 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	/**
 	 * The result of a step: the next state, and the actions to execute in list order.
 	 */
-	record Result(VoterState state, List<Action> actions) {
+	record Result<M extends VoterState.Mode<M>>(VoterState<M> state, List<Action> actions) {
 	}
 
 	/**
@@ -419,8 +410,10 @@ abstract sealed class VoterStep permits ServerListStep, DatabaseStep {
 	 *
 	 * @param allNanos the minimum interval at which all other servers are polled
 	 * @param voters whether the voters are polled in the remaining rounds
+	 * @param onChange whether a voter sends its report to the leader when the report has
+	 * changed, so that a quiet cluster can skip requests and decisions
 	 */
-	record Polling(long allNanos, boolean voters) {
+	record Polling(long allNanos, boolean voters, boolean onChange) {
 
 		static final long NEVER = Long.MAX_VALUE;
 

@@ -14,7 +14,8 @@
  * set ID. A recovery or a takeover creates a new data set that <i>replaces</i> the old
  * one.
  * <p>
- * There are two modes, and {@code VoterDriver} selects one of them when it is created.
+ * There are two modes. Each has its own subclass of {@code VoterStep} and of
+ * {@code VoterDriver}, and the server selects the mode by creating one of those drivers.
  * With a <b>server list</b>, every voter has a fixed address, and the list specifies
  * which servers should be voters. {@code ServerListStep} applies the following rules:
  * <ul>
@@ -38,9 +39,9 @@
  * instances before it stores its final backup.</li>
  * <li>{@code DataSetRules} decides whether an instance starts its Raft node, joins
  * another data set, or requests a takeover. These rules follow the cluster row in the
- * database, which names the only data set that may serve. {@code VoterDriver} passes a
- * request for a takeover to the {@code DatabaseDriver} in {@code internal.database},
- * which checks the conditions again and carries it out.</li>
+ * database, which names the only data set that may serve. {@code DatabaseVoterDriver}
+ * passes a request for a takeover to the {@code DatabaseDriver} in
+ * {@code internal.database}, which checks the conditions again and carries it out.</li>
  * </ul>
  * <p>
  * <b>An instance discards its data</b> in this package only in database mode, and only
@@ -53,11 +54,14 @@
  * {@code Reason}. Only {@code Messages} knows the text for each reason.
  * <p>
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
- * observations and executes the actions. It accesses its server only through
- * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests can run it
- * against a simulated Raft node. To make such a simulation reproducible from a random
- * seed, the rules never read a clock or generate random numbers themselves, and they
- * iterate only over ordered collections.
+ * observations and executes the actions. Its {@code VoterMachine} holds the current
+ * state. The driver accesses its server only through {@code NodeAccess},
+ * {@code TransportAccess}, {@code StorageAccess} and {@code StatusAccess}.
+ * {@code ServerListHost} and {@code DatabaseModeHost} extend those interfaces with the
+ * operations of one mode. Tests can therefore run the driver against a simulated Raft
+ * node. To make such a simulation reproducible from a random seed, the rules never read a
+ * clock or generate random numbers themselves, and they iterate only over ordered
+ * collections.
  * <p>
  * <b>Threading:</b> decisions, including all actions that write files, run on a single
  * thread.

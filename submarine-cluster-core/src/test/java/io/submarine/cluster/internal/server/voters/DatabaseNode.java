@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The server of a {@link DatabaseProcess}. The process creates a new node each time it
  * restarts its server.
  */
-final class DatabaseNode extends VoterNode implements ManagedRuntime {
+final class DatabaseNode extends VoterNode implements DatabaseModeHost, ManagedRuntime {
 
 	/** How long the transport rejects a new voter after its copy was canceled. */
 	private static final long SUSPENSION_MILLIS = 3_000;
@@ -45,9 +45,11 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	private long suspendedUntilMillis;
 
 	DatabaseNode(DatabaseSimulation simulation, DatabaseProcess process, PromotionSettings settings) {
-		super(simulation, process.address, process.disk, List.of(process.address), settings, process.database);
+		super(simulation, process.address, process.disk, List.of(process.address));
 		this.simulation = simulation;
 		this.process = process;
+		this.driver = new DatabaseVoterDriver(this.run, this.disk.identity, settings, process.database, this,
+				this.reports, this.loop::add, this.loop::add, simulation, simulation.random);
 	}
 
 	/** Returns what a readiness probe that includes the cluster's health reports. */
@@ -246,23 +248,13 @@ final class DatabaseNode extends VoterNode implements ManagedRuntime {
 	}
 
 	@Override
-	public IdentityFile bootstrap(IdentityFile identity) {
-		throw new UnsupportedOperationException("Not used in database mode");
+	public boolean hasCaughtUp() {
+		return this.caughtUp;
 	}
 
 	@Override
-	public void retire() {
-		throw new UnsupportedOperationException("Not used in database mode");
-	}
-
-	@Override
-	public void restartAsNew() {
-		throw new UnsupportedOperationException("Not used in database mode");
-	}
-
-	@Override
-	public void rememberData(boolean known) {
-		throw new UnsupportedOperationException("Not used in database mode");
+	public long abandonedChangeTerm() {
+		return this.abandonedChangeTerm;
 	}
 
 	@Override

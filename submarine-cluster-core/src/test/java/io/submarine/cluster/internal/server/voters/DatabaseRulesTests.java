@@ -22,7 +22,7 @@ class DatabaseRulesTests {
 
 	private DatabaseRules rules(String voters) {
 		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9)),
-				Voters.of(peers(voters)), InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0, 0, 0, 0),
+				Voters.of(peers(voters)), InstanceReports.DATA_SET, new StorageAccess.Store(true, 1, 0, 0, 0, 0, 0),
 				this.reports.build().values(), (voter) -> true, (standby) -> false);
 	}
 

@@ -1,12 +1,13 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
-import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /** Simulates a server with a fixed server list, from startup to shutdown. */
-final class ServerListNode extends VoterNode {
+final class ServerListNode extends VoterNode implements ServerListHost {
 
 	final List<ServerAddress> listed;
 
@@ -30,9 +31,11 @@ final class ServerListNode extends VoterNode {
 	private boolean sawOwnCluster;
 
 	ServerListNode(ServerListCluster cluster, ServerAddress address, List<ServerAddress> listed) {
-		super(cluster, address, cluster.disk(address), listed, null, null);
+		super(cluster, address, cluster.disk(address), listed);
 		this.cluster = cluster;
 		this.listed = listed;
+		this.driver = new ServerListVoterDriver(this.run, this.disk.identity, this.disk.knowsDataNanos != null, this,
+				this.reports, this.loop::add, this.loop::add, cluster, cluster.random);
 	}
 
 	@Override
@@ -136,21 +139,6 @@ final class ServerListNode extends VoterNode {
 	}
 
 	@Override
-	public void locate(Map<Integer, ServerAddress> addresses) {
-		throw new UnsupportedOperationException("Not used with a server list");
-	}
-
-	@Override
-	public void cancelCopy(List<PeerId> newcomers) {
-		throw new UnsupportedOperationException("Not used with a server list");
-	}
-
-	@Override
-	public void switchDataSet(long dataSet, @Nullable String reason) {
-		throw new UnsupportedOperationException("Not used with a server list");
-	}
-
-	@Override
 	public void retire() {
 		if (!this.disk.replaced) {
 			note("retires");
@@ -160,7 +148,8 @@ final class ServerListNode extends VoterNode {
 	}
 
 	@Override
-	public void restartAsNew() {
+	public void switchDataSet(long dataSet, @Nullable String reason) {
+		require(dataSet == 0 && reason == null, () -> this + " discards its data");
 		note("starts again under a new id");
 		this.loop.add(() -> this.cluster.restartAsNew(this));
 	}
@@ -173,6 +162,21 @@ final class ServerListNode extends VoterNode {
 	@Override
 	public boolean isDown(ServerAddress server) {
 		return !this.cluster.reaches(this.address, server) && !this.cluster.mishap(2);
+	}
+
+	@Override
+	public void reportDataLoss(String message) {
+		note("logs the error: " + message);
+	}
+
+	@Override
+	public ServerStartException dataIsKnown() {
+		return new ServerStartException(Problem.DATA_KNOWN, "data is known", null);
+	}
+
+	@Override
+	public void electNow() {
+		// The model has no election timeout.
 	}
 
 	@Override

@@ -15,13 +15,10 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.raft.ReadGuard;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.server.storage.ServerStartException;
-import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.DataSet;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
@@ -39,7 +36,7 @@ import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
  * configuration in its log, changes membership by joint consensus, and becomes the leader
  * at startup if it is the only voter.
  */
-abstract class VoterNode implements VoterHost {
+abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, StatusAccess {
 
 	private static final DiskMonitor DISK_SPACE = new DiskMonitor(Path.of("data"), 0, () -> 0,
 			(path) -> Long.MAX_VALUE);
@@ -56,7 +53,10 @@ abstract class VoterNode implements VoterHost {
 
 	final PeerId peer;
 
-	final VoterDriver driver;
+	/** The driver for the mode, which the constructor of the subclass creates. */
+	VoterDriver driver;
+
+	final VoterDriver.Run run;
 
 	boolean running = true;
 
@@ -65,7 +65,7 @@ abstract class VoterNode implements VoterHost {
 
 	boolean diskStalled;
 
-	private long abandonedChangeTerm;
+	long abandonedChangeTerm;
 
 	Duration timeoutExtension = Duration.ZERO;
 
@@ -111,10 +111,9 @@ abstract class VoterNode implements VoterHost {
 	private long leaderMillis;
 
 	/** Remains set without a leader, until this server becomes a client. */
-	private boolean caughtUp;
+	boolean caughtUp;
 
-	VoterNode(VoterNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed,
-			@Nullable PromotionSettings settings, @Nullable DatabaseDriver database) {
+	VoterNode(VoterNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed) {
 		this.network = network;
 		this.address = address;
 		this.disk = disk;
@@ -125,10 +124,8 @@ abstract class VoterNode implements VoterHost {
 		this.leaderMillis = startedMillis;
 		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
-		this.driver = new VoterDriver(
-				new VoterDriver.Run(address, listed, false, false, ELECTION_TIMEOUT, this.createdNanos, settings),
-				disk.identity, disk.knowsDataNanos != null, this, database, this.reports, this.loop::add,
-				this.loop::add, network, network.random);
+		this.run = new VoterDriver.Run("simulation", address, listed, false, false, ELECTION_TIMEOUT,
+				this.createdNanos);
 	}
 
 	/**
@@ -578,11 +575,6 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	@Override
-	public String displayName() {
-		return "simulation";
-	}
-
-	@Override
 	public void waitFor(@Nullable String reason) {
 		require(reason == null || !reason.startsWith("this server failed to update its cluster membership")
 				|| reason.contains(INJECTED), () -> this + ": " + reason);
@@ -616,16 +608,6 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	@Override
-	public boolean hasCaughtUp() {
-		return this.caughtUp;
-	}
-
-	@Override
-	public long abandonedChangeTerm() {
-		return this.abandonedChangeTerm;
-	}
-
-	@Override
 	public boolean isLeader() {
 		return this.leader;
 	}
@@ -653,11 +635,6 @@ abstract class VoterNode implements VoterHost {
 	@Override
 	public boolean isPortClosed(ServerAddress server) {
 		return false;
-	}
-
-	@Override
-	public void reportDataLoss(String message) {
-		note("logs the error: " + message);
 	}
 
 	@Override
@@ -697,18 +674,8 @@ abstract class VoterNode implements VoterHost {
 	}
 
 	@Override
-	public ServerStartException dataIsKnown() {
-		return new ServerStartException(Problem.DATA_KNOWN, "data is known", null);
-	}
-
-	@Override
 	public void setVoters(List<PeerId> voters) {
 		// The model reads the voters from its log instead.
-	}
-
-	@Override
-	public void electNow() {
-		// The model has no election timeout.
 	}
 
 	@Override
