@@ -140,6 +140,21 @@ public final class DatabaseVoterDriver extends VoterDriver {
 	}
 
 	@Override
+	public void applicationReady() {
+		step(new Observation.Progressed(DatabaseState.Application.READY, this.clock.nanoTime()));
+	}
+
+	@Override
+	public void applicationStopping(long sinceNanos) {
+		step(new Observation.Progressed(DatabaseState.Application.LEAVING, sinceNanos));
+	}
+
+	@Override
+	public void applicationStopped(long leavingNanos) {
+		step(new Observation.Progressed(DatabaseState.Application.STOPPED, leavingNanos));
+	}
+
+	@Override
 	public boolean isLeaving() {
 		return this.machine.state().mode().lifecycle().application().isLeaving();
 	}

@@ -263,20 +263,18 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	}
 
 	/**
-	 * Notifies the driver that the application has finished starting, which makes this
-	 * instance eligible for promotion to voter.
+	 * Notifies the driver that the application has finished starting. In database mode,
+	 * that makes this instance eligible for promotion to voter.
 	 */
 	public void applicationReady() {
-		step(new Observation.Progressed(DatabaseState.Application.READY, this.clock.nanoTime()));
 	}
 
 	/**
 	 * Notifies the driver that a graceful shutdown started at the given time, which may
-	 * be earlier than the last internal restart of the server. The instance remains a
-	 * voter until other instances have taken over.
+	 * be earlier than the last internal restart of the server. In database mode, the
+	 * instance remains a voter until other instances have taken over.
 	 */
 	public void applicationStopping(long sinceNanos) {
-		step(new Observation.Progressed(DatabaseState.Application.LEAVING, sinceNanos));
 	}
 
 	/**
@@ -284,7 +282,6 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 * cluster.
 	 */
 	public void applicationStopped(long leavingNanos) {
-		step(new Observation.Progressed(DatabaseState.Application.STOPPED, leavingNanos));
 	}
 
 	/**
