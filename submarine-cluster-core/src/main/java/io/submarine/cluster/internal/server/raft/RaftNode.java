@@ -130,7 +130,6 @@ public final class RaftNode implements ReadIndexSource {
 		Throwable cause = null;
 		try {
 			if (this.node.init(options)) {
-				ReadScanner.stop(this.node);
 				return;
 			}
 		}
