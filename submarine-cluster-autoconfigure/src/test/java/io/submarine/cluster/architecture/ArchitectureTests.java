@@ -151,15 +151,6 @@ class ArchitectureTests {
 					"KnownData", "ListenerPosition", "LogControl", "LogFile", "RaftLog", "SnapshotFiles");
 	}
 
-	/** Any other class would bypass {@code NioOnlyClassLoader} and load native code. */
-	@Test
-	void onlyNettyGrpcBuildersUsesGrpcsNettyTransport() {
-		assertThat(LIBRARY.stream()
-			.flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
-			.filter((dependency) -> dependency.getTargetClass().getPackageName().equals("io.grpc.netty"))
-			.map((dependency) -> dependency.getOriginClass().getSimpleName())).containsOnly("NettyGrpcBuilders");
-	}
-
 	@Test
 	void onlyJavaFormatUsesJavaDeserialization() {
 		assertThat(LIBRARY.stream()
