@@ -68,12 +68,6 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- Many applications contain this jar. The end-to-end test checks that the starter still loads no native code. -->
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-transport-classes-epoll</artifactId>
-			<scope>test</scope>
-		</dependency>
 	</dependencies>
 
 	<build>

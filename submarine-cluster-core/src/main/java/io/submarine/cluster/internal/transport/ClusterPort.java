@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.DefaultChannelId;
@@ -120,9 +121,9 @@ public final class ClusterPort implements AutoCloseable {
 	 * used
 	 */
 	public static List<Class<?>> slowClasses() {
-		return List.of(GlobalEventExecutor.class, NioIoHandler.class, SingleThreadIoEventLoop.class, GrpcBuilders.class,
-				PooledByteBufAllocator.class, NioServerSocketChannel.class, DefaultChannelId.class,
-				DefaultChannelPipeline.class, ByteBufAllocator.class);
+		return List.of(GlobalEventExecutor.class, NioIoHandler.class, SingleThreadIoEventLoop.class,
+				NettyServerBuilder.class, PooledByteBufAllocator.class, NioServerSocketChannel.class,
+				DefaultChannelId.class, DefaultChannelPipeline.class, ByteBufAllocator.class);
 	}
 
 	/**

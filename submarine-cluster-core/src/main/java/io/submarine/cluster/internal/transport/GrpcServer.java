@@ -54,7 +54,7 @@ final class GrpcServer {
 	 */
 	void start(ServerSocketChannel socket, List<ClusterPort.Service> services) throws IOException {
 		LinkSettings links = this.settings.links();
-		ServerBuilder<?> builder = GrpcBuilders.INSTANCE
+		ServerBuilder<?> builder = NettyGrpcBuilders
 			.server(socket.getLocalAddress(), () -> listenOn(socket), this.acceptor.group(), this.workers.group(),
 					ReconnectingChannel.WINDOW_BYTES)
 			.directExecutor()

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.transport;
 
-import java.lang.invoke.MethodHandles;
 import java.net.SocketAddress;
 
 import io.grpc.ManagedChannelBuilder;
@@ -15,25 +14,13 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 
-/**
- * The only class that refers to {@code io.grpc.netty}. It can use only public members of
- * other classes, because {@link NioOnlyClassLoader} may load it separately from its
- * package.
- */
-public final class NettyGrpcBuilders implements GrpcBuilders {
+/** Creates gRPC's builders and applies the settings that are specific to Netty. */
+final class NettyGrpcBuilders {
 
-	/** Initializes gRPC's transport, so that preloading this class also covers gRPC. */
-	public NettyGrpcBuilders() {
-		try {
-			MethodHandles.lookup().ensureInitialized(NettyServerBuilder.class);
-		}
-		catch (IllegalAccessException ex) {
-			throw new IllegalStateException(ex);
-		}
+	private NettyGrpcBuilders() {
 	}
 
-	@Override
-	public ServerBuilder<?> server(SocketAddress address, ChannelFactory<ServerChannel> sockets,
+	static ServerBuilder<?> server(SocketAddress address, ChannelFactory<ServerChannel> sockets,
 			EventLoopGroup acceptor, EventLoopGroup workers, int windowBytes) {
 		return NettyServerBuilder.forAddress(address)
 			.channelFactory(sockets)
@@ -44,8 +31,7 @@ public final class NettyGrpcBuilders implements GrpcBuilders {
 			.maxRstFramesPerWindow(PortLimits.RESETS_PER_WINDOW, Math.toIntExact(PortLimits.WINDOW.toSeconds()));
 	}
 
-	@Override
-	public ManagedChannelBuilder<?> channel(String target, ChannelFactory<Channel> sockets, EventLoopGroup loop,
+	static ManagedChannelBuilder<?> channel(String target, ChannelFactory<Channel> sockets, EventLoopGroup loop,
 			int connectTimeoutMillis, int windowBytes) {
 		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target)
 			.channelFactory(sockets)

@@ -191,7 +191,7 @@ public final class ReconnectingChannel {
 		LinkSettings links = settings.links();
 		// gRPC is configured for plaintext because ConnectionSecurity adds encryption
 		// and authentication to the socket's pipeline, underneath gRPC.
-		return GrpcBuilders.INSTANCE.channel(ServerNameResolver.target(server), () -> {
+		return NettyGrpcBuilders.channel(ServerNameResolver.target(server), () -> {
 			NioSocketChannel socket = new NioSocketChannel();
 			settings.security().connect(socket, self, server);
 			return socket;
