@@ -8,6 +8,10 @@
  * Both repositories are thread-safe. They report a failure of the cluster as a
  * {@link io.submarine.cluster.session.SessionUnavailableException}, never as a missing
  * session.
+ * <p>
+ * {@link io.submarine.cluster.session.TokenRefreshLock} and
+ * {@link io.submarine.cluster.session.ReactiveTokenRefreshLock} protect the refresh of
+ * the OAuth2 tokens in a session.
  */
 @NullMarked
 package io.submarine.cluster.session;

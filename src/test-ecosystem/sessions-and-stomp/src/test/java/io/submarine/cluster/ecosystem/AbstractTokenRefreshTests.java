@@ -59,6 +59,10 @@ import static org.awaitility.Awaitility.await;
  * <li>{@code custom} is a bean of the application that refreshes ten minutes early.
  * <li>{@code inline} exists only inside an HTTP client.
  * <li>{@code hidden} is created for each request, so the library cannot find it.
+ * <li>{@code explicit} is also created for each request and refreshes ten minutes early,
+ * but the application adds the lock.
+ * <li>{@code nested} is a bean that receives the lock both from the application and
+ * automatically.
  * </ul>
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -124,7 +128,7 @@ abstract class AbstractTokenRefreshTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "bean,1", "custom,300", "inline,1" })
+	@CsvSource({ "bean,1", "custom,300", "inline,1", "explicit,300", "nested,1" })
 	void parallelRequestsOnTwoInstancesShareOneRefresh(String manager, int lifetime) {
 		logIn(lifetime);
 		Gate provider = closeGate("refresh1");

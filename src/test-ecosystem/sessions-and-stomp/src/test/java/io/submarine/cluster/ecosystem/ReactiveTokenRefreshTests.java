@@ -3,6 +3,7 @@ package io.submarine.cluster.ecosystem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.session.ReactiveTokenRefreshLock;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.client.ReactiveOAuth2AuthorizedClientManager;
+import org.springframework.security.oauth2.client.ReactiveOAuth2AuthorizedClientProvider;
 import org.springframework.security.oauth2.client.ReactiveOAuth2AuthorizedClientProviderBuilder;
 import org.springframework.security.oauth2.client.registration.ReactiveClientRegistrationRepository;
 import org.springframework.security.oauth2.client.web.DefaultReactiveOAuth2AuthorizedClientManager;
@@ -83,8 +85,33 @@ class ReactiveTokenRefreshTests extends AbstractTokenRefreshTests {
 		}
 
 		private ReactiveOAuth2AuthorizedClientManager manager(String name) {
-			return name.equals("hidden") ? newManager()
-					: this.context.getBean(name, ReactiveOAuth2AuthorizedClientManager.class);
+			return switch (name) {
+				case "hidden" -> newManager();
+				case "explicit" -> explicit(this.context.getBean(ReactiveTokenRefreshLock.class));
+				default -> this.context.getBean(name, ReactiveOAuth2AuthorizedClientManager.class);
+			};
+		}
+
+		private ReactiveOAuth2AuthorizedClientManager explicit(ReactiveTokenRefreshLock lock) {
+			DefaultReactiveOAuth2AuthorizedClientManager manager = newManager();
+			Duration clockSkew = Duration.ofMinutes(10);
+			ReactiveOAuth2AuthorizedClientProvider provider = ReactiveOAuth2AuthorizedClientProviderBuilder.builder()
+				.authorizationCode()
+				.refreshToken((refresh) -> refresh.clockSkew(clockSkew))
+				.build();
+			manager.setAuthorizedClientProvider(lock.protect(provider, clockSkew));
+			return manager;
+		}
+
+		@Bean
+		ReactiveOAuth2AuthorizedClientManager nested(ReactiveTokenRefreshLock lock) {
+			ReactiveOAuth2AuthorizedClientProvider locked = lock.protect(
+					ReactiveOAuth2AuthorizedClientProviderBuilder.builder().refreshToken().build(),
+					Duration.ofSeconds(60));
+			DefaultReactiveOAuth2AuthorizedClientManager manager = newManager();
+			// The custom provider hides the existing lock from the library.
+			manager.setAuthorizedClientProvider((authorization) -> locked.authorize(authorization));
+			return manager;
 		}
 
 		private ServerOAuth2AuthorizedClientRepository repository() {

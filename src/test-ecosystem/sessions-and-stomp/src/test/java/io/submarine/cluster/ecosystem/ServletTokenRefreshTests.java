@@ -2,6 +2,7 @@ package io.submarine.cluster.ecosystem;
 
 import java.time.Duration;
 
+import io.submarine.cluster.session.TokenRefreshLock;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -15,6 +16,7 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClientManager;
+import org.springframework.security.oauth2.client.OAuth2AuthorizedClientProvider;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClientProviderBuilder;
 import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
 import org.springframework.security.oauth2.client.web.DefaultOAuth2AuthorizedClientManager;
@@ -64,8 +66,32 @@ class ServletTokenRefreshTests extends AbstractTokenRefreshTests {
 		}
 
 		private OAuth2AuthorizedClientManager manager(String name) {
-			return name.equals("hidden") ? newManager()
-					: this.context.getBean(name, OAuth2AuthorizedClientManager.class);
+			return switch (name) {
+				case "hidden" -> newManager();
+				case "explicit" -> explicit(this.context.getBean(TokenRefreshLock.class));
+				default -> this.context.getBean(name, OAuth2AuthorizedClientManager.class);
+			};
+		}
+
+		private OAuth2AuthorizedClientManager explicit(TokenRefreshLock lock) {
+			DefaultOAuth2AuthorizedClientManager manager = newManager();
+			Duration clockSkew = Duration.ofMinutes(10);
+			OAuth2AuthorizedClientProvider provider = OAuth2AuthorizedClientProviderBuilder.builder()
+				.authorizationCode()
+				.refreshToken((refresh) -> refresh.clockSkew(clockSkew))
+				.build();
+			manager.setAuthorizedClientProvider(lock.protect(provider, clockSkew));
+			return manager;
+		}
+
+		@Bean
+		OAuth2AuthorizedClientManager nested(TokenRefreshLock lock) {
+			OAuth2AuthorizedClientProvider locked = lock.protect(
+					OAuth2AuthorizedClientProviderBuilder.builder().refreshToken().build(), Duration.ofSeconds(60));
+			DefaultOAuth2AuthorizedClientManager manager = newManager();
+			// The custom provider hides the existing lock from the library.
+			manager.setAuthorizedClientProvider((authorization) -> locked.authorize(authorization));
+			return manager;
 		}
 
 		private OAuth2AuthorizedClientRepository repository() {

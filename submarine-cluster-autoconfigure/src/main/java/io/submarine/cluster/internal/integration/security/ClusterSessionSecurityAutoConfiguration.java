@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.integration.security;
 import io.submarine.cluster.internal.integration.session.StoredAttributes;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
+import io.submarine.cluster.session.ReactiveTokenRefreshLock;
+import io.submarine.cluster.session.TokenRefreshLock;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -96,6 +98,11 @@ final class ClusterSessionSecurityAutoConfiguration {
 						jdbc);
 			}
 
+			@Bean("submarine.tokenRefreshLock")
+			TokenRefreshLock tokenRefreshLock() {
+				return LockedRefresh::new;
+			}
+
 			@Bean("submarine.lockedRefreshPostProcessor")
 			static LockedRefreshPostProcessor lockedRefreshPostProcessor() {
 				return new LockedRefreshPostProcessor();
@@ -133,6 +140,11 @@ final class ClusterSessionSecurityAutoConfiguration {
 					ObjectProvider<ReactiveClientRegistrationRepository> registrations,
 					ObjectProvider<ReactiveOAuth2AuthorizedClientService> service, StoredAttributes cluster) {
 				return new WebSessionAuthorizedClientRepository(registrations::getObject, service::getObject, cluster);
+			}
+
+			@Bean("submarine.reactiveTokenRefreshLock")
+			ReactiveTokenRefreshLock tokenRefreshLock() {
+				return ReactiveLockedRefresh::new;
 			}
 
 			@Bean("submarine.lockedRefreshPostProcessor")

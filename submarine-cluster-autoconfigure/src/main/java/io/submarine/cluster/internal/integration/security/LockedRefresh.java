@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.oauth2.client.OAuth2AuthorizationContext;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClientProvider;
+import org.springframework.util.Assert;
 
 /**
  * Refreshes the tokens of a servlet session under a cluster lock. A request that has
@@ -19,10 +20,14 @@ import org.springframework.security.oauth2.client.OAuth2AuthorizedClientProvider
 record LockedRefresh(OAuth2AuthorizedClientProvider delegate,
 		Duration clockSkew) implements OAuth2AuthorizedClientProvider {
 
+	LockedRefresh {
+		Assert.isTrue(!clockSkew.isNegative(), "The clock skew must not be negative");
+	}
+
 	@Override
 	public @Nullable OAuth2AuthorizedClient authorize(OAuth2AuthorizationContext context) {
 		if (!(context.getAuthorizedClient() instanceof RequestTokens.Client client)
-				|| !client.isRefreshDue(this.clockSkew)) {
+				|| !client.needsLock(this.clockSkew)) {
 			return this.delegate.authorize(context);
 		}
 		Runnable unlock = RequestTokens.await(client.lock());

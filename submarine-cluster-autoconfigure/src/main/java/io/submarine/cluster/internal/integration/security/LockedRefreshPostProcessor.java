@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.security;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.session.TokenRefreshLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClientManager;
@@ -27,8 +33,9 @@ import org.springframework.util.ReflectionUtils;
  * <p>
  * The managers are final classes that applications and Spring Security's test support
  * access by type, so they cannot be proxied. This class decorates their providers
- * instead, which have no getters. If a later Spring Security version changes those
- * classes, {@link RequestTokens} warns about the refreshes that happen without the lock.
+ * instead, which have no getters, so it reads private fields. It warns if one of those
+ * fields is missing, and {@link RequestTokens} warns about the refreshes of a manager
+ * that was not found. {@link TokenRefreshLock} is the alternative without reflection.
  */
 final class LockedRefreshPostProcessor implements BeanPostProcessor {
 
@@ -38,60 +45,92 @@ final class LockedRefreshPostProcessor implements BeanPostProcessor {
 			"org.springframework.web.client.DefaultRestClient",
 			"org.springframework.web.reactive.function.client.DefaultWebClient");
 
-	/** Covers the time between our check of the expiry and the provider's check. */
-	private static final Duration MARGIN = Duration.ofSeconds(2);
+	/** The providers that never use a refresh token, without the package name. */
+	private static final List<String> OTHER_GRANTS = List.of("AuthorizationCode", "ClientCredentials", "JwtBearer",
+			"TokenExchange");
+
+	private static final String REMEDY = "Pass the provider of that manager to the protect method of the "
+			+ "TokenRefreshLock or ReactiveTokenRefreshLock bean, and set the result on the manager.";
+
+	private static final Logger logger = Loggers.get(LockedRefreshPostProcessor.class);
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String name) {
-		visit(bean, Collections.newSetFromMap(new IdentityHashMap<>()));
+		visit(bean, name, Collections.newSetFromMap(new IdentityHashMap<>()));
 		return bean;
 	}
 
-	private static void visit(Object object, Set<Object> visited) {
+	private static void visit(Object object, String bean, Set<Object> visited) {
 		if (!visited.add(object)) {
 			return;
 		}
 		if (object instanceof DefaultOAuth2AuthorizedClientManager manager) {
-			fields(manager, OAuth2AuthorizedClientProvider.class)
-				.filter((provider) -> !(provider instanceof LockedRefresh))
-				.forEach((provider) -> clockSkew(provider).ifPresent(
-						(skew) -> manager.setAuthorizedClientProvider(new LockedRefresh(provider, skew.plus(MARGIN)))));
+			provider(manager, OAuth2AuthorizedClientProvider.class, bean)
+				.ifPresent((provider) -> clockSkew(provider, bean)
+					.ifPresent((skew) -> manager.setAuthorizedClientProvider(new LockedRefresh(provider, skew))));
 		}
 		else if (object instanceof DefaultReactiveOAuth2AuthorizedClientManager manager) {
-			fields(manager, ReactiveOAuth2AuthorizedClientProvider.class)
-				.filter((provider) -> !(provider instanceof ReactiveLockedRefresh))
-				.forEach((provider) -> clockSkew(provider).ifPresent((skew) -> manager
-					.setAuthorizedClientProvider(new ReactiveLockedRefresh(provider, skew.plus(MARGIN)))));
+			provider(manager, ReactiveOAuth2AuthorizedClientProvider.class, bean)
+				.ifPresent((provider) -> clockSkew(provider, bean).ifPresent(
+						(skew) -> manager.setAuthorizedClientProvider(new ReactiveLockedRefresh(provider, skew))));
 		}
 		else if (object instanceof OAuth2AuthorizedClientManager
 				|| object instanceof ReactiveOAuth2AuthorizedClientManager
 				|| CONTAINERS.stream().anyMatch(object.getClass().getName()::startsWith)) {
-			fields(object, Object.class).forEach((value) -> visit(value, visited));
+			contents(object).forEach((value) -> visit(value, bean, visited));
 		}
 	}
 
-	/** Returns how early a provider refreshes tokens, or nothing if it never does. */
-	private static Optional<Duration> clockSkew(Object provider) {
-		String type = provider.getClass().getName();
-		if (type.startsWith(CLIENT + "RefreshToken")) {
-			return fields(provider, Duration.class).findFirst();
+	/** Returns the provider of a manager. A mock has the field, but no provider. */
+	static <T> Optional<T> provider(Object manager, Class<T> type, String bean) {
+		Field field = ReflectionUtils.findField(manager.getClass(), "authorizedClientProvider", type);
+		if (field == null || !field.trySetAccessible()) {
+			logger.warn("Cannot add a cluster lock to the authorized client manager in the bean '{}', because the "
+					+ "library cannot read its provider in this Spring Security version. Parallel requests can "
+					+ "use the same refresh token twice. {}", bean, REMEDY);
+			return Optional.empty();
 		}
-		if (type.startsWith(CLIENT + "Delegating")) {
-			return fields(provider, Object.class).flatMap((delegate) -> clockSkew(delegate).stream())
+		return Optional.ofNullable(type.cast(ReflectionUtils.getField(field, manager)));
+	}
+
+	/**
+	 * Returns how early a provider refreshes tokens, or nothing if it never does so
+	 * without the lock.
+	 */
+	private static Optional<Duration> clockSkew(Object provider, String bean) {
+		String type = provider.getClass().getName();
+		if (provider instanceof LockedRefresh || provider instanceof ReactiveLockedRefresh
+				|| OTHER_GRANTS.stream().anyMatch((grant) -> type.startsWith(CLIENT + grant))) {
+			return Optional.empty();
+		}
+		if (type.startsWith(CLIENT + "RefreshToken") && field(provider, "clockSkew") instanceof Duration skew) {
+			return Optional.of(skew);
+		}
+		if (type.startsWith(CLIENT + "Delegating")
+				&& field(provider, "authorizedClientProviders") instanceof List<?> delegates) {
+			return delegates.stream()
+				.flatMap((delegate) -> clockSkew(delegate, bean).stream())
 				.max(Comparator.naturalOrder());
 		}
-		return type.startsWith(CLIENT) ? Optional.empty() : Optional.of(RequestTokens.DEFAULT_CLOCK_SKEW);
+		logger.warn("Cannot determine when the provider {} of the authorized client manager in the bean '{}' "
+				+ "refreshes OAuth2 tokens. A refresh is protected by a cluster lock only from {} seconds before "
+				+ "the access token expires, so an earlier refresh can use the same refresh token twice. {}", type,
+				bean, RequestTokens.DEFAULT_CLOCK_SKEW.toSeconds(), REMEDY);
+		return Optional.of(RequestTokens.DEFAULT_CLOCK_SKEW);
 	}
 
-	/** Returns the objects of a type that an object holds in its fields or in lists. */
-	private static <T> Stream<T> fields(Object object, Class<T> type) {
+	private static @Nullable Object field(Object object, String name) {
+		Field field = ReflectionUtils.findField(object.getClass(), name);
+		return (field != null && field.trySetAccessible()) ? ReflectionUtils.getField(field, object) : null;
+	}
+
+	/** Returns the objects that an object holds in its fields or in lists. */
+	private static Stream<Object> contents(Object object) {
 		List<Object> values = new ArrayList<>();
 		ReflectionUtils.doWithFields(object.getClass(), (field) -> values.add(field.get(object)),
 				(field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
 		return values.stream()
-			.<Object>flatMap((value) -> (value instanceof List<?> list) ? list.stream() : Stream.ofNullable(value))
-			.filter(type::isInstance)
-			.map(type::cast);
+			.<Object>flatMap((value) -> (value instanceof List<?> list) ? list.stream() : Stream.ofNullable(value));
 	}
 
 }

@@ -9,6 +9,7 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.security.oauth2.client.OAuth2AuthorizationContext;
 import org.springframework.security.oauth2.client.OAuth2AuthorizedClient;
 import org.springframework.security.oauth2.client.ReactiveOAuth2AuthorizedClientProvider;
+import org.springframework.util.Assert;
 
 /**
  * The counterpart of {@link LockedRefresh} for WebFlux. A refresh continues if the
@@ -27,10 +28,14 @@ record ReactiveLockedRefresh(ReactiveOAuth2AuthorizedClientProvider delegate,
 	 */
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+	ReactiveLockedRefresh {
+		Assert.isTrue(!clockSkew.isNegative(), "The clock skew must not be negative");
+	}
+
 	@Override
 	public Mono<OAuth2AuthorizedClient> authorize(OAuth2AuthorizationContext context) {
 		if (!(context.getAuthorizedClient() instanceof RequestTokens.Client client)
-				|| !client.isRefreshDue(this.clockSkew)) {
+				|| !client.needsLock(this.clockSkew)) {
 			return this.delegate.authorize(context);
 		}
 		return Mono.deferContextual((caller) -> toMono(

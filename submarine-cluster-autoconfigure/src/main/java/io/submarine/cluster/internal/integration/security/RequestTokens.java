@@ -36,6 +36,9 @@ final class RequestTokens {
 	/** Exceeds the time after which the lock of a crashed instance expires by default. */
 	private static final Duration LOCK_WAIT = Duration.ofSeconds(30);
 
+	/** Covers the time between our check of the expiry and the provider's check. */
+	private static final Duration MARGIN = Duration.ofSeconds(2);
+
 	private final StoredAttributes attributes;
 
 	private final StoredAttributes.Key key;
@@ -69,7 +72,7 @@ final class RequestTokens {
 		// A parallel request may have refreshed the tokens since the session was loaded.
 		boolean due = this.known.filter((tokens) -> tokens.isRefreshDue(DEFAULT_CLOCK_SKEW)).isPresent();
 		return (due ? update(UnaryOperator.identity()) : CompletableFuture.completedFuture(this.known))
-			.thenApply((found) -> found.map((tokens) -> new Client(this, registration, tokens)));
+			.thenApply((found) -> found.map((tokens) -> new Client(this, registration, tokens, false)));
 	}
 
 	CompletableFuture<?> save(OAuth2AuthorizedClient client, RateLimitedLog log) {
@@ -89,7 +92,7 @@ final class RequestTokens {
 		else if (previous.get().isRefreshDue(DEFAULT_CLOCK_SKEW)) {
 			log.warn(
 					("The OAuth2 tokens of registration '%s' were refreshed without a cluster lock, so parallel requests can use the same refresh token twice. "
-							+ "To prevent that, refresh tokens with a DefaultOAuth2AuthorizedClientManager or DefaultReactiveOAuth2AuthorizedClientManager that is a bean.")
+							+ "To prevent that, pass the provider of your authorized client manager to the protect method of the TokenRefreshLock or ReactiveTokenRefreshLock bean.")
 						.formatted(client.getClientRegistration().getRegistrationId()));
 		}
 		return store(tokens);
@@ -160,14 +163,21 @@ final class RequestTokens {
 
 		private final transient SessionTokens tokens;
 
-		private Client(RequestTokens request, ClientRegistration registration, SessionTokens tokens) {
+		/**
+		 * Whether the caller already holds the lock. A nested provider would otherwise
+		 * wait for that lock.
+		 */
+		private final transient boolean locked;
+
+		private Client(RequestTokens request, ClientRegistration registration, SessionTokens tokens, boolean locked) {
 			super(registration, tokens.principalName(), tokens.accessToken(), tokens.refreshToken());
 			this.request = request;
 			this.tokens = tokens;
+			this.locked = locked;
 		}
 
-		boolean isRefreshDue(Duration clockSkew) {
-			return this.tokens.isRefreshDue(clockSkew);
+		boolean needsLock(Duration clockSkew) {
+			return !this.locked && this.tokens.isRefreshDue(clockSkew.plus(MARGIN));
 		}
 
 		CompletableFuture<Runnable> lock() {
@@ -184,11 +194,13 @@ final class RequestTokens {
 		 * Returns whether this client is the usable result of another request's refresh.
 		 */
 		boolean supersedes(Client earlier) {
-			return !this.tokens.equals(earlier.tokens) && !isRefreshDue(Duration.ZERO);
+			return !this.tokens.equals(earlier.tokens) && !this.tokens.isRefreshDue(Duration.ZERO);
 		}
 
+		/** Returns the context for a provider that is called under the lock. */
 		OAuth2AuthorizationContext replaceIn(OAuth2AuthorizationContext context) {
-			return OAuth2AuthorizationContext.withAuthorizedClient(this)
+			return OAuth2AuthorizationContext
+				.withAuthorizedClient(new Client(this.request, getClientRegistration(), this.tokens, true))
 				.principal(context.getPrincipal())
 				.attributes((copy) -> copy.putAll(context.getAttributes()))
 				.build();
@@ -200,7 +212,7 @@ final class RequestTokens {
 		}
 
 		private Client with(SessionTokens tokens) {
-			return new Client(this.request, getClientRegistration(), tokens);
+			return new Client(this.request, getClientRegistration(), tokens, false);
 		}
 
 		private Object writeReplace() {
