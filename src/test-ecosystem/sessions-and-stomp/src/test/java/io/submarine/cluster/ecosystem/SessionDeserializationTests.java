@@ -179,13 +179,23 @@ class SessionDeserializationTests {
 	}
 
 	/** Has the methods of a {@code RedisSerializer}. */
-	static class TextSerializer {
+	public interface Serializer<T> {
 
-		byte[] serialize(Object value) {
+		byte[] serialize(T value);
+
+		T deserialize(byte[] bytes);
+
+	}
+
+	static class TextSerializer implements Serializer<Object> {
+
+		@Override
+		public byte[] serialize(Object value) {
 			return value.toString().getBytes(StandardCharsets.UTF_8);
 		}
 
-		Object deserialize(byte[] bytes) {
+		@Override
+		public Object deserialize(byte[] bytes) {
 			return "redis " + new String(bytes, StandardCharsets.UTF_8);
 		}
 

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -42,14 +43,15 @@ final class ApplicationFormat implements AttributeFormat {
 	}
 
 	private static Function<Object, @Nullable Object> method(Object serializer, String name, Class<?> parameter) {
-		Method method = ReflectionUtils.findMethod(serializer.getClass(), name, parameter);
+		Method method = ClassUtils.getMethodIfAvailable(serializer.getClass(), name, parameter);
 		if (method == null) {
 			throw new IllegalStateException(
 					"Cannot serialize HTTP sessions with the bean '%s', because its type %s is not a RedisSerializer. Change or remove the bean."
 						.formatted(REDIS_SERIALIZER, serializer.getClass().getName()));
 		}
-		ReflectionUtils.makeAccessible(method);
-		return (argument) -> ReflectionUtils.invokeMethod(method, serializer, argument);
+		// The class of the serializer does not have to be public, but its interface is.
+		Method declared = ClassUtils.getPubliclyAccessibleMethodIfPossible(method, serializer.getClass());
+		return (argument) -> ReflectionUtils.invokeMethod(declared, serializer, argument);
 	}
 
 	@Override

@@ -20,6 +20,7 @@ import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
 import jakarta.servlet.DispatcherType;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
@@ -55,7 +56,6 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
-import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.server.session.WebSessionManager;
 
@@ -205,9 +205,9 @@ final class ClusterSessionAutoConfiguration {
 		@Bean("submarine.mockSessionFilter")
 		@ConditionalOnClass(name = "org.springframework.test.web.servlet.MockMvc")
 		FilterRegistrationBean<MockSessionFilter> mockSessionFilter(SessionProperties properties,
-				ClusterSessionRepository repository, ObjectProvider<SessionRepositoryFilter<?>> springSession) {
+				ClusterSessionRepository repository, BeanFactory beans) {
 			FilterRegistrationBean<MockSessionFilter> registration = new FilterRegistrationBean<>(
-					new MockSessionFilter(repository, springSession::getObject));
+					new MockSessionFilter(repository, beans));
 			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
 			registration
 				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.session.ClusterSessionRepository;
 import jakarta.servlet.Filter;
@@ -20,12 +19,13 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpSession;
 import org.springframework.session.Session;
+import org.springframework.session.web.http.CookieHttpSessionIdResolver;
+import org.springframework.session.web.http.CookieSerializer;
 import org.springframework.session.web.http.HttpSessionIdResolver;
-import org.springframework.session.web.http.SessionRepositoryFilter;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.util.WebUtils;
 
 /**
@@ -45,11 +45,11 @@ final class MockSessionFilter implements Filter {
 
 	private final ClusterSessionRepository repository;
 
-	private final Supplier<SessionRepositoryFilter<?>> springSession;
+	private final BeanFactory beans;
 
-	MockSessionFilter(ClusterSessionRepository repository, Supplier<SessionRepositoryFilter<?>> springSession) {
+	MockSessionFilter(ClusterSessionRepository repository, BeanFactory beans) {
 		this.repository = repository;
-		this.springSession = springSession;
+		this.beans = beans;
 	}
 
 	@Override
@@ -103,11 +103,17 @@ final class MockSessionFilter implements Filter {
 			written.forEach(session::setAttribute);
 			this.repository.save(session);
 			this.storedIds.put(after, session.getId());
-			if (ReflectionTestUtils.getField(this.springSession.get(),
-					"httpSessionIdResolver") instanceof HttpSessionIdResolver ids) {
-				ids.setSessionId(request, response, session.getId());
-			}
+			idResolver().setSessionId(request, response, session.getId());
 		}
+	}
+
+	/** Selects the resolver in the same way as Spring Session's configuration. */
+	private HttpSessionIdResolver idResolver() {
+		return this.beans.getBeanProvider(HttpSessionIdResolver.class).getIfUnique(() -> {
+			CookieHttpSessionIdResolver cookies = new CookieHttpSessionIdResolver();
+			this.beans.getBeanProvider(CookieSerializer.class).ifUnique(cookies::setCookieSerializer);
+			return cookies;
+		});
 	}
 
 	private static Map<String, Object> attributes(@Nullable HttpSession session) {
