@@ -114,7 +114,7 @@ jobs:
           cache: maven
       - run: >-
           mvn --batch-mode --no-transfer-progress verify -Pfull -pl src/test-ecosystem/spring-boot -am
-          -Dtest=SpringBootVersionTests -Dtests.spring-boot=${{ matrix.version }}
+          -Dtest=SpringBootVersionTests,PrivateMembersTests -Dtests.spring-boot=${{ matrix.version }}
       - name: Check that the tests have run
         run: grep -q '<testcase ' src/test-ecosystem/spring-boot/target/surefire-reports/TEST-*-${{ matrix.version }}.xml
 

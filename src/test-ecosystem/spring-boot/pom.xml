@@ -61,6 +61,27 @@
 			<artifactId>spring-websocket</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For PrivateMembersTests. Without Spring Boot's security module, these jars do not secure the other tests. -->
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-config</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-oauth2-client</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-oauth2-jose</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-webflux</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- These let the tests verify that the optional JPA support links against each version. -->
 		<dependency>
 			<groupId>org.springframework</groupId>

@@ -34,9 +34,6 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 				.getPropertySources()
 				.addFirst(new IsolatedCluster().properties(context.getEnvironment())));
 		}
-		// Disable JRaft's per-thread buffer pool by default, because it does not limit
-		// the total size of the buffers that it retains.
-		System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 	}
 
 	/**

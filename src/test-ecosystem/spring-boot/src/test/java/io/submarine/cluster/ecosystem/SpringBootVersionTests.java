@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -24,15 +25,19 @@ import io.submarine.cluster.session.ClusterSessionRepository;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +48,7 @@ import static org.awaitility.Awaitility.await;
  * Runs a web application with Actuator on the Spring Boot version that the Maven property
  * {@code tests.spring-boot} selects.
  */
+@ExtendWith(OutputCaptureExtension.class)
 class SpringBootVersionTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -52,12 +58,12 @@ class SpringBootVersionTests {
 	private static final String NAME = "--spring.application.name=shop";
 
 	/**
-	 * The JDK, the optional libraries and Spring Security, which are absent, and our
-	 * classes that inherit from theirs.
+	 * The JDK, the optional libraries that are absent, and our classes that inherit from
+	 * theirs.
 	 */
-	private static final String NOT_CHECKED = "(java|reactor|com\\.giffing|net\\.javacrumbs|io\\.submarine\\.cluster\\."
+	private static final String NOT_CHECKED = "(java|com\\.giffing|net\\.javacrumbs|io\\.submarine\\.cluster\\."
 			+ "(session|ratelimit|internal\\.integration(?!\\.localstate))"
-			+ "|org\\.springframework\\.(cloud|integration|transaction|security|boot\\.cache))\\..*";
+			+ "|org\\.springframework\\.(cloud|integration|transaction|boot\\.cache))\\..*";
 
 	@TempDir
 	static Path directory;
@@ -167,6 +173,27 @@ class SpringBootVersionTests {
 			.doesNotContain("nobody-may-see-anywhere");
 		assertThat(get("/actuator/env/submarine.cluster.security.secret")).contains("******")
 			.doesNotContain("nobody-may-see-anywhere");
+	}
+
+	@Test
+	void protobufDoesNotWarnAboutTheMessagesOfJRaft(CapturedOutput log) {
+		assertThat(log).doesNotContain("com.alipay.sofa.jraft.rpc.RpcRequests");
+	}
+
+	/** The library filters these loggers by name, which has no effect after a rename. */
+	@Test
+	void loggersWithWhichGrpcReportsMalformedCallsAreFiltered() throws ClassNotFoundException {
+		// The port installs the filters when the first connection arrives.
+		try (ConfigurableApplicationContext other = startClient()) {
+			other.getBean(Cluster.class).metadata().put("connected", true);
+		}
+		assertThat(List.of(grpcLogger("NettyServerStream", "log"), grpcLogger("NettyServerHandler", "logger"),
+				grpcLogger("NettyServerTransport", "connectionLog")))
+			.allMatch((logger) -> logger.getFilter() != null);
+	}
+
+	private static Logger grpcLogger(String type, String field) throws ClassNotFoundException {
+		return (Logger) ReflectionTestUtils.getField(Class.forName("io.grpc.netty." + type), field);
 	}
 
 	/**

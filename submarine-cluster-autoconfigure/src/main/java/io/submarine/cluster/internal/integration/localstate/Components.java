@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -33,6 +36,8 @@ import org.springframework.util.ReflectionUtils;
 final class Components {
 
 	static final String SECURITY = "org.springframework.security.";
+
+	private static final Logger logger = Loggers.get(LocalStateReport.class);
 
 	private final ConfigurableListableBeanFactory factory;
 
@@ -73,8 +78,15 @@ final class Components {
 		}
 		for (Class<?> type = object.getClass(); type != null; type = type.getSuperclass()) {
 			for (Field field : securityFields(type)) {
-				if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+				if (Modifier.isStatic(field.getModifiers())) {
+					continue;
+				}
+				if (field.trySetAccessible()) {
 					addSecurityObjects(ReflectionUtils.getField(field, object));
+				}
+				else {
+					logger.warn("Cannot read the field {}, so the report of local state may be incomplete. "
+							+ "Open its package to the library.", field);
 				}
 			}
 		}
@@ -150,8 +162,22 @@ final class Components {
 
 	private Optional<Class<?>> load(String type) {
 		ClassLoader loader = this.factory.getBeanClassLoader();
-		return this.types.computeIfAbsent(type, (name) -> ClassUtils.isPresent(name, loader)
-				? Optional.of(ClassUtils.resolveClassName(name, loader)) : Optional.empty());
+		return this.types.computeIfAbsent(type, (name) -> {
+			if (ClassUtils.isPresent(name, loader)) {
+				return Optional.of(ClassUtils.resolveClassName(name, loader));
+			}
+			if (name.startsWith(SECURITY) && !exists(name, ".class") && exists(ClassUtils.getPackageName(name), "/")) {
+				logger.warn("This Spring Security version does not contain the class {}, so the report of local "
+						+ "state may be incomplete. Upgrade the library to a version that supports it.", name);
+			}
+			return Optional.empty();
+		});
+	}
+
+	private boolean exists(String name, String suffix) {
+		return new ClassPathResource(ClassUtils.convertClassNameToResourcePath(name) + suffix,
+				this.factory.getBeanClassLoader())
+			.exists();
 	}
 
 	/**

@@ -149,7 +149,7 @@ final class DirectApply {
 						open(ReplicatorGroupImpl.class.getDeclaredField("replicatorMap")));
 			}
 			catch (ReflectiveOperationException | RuntimeException ex) {
-				logger.info("Cannot access the internals of this JRaft version to propose log entries directly. "
+				logger.warn("Cannot access the internals of this JRaft version to propose log entries directly. "
 						+ "Writes still work, but are slightly slower. Cause: {}", ex.toString());
 				return null;
 			}
