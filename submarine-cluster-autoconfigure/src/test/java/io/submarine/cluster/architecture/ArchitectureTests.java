@@ -2,10 +2,12 @@ package io.submarine.cluster.architecture;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -20,6 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ReflectionUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -33,6 +38,18 @@ class ArchitectureTests {
 	static final JavaClasses LIBRARY = importModulesOf(Cluster.class, ClusterAutoConfiguration.class);
 
 	private static final JavaClasses WRONG = new ClassFileImporter().importPackages(WRONG_BASE);
+
+	private static final Pattern OPENS_MEMBER = Pattern.compile(String.join("|",
+			".*\\.(setAccessible|trySetAccessible|makeAccessible|privateLookupIn|define(Hidden)?Class)",
+			"(DirectFieldAccessor|ReflectionTestUtils|FieldUtils|Updaters)\\..*", "Unsafe\\.(get|put).*",
+			"PropertyAccessorFactory\\.forDirectFieldAccess", "BeanUtils\\.instantiateClass"));
+
+	private static final Pattern CHANGES_JVM = Pattern
+		.compile(String.join("|", "System\\.(set.*|clearProperty|getProperties)", "Runtime\\.addShutdownHook",
+				"(Thread|Locale|TimeZone|SSLContext|ProxySelector|InternalLoggerFactory)\\.setDefault.*",
+				"Security\\.(set|add|insert).*", "Logger\\.(set|add).*", "LoggingSystem\\.setLogLevel",
+				"LoggerContext\\..*TurboFilter.*", ".*Registry\\.getDefaultRegistry", "ResourceLeakDetector\\.set.*",
+				"(Hooks|Signal|NodeManager)\\..*", "ThreadPoolsFactory\\.register.*"));
 
 	@ParameterizedTest
 	@MethodSource
@@ -159,6 +176,63 @@ class ArchitectureTests {
 				.getSimpleName()
 				.matches(".*ObjectInputStream|SerializationUtils|DefaultDeserializer|DeserializingConverter"))
 			.map((dependency) -> dependency.getOriginClass().getSimpleName())).containsOnly("JavaFormat");
+	}
+
+	/**
+	 * The private members of another library can change with any release. Use a public
+	 * API instead. If there is none, add a test to {@code PrivateMembersTests}, report a
+	 * missing member, and list the class in {@code docs/architecture.md}.
+	 */
+	@Test
+	void onlyListedClassesOpenPrivateMembers() {
+		class OpensMembers {
+
+			@SuppressWarnings("unused")
+			Object open(Field field) {
+				field.setAccessible(true);
+				ReflectionUtils.makeAccessible(field);
+				return new DirectFieldAccessor(field);
+			}
+
+		}
+		assertThat(callers(LIBRARY, OPENS_MEMBER)).containsOnly(
+				// These open the members of other libraries.
+				"Components", "DirectApply", "Eviction", "LockedRefreshPostProcessor",
+				// These open the classes of the application or of this library.
+				"ListenerMethod", "MetadataTemplates", "StoredFields");
+		assertThat(callers(new ClassFileImporter().importClasses(OpensMembers.class), OPENS_MEMBER)).hasSize(3);
+		// A class in a foreign package could use that package's members directly.
+		assertThat(LIBRARY.stream().map((type) -> type.getName())).allMatch((name) -> name.startsWith(BASE + "."));
+	}
+
+	/**
+	 * A global change also affects the application and its other libraries. If you cannot
+	 * avoid the change, test it and list it in {@code docs/architecture.md}.
+	 */
+	@Test
+	void onlyListedClassesChangeTheWholeJvm() {
+		class ChangesTheJvm {
+
+			@SuppressWarnings("unused")
+			void change(Thread hook) {
+				System.setProperty("name", "value");
+				Runtime.getRuntime().addShutdownHook(hook);
+				Thread.setDefaultUncaughtExceptionHandler(null);
+			}
+
+		}
+		assertThat(callers(LIBRARY, CHANGES_JVM)).containsOnly("DefaultLogLevelsListener", "DependencyLogFilter",
+				"GrpcLogFilter", "LockFile", "RaftEnvironment", "RaftNode", "ServerNameResolver");
+		assertThat(callers(new ClassFileImporter().importClasses(ChangesTheJvm.class), CHANGES_JVM)).hasSize(3);
+	}
+
+	/** Returns the top-level class of each call whose target matches a pattern. */
+	private static Stream<String> callers(JavaClasses classes, Pattern target) {
+		return classes.stream()
+			.flatMap((type) -> type.getCodeUnitAccessesFromSelf().stream())
+			.filter((access) -> target.matcher(access.getTargetOwner().getSimpleName() + "." + access.getName())
+				.matches())
+			.map((access) -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""));
 	}
 
 	@Test
