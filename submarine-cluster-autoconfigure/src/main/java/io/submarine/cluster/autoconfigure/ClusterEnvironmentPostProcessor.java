@@ -34,6 +34,10 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 				.getPropertySources()
 				.addFirst(new IsolatedCluster().properties(context.getEnvironment())));
 		}
+		// Disable JRaft's per-thread buffer pool by default, because it does not limit
+		// the total size of the buffers that it retains. JRaft reads the property only
+		// once, and the choice of a data directory loads JRaft before a server starts.
+		System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 	}
 
 	/**

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The production host for both modes. Gives a {@link VoterDriver} access
- * to the Raft node, the data directory and the status of the server.
+ * The production host for both modes. Gives a {@link VoterDriver} access to the Raft
+ * node, the data directory and the status of the server.
  */
 record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode node, RaftTransport raft,
 		Replicators replicators, LeadershipTransfer transfer, DataDirectory directory, Replica replica,

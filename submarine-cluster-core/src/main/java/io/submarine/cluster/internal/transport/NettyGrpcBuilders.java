@@ -4,7 +4,6 @@ import java.net.SocketAddress;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
-import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
@@ -33,15 +32,11 @@ final class NettyGrpcBuilders {
 
 	static ManagedChannelBuilder<?> channel(String target, ChannelFactory<Channel> sockets, EventLoopGroup loop,
 			int connectTimeoutMillis, int windowBytes) {
-		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target)
+		return NettyChannelBuilder.forTarget(target)
 			.channelFactory(sockets)
 			.eventLoopGroup(loop)
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
 			.flowControlWindow(windowBytes);
-		// With tracing enabled, gRPC searches the class path for OpenCensus for every
-		// new channel. That search takes longer than the rest of the connection setup.
-		InternalNettyChannelBuilder.setTracingEnabled(builder, false);
-		return builder;
 	}
 
 }

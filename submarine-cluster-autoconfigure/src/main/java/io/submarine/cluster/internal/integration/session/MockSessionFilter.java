@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.WeakHashMap;
 
 import io.submarine.cluster.session.ClusterSessionRepository;
@@ -109,11 +110,18 @@ final class MockSessionFilter implements Filter {
 
 	/** Selects the resolver in the same way as Spring Session's configuration. */
 	private HttpSessionIdResolver idResolver() {
-		return this.beans.getBeanProvider(HttpSessionIdResolver.class).getIfUnique(() -> {
+		return findBean(HttpSessionIdResolver.class, "httpSessionIdResolver").orElseGet(() -> {
 			CookieHttpSessionIdResolver cookies = new CookieHttpSessionIdResolver();
-			this.beans.getBeanProvider(CookieSerializer.class).ifUnique(cookies::setCookieSerializer);
+			findBean(CookieSerializer.class, "cookieSerializer").ifPresent(cookies::setCookieSerializer);
 			return cookies;
 		});
+	}
+
+	/** Like autowiring, uses the name to choose between several beans. */
+	private <T> Optional<T> findBean(Class<T> type, String name) {
+		T unique = this.beans.getBeanProvider(type).getIfUnique();
+		boolean byName = unique == null && this.beans.containsBean(name) && this.beans.isTypeMatch(name, type);
+		return Optional.ofNullable(byName ? this.beans.getBean(name, type) : unique);
 	}
 
 	private static Map<String, Object> attributes(@Nullable HttpSession session) {
