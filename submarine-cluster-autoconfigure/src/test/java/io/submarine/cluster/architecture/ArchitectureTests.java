@@ -221,8 +221,9 @@ class ArchitectureTests {
 			}
 
 		}
-		assertThat(callers(LIBRARY, CHANGES_JVM)).containsOnly("DefaultLogLevelsListener", "DependencyLogFilter",
-				"GrpcLogFilter", "LockFile", "RaftEnvironment", "RaftNode", "ServerNameResolver");
+		assertThat(callers(LIBRARY, CHANGES_JVM)).containsOnly("ClusterEnvironmentPostProcessor",
+				"DefaultLogLevelsListener", "DependencyLogFilter", "GrpcLogFilter", "LockFile", "RaftEnvironment",
+				"RaftNode", "ServerNameResolver");
 		assertThat(callers(new ClassFileImporter().importClasses(ChangesTheJvm.class), CHANGES_JVM)).hasSize(3);
 	}
 
