@@ -11,7 +11,6 @@ import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.PendingRead;
-import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -31,8 +30,6 @@ final class RoleChanges {
 	private final StatusTracker status;
 
 	private final VoterDriver voters;
-
-	private final Replica replica;
 
 	private final LogClock clock;
 
@@ -54,13 +51,11 @@ final class RoleChanges {
 	 */
 	private long waitingTerm;
 
-	RoleChanges(RaftNode node, StatusTracker status, VoterDriver voters, Replica replica, LogClock clock,
-			GroupCommit commits, StateReader reader, Liveness liveness, LeadershipTransfer transfer,
-			ClusterConfigurer configurer) {
+	RoleChanges(RaftNode node, StatusTracker status, VoterDriver voters, LogClock clock, GroupCommit commits,
+			StateReader reader, Liveness liveness, LeadershipTransfer transfer, ClusterConfigurer configurer) {
 		this.node = node;
 		this.status = status;
 		this.voters = voters;
-		this.replica = replica;
 		this.clock = clock;
 		this.commits = commits;
 		this.reader = reader;

@@ -318,8 +318,8 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 				: new ServerListVoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
 						this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM, new Random());
 		this.configurer = new ClusterConfigurer(settings, this.replica, this.reports, this.voters, this.commits);
-		this.roles = new RoleChanges(this.node, this.status, this.voters, this.replica, this.clock, this.commits,
-				this.reader, this.liveness, this.transfer, this.configurer);
+		this.roles = new RoleChanges(this.node, this.status, this.voters, this.clock, this.commits, this.reader,
+				this.liveness, this.transfer, this.configurer);
 		ApplyListener applyListener = new ApplyListener(this.status, this.corruption, this.reader, this.relay,
 				this.liveness, this.snapshots, this.instrumentation);
 		this.stateMachine = new RaftStateMachine(settings, this.replica, this.clock, snapshotFiles, dataSet,
