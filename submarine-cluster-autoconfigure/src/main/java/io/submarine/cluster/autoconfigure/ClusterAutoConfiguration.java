@@ -11,7 +11,6 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.setup.ClusterCloser;
-import io.submarine.cluster.internal.setup.DatabaseRuntimeHints;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -39,7 +38,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
@@ -64,7 +62,6 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnCluster
 @Import(ClusterPropertiesConfiguration.class)
-@ImportRuntimeHints(DatabaseRuntimeHints.class)
 public final class ClusterAutoConfiguration {
 
 	private static final String SUBMARINE = "submarine.cluster";

@@ -18,7 +18,6 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.setup.DatabaseRuntimeHints;
 import io.submarine.cluster.internal.test.IsolatedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
@@ -30,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.aot.hint.RuntimeHints;
-import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.DefaultApplicationArguments;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -204,14 +201,6 @@ class DatabaseModeConfigurationTests {
 					.doesNotHaveDuplicates();
 				context.getBeansOfType(Cluster.class).values().forEach((cluster) -> cluster.metadata().put("key", 1));
 			});
-	}
-
-	@Test
-	void runtimeHintsIncludeTheSchemaFiles() {
-		RuntimeHints hints = new RuntimeHints();
-		new DatabaseRuntimeHints().registerHints(hints, getClass().getClassLoader());
-		assertThat(RuntimeHintsPredicates.resource().forResource("io/submarine/cluster/jdbc/schema-h2.sql"))
-			.accepts(hints);
 	}
 
 	@Test
