@@ -8,7 +8,6 @@ import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -19,7 +18,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * If the application is run as a build step, this post-processor applies an
  * {@link IsolatedCluster} so that the build cannot touch production servers or data.
  */
-final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor, Ordered {
+final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor {
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
@@ -49,11 +48,6 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 		return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)
 				|| DefaultLifecycleProcessor.ON_REFRESH_VALUE
 					.equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
-	}
-
-	@Override
-	public int getOrder() {
-		return Ordered.LOWEST_PRECEDENCE;
 	}
 
 }

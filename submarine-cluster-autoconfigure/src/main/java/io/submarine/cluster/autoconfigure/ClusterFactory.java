@@ -40,6 +40,7 @@ import io.submarine.cluster.internal.setup.DependencyLogFilter;
 import io.submarine.cluster.internal.setup.EventTypes;
 import io.submarine.cluster.internal.setup.LocalAddresses;
 import io.submarine.cluster.internal.setup.LocalMember;
+import io.submarine.cluster.internal.setup.MachineName;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import io.submarine.cluster.internal.store.MetadataTemplates;
@@ -286,7 +287,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	 * makes it unique, because two containers can have the same host name and process ID.
 	 */
 	private String clientName() {
-		return "%s@%s:%s-%s".formatted(this.application, LocalAddresses.hostName(), ProcessHandle.current().pid(),
+		return "%s@%s:%s-%s".formatted(this.application, MachineName.get(), ProcessHandle.current().pid(),
 				UUID.randomUUID().toString().substring(0, 8));
 	}
 

@@ -138,7 +138,7 @@ class LockAutoConfigurationTests {
 	private static JsonNode locks(Cluster cluster, String after) {
 		return JsonMapper.shared()
 			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterInstance) cluster))),
-					ClusterEndpoint.ShowEntries.KEYS)
+					ClusterEndpoint.ShowEntries.KEYS, null)
 				.look(cluster.name(), "locks", 1, after, null, null));
 	}
 

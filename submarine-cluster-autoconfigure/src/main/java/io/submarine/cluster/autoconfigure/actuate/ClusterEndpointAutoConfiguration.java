@@ -76,14 +76,12 @@ public final class ClusterEndpointAutoConfiguration {
 		Access access = accessResolver
 			.getIfAvailable(() -> new PropertiesEndpointAccessResolver(context.getEnvironment()))
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
-		ClusterEndpointWebExtension extension = new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
-				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()));
 		Environment environment = context.getEnvironment();
-		if (ManagementPortType.get(environment) == ManagementPortType.SAME
-				&& !MemberLocation.isLoopback(environment.getProperty("server.address"))) {
-			extension.expectLogin();
-		}
-		return extension;
+		boolean loginExpected = ManagementPortType.get(environment) == ManagementPortType.SAME
+				&& !MemberLocation.isLoopback(environment.getProperty("server.address"));
+		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
+				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()),
+				loginExpected);
 	}
 
 	@Bean("submarine.clusterInfoContributor")

@@ -91,15 +91,6 @@ public final class JdbcRegistry implements Registry {
 	 * connection limit
 	 */
 	public JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations,
-			Duration connectionWait) {
-		this(name, access, dataSource, migrations, connectionWait, Clock.SYSTEM);
-	}
-
-	JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations, Clock clock) {
-		this(name, access, dataSource, migrations, Duration.ZERO, clock);
-	}
-
-	private JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations,
 			Duration connectionWait, Clock clock) {
 		this.connectionWait = connectionWait;
 		this.clock = clock;

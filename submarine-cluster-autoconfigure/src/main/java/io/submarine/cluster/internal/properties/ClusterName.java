@@ -67,7 +67,7 @@ public enum ClusterName {
 	}
 
 	public boolean isListed(Environment environment) {
-		return ServerAddresses.areIn(environment, this.addressProperty);
+		return !ServerAddresses.list(environment, this.addressProperty).isEmpty();
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.properties;
 
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -22,14 +21,6 @@ public final class ServerAddresses {
 	public static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
 
 	private ServerAddresses() {
-	}
-
-	/**
-	 * Returns whether the property contains at least one address. The addresses are not
-	 * validated.
-	 */
-	static boolean areIn(Environment environment, String property) {
-		return !list(environment, property).isEmpty();
 	}
 
 	public static List<String> list(Environment environment, String property) {
@@ -62,18 +53,16 @@ public final class ServerAddresses {
 							+ "'shop-0.shop, shop-1.shop, shop-2.shop' for a Kubernetes StatefulSet.")
 						.formatted(property));
 		}
-		List<ServerAddress> servers = new ArrayList<>();
-		Set<ServerAddress> seen = new HashSet<>();
+		Set<ServerAddress> servers = new LinkedHashSet<>();
 		for (String text : listed) {
 			ServerAddress server = parse(property, listed, text);
-			if (!seen.add(server)) {
+			if (!servers.add(server)) {
 				throw new ClusterStartException(
 						"%s lists the address %s twice: '%s'.".formatted(property, server, String.join(", ", listed)),
 						("Remove the duplicate entry. Each server needs a unique combination of host and port. An "
 								+ "address without a port uses the default port, %s.")
 							.formatted(ServerAddress.DEFAULT_PORT));
 			}
-			servers.add(server);
 		}
 		return List.copyOf(servers);
 	}

@@ -33,6 +33,7 @@ import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.voters.PromotionSettings;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.LockFile;
 import org.jspecify.annotations.Nullable;
@@ -181,10 +182,10 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS) ? Access.CREATE : Access.WRITE;
 		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
 		return new RegistryPoller(
-				new DatabaseSettings(this.name.cluster(), displayName(), role.self(), LocalAddresses.hostName(), lease,
+				new DatabaseSettings(this.name.cluster(), displayName(), role.self(), MachineName.get(), lease,
 						LockTrust.of(this.properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
-						database::runInitializers, this.properties.startupTimeout()),
+						database::runInitializers, this.properties.startupTimeout(), Clock.SYSTEM),
 				new MachineRoutes(detected ? role.self() : null,
 						resolver().hostDetector(detected ? databaseHost(this.environment) : null)));
 	}

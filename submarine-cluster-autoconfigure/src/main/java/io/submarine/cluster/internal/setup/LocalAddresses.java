@@ -154,13 +154,6 @@ public interface LocalAddresses {
 	}
 
 	/**
-	 * Returns the name of this machine without resolving it.
-	 */
-	static String hostName() {
-		return MachineName.get();
-	}
-
-	/**
 	 * Returns the result of {@link #towards} for the given IP addresses.
 	 */
 	default String sourceAddress(List<String> addresses, int port) {

@@ -122,7 +122,7 @@ public final class LocalMember implements ClusterRegistration.Registrant {
 		MemberRecord.Builder member = (this.server != null) ? server(this.server.address()) : client();
 		Map<String, String> attributes = new TreeMap<>();
 		this.customizers.orderedStream().forEach((customizer) -> customizer.customize(attributes));
-		return member.process(this.application, LocalAddresses.hostName(), STARTED_AT).build(attributes);
+		return member.process(this.application, MachineName.get(), STARTED_AT).build(attributes);
 	}
 
 	private MemberRecord.Builder server(ServerAddress address) {

@@ -17,7 +17,7 @@ import org.springframework.util.function.SingletonSupplier;
  * {@code InetAddress.getLocalHost()}, which also resolves the name. That lookup takes
  * five seconds on many Macs.
  */
-final class MachineName {
+public final class MachineName {
 
 	private static final Path KERNEL_FILE = Path.of("/proc/sys/kernel/hostname");
 
@@ -27,7 +27,10 @@ final class MachineName {
 	private MachineName() {
 	}
 
-	static String get() {
+	/**
+	 * Returns the name of this machine without resolving it.
+	 */
+	public static String get() {
 		try {
 			return RetryingFiles.readString(KERNEL_FILE).strip();
 		}

@@ -185,7 +185,7 @@ final class ServerListRoleResolver {
 		List<String> hosts = Stream.concat(servers.stream(), own.stream()).map(ServerAddress::host).distinct().toList();
 		List<String> unknown = unknownUnlessLocal(hosts);
 		boolean mayBeServer = role == Role.SERVER || this.dataDir != null || !own.isEmpty() || unknown.stream()
-			.anyMatch((host) -> firstLabel(host).equalsIgnoreCase(firstLabel(LocalAddresses.hostName())));
+			.anyMatch((host) -> firstLabel(host).equalsIgnoreCase(firstLabel(MachineName.get())));
 		return (mayBeServer || unknown.equals(hosts)) ? await(unknown) : unknown;
 	}
 

@@ -109,7 +109,7 @@ class ClusterEndpointAutoConfigurationTests {
 
 	@Test
 	void customEndpointBeanReplacesTheDefault() {
-		ClusterEndpoint own = new ClusterEndpoint(List.of(), ShowEntries.NONE);
+		ClusterEndpoint own = new ClusterEndpoint(List.of(), ShowEntries.NONE, null);
 		this.runner.withPropertyValues(EXPOSED)
 			.withBean(ClusterEndpoint.class, () -> own)
 			.run((context) -> assertThat(context.getBean(ClusterEndpoint.class)).isSameAs(own));
@@ -120,8 +120,8 @@ class ClusterEndpointAutoConfigurationTests {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterEndpointAutoConfiguration.class))
 			.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster)
 			.withBean("own", ClusterEndpointWebExtension.class,
-					() -> new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(), ShowEntries.NONE), false,
-							Map::of))
+					() -> new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(), ShowEntries.NONE, null), false,
+							Map::of, false))
 			.withPropertyValues("management.endpoints.web.exposure.include=cluster")
 			.run((context) -> assertThat(context).hasSingleBean(ClusterEndpointWebExtension.class).hasBean("own"));
 	}

@@ -26,7 +26,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.database.RecentRenewals;
 import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
@@ -37,6 +36,7 @@ import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.RecentRenewals;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
@@ -282,7 +282,7 @@ class JdbcRegistryTests {
 		List<Future<?>> starts = IntStream.range(0, 20).<Future<?>>mapToObj((id) -> threads.submit(() -> {
 			try {
 				Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
-						together::arriveAndAwaitAdvance, this.clock);
+						together::arriveAndAwaitAdvance, Duration.ZERO, this.clock);
 				this.resources.push(registry::close);
 				registry.open();
 				together.arriveAndAwaitAdvance();
@@ -452,7 +452,7 @@ class JdbcRegistryTests {
 		Connection other = DriverManager.getConnection(patient);
 		HikariDataSource application = poolOfOne(patient);
 		Registry registry = new JdbcRegistry("shop", Access.WRITE, () -> application, () -> {
-		}, Duration.ofMinutes(1));
+		}, Duration.ofMinutes(1), Clock.SYSTEM);
 		this.resources.push(registry::close);
 		CompletableFuture<Void> opened = CompletableFuture.runAsync(registry::open);
 		await().atMost(Duration.ofMinutes(1)).until(() -> log.toString().contains("waits for a database connection"));
@@ -594,7 +594,7 @@ class JdbcRegistryTests {
 		open("shop");
 		Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
 				() -> this.admin.batchUpdate("DROP TABLE submarine_cluster", "CREATE TABLE orders (id INT)"),
-				this.clock);
+				Duration.ZERO, this.clock);
 		this.resources.push(registry::close);
 		registry.open();
 		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
@@ -644,7 +644,7 @@ class JdbcRegistryTests {
 
 	private Registry open(String name, Access access, DataSource dataSource) {
 		Registry registry = new JdbcRegistry(name, access, () -> dataSource, () -> {
-		}, this.clock);
+		}, Duration.ZERO, this.clock);
 		this.resources.push(registry::close);
 		registry.open();
 		return registry;

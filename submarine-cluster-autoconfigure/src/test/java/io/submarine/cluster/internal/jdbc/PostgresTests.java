@@ -357,7 +357,7 @@ class PostgresTests {
 
 	private Registry open(String name, String location) {
 		Registry registry = new JdbcRegistry(name, Access.CREATE, () -> JdbcRegistryTests.pool(location), () -> {
-		}, this.clock);
+		}, Duration.ZERO, this.clock);
 		this.registries.push(registry);
 		registry.open();
 		return registry;

@@ -196,7 +196,7 @@ class ServerListRoleResolverTests {
 	@Test
 	void possibleServerWaitsForUnresolvedHostNamesBeforeBecomingAClient(CapturedOutput log) throws IOException {
 		assertThat(resolve("all.invalid", Role.AUTO, null).server()).isFalse();
-		String machine = new ServerAddress(LocalAddresses.hostName() + ".invalid", 0).host();
+		String machine = new ServerAddress(MachineName.get() + ".invalid", 0).host();
 		assertThat(resolve(THREE + "," + machine, Role.AUTO, null).server()).isFalse();
 		store("left.invalid", THREE + ",left.invalid");
 		assertThat(resolve(THREE, Role.AUTO, null).server()).isFalse();

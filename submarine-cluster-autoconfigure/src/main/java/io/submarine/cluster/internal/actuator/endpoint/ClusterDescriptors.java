@@ -22,7 +22,6 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.MemberLocation;
 import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.Incident;
-import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -41,10 +40,6 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 final class ClusterDescriptors {
 
 	private ClusterDescriptors() {
-	}
-
-	private static @Nullable String text(@Nullable ServerAddress address) {
-		return (address != null) ? address.toString() : null;
 	}
 
 	private static VotersView voters(@Nullable MonitoredServer server) {
@@ -69,9 +64,10 @@ final class ClusterDescriptors {
 			String displayName = (services != null) ? services.displayName() : view.cluster();
 			return new Status(view.cluster(), displayName, application, view.self(), view.role().name(),
 					view.status().name(), view.detail(), voters.waitingFor(),
-					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
-					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
-					parts.database() != null, (server != null) ? Server.of(server.stats()) : null);
+					(server != null) ? server.failure() : null, Objects.toString(view.leader(), null),
+					Quorum.of(view, voters), view.term(), view.revision(), view.staleness(),
+					parts.cluster().isDrained(), parts.database() != null,
+					(server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}
@@ -116,7 +112,7 @@ final class ClusterDescriptors {
 		static Servers of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
 			VotersView voters = voters(parts.server());
-			return new Servers(text(view.leader()), voters.waitingFor(),
+			return new Servers(Objects.toString(view.leader(), null), voters.waitingFor(),
 					voters.servers().isEmpty()
 							? view.servers().stream().map((address) -> Peer.of(parts, view, address, null)).toList()
 							: voters.servers()

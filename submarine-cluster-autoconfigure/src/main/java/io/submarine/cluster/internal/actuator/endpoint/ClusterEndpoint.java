@@ -65,10 +65,6 @@ public class ClusterEndpoint {
 
 	private final @Nullable LocalStateReport localState;
 
-	public ClusterEndpoint(Collection<ClusterParts> clusters, ShowEntries showEntries) {
-		this(clusters, showEntries, null);
-	}
-
 	public ClusterEndpoint(Collection<ClusterParts> clusters, ShowEntries showEntries,
 			@Nullable LocalStateReport localState) {
 		this.localState = localState;

@@ -40,7 +40,7 @@ public class ClusterEndpointWebExtension {
 
 	private final LogLimiter anonymousAccessWarning = new LogLimiter();
 
-	private boolean loginExpected;
+	private final boolean loginExpected;
 
 	/**
 	 * Creates the extension.
@@ -48,19 +48,14 @@ public class ClusterEndpointWebExtension {
 	 * @param writable whether the console offers the write operations
 	 * @param csrfToken supplies the CSRF token of the current request (see
 	 * {@link CsrfTokens#of})
+	 * @param loginExpected whether to log a warning for the first request without a
+	 * login. Only a request shows reliably what the application's security rules permit
 	 */
-	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken) {
+	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken,
+			boolean loginExpected) {
 		this.endpoint = endpoint;
 		this.console = new Console(endpoint, writable, csrfToken);
-	}
-
-	/**
-	 * Makes the extension log a warning for the first request without a login. Only a
-	 * request shows reliably what the application's security rules permit. Call this
-	 * method before the extension serves requests.
-	 */
-	public void expectLogin() {
-		this.loginExpected = true;
+		this.loginExpected = loginExpected;
 	}
 
 	/**

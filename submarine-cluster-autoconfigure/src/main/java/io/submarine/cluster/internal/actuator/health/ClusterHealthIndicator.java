@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
@@ -15,7 +14,6 @@ import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -34,25 +32,16 @@ import org.springframework.boot.health.contributor.Status;
  */
 public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
-	private final Cluster cluster;
-
-	private final Supplier<RetryQueueView> retryQueue;
-
-	private final @Nullable MonitoredServer server;
-
-	private final @Nullable Supplier<DatabaseView> database;
+	private final ClusterParts parts;
 
 	public ClusterHealthIndicator(ClusterParts parts) {
 		super("Cluster health check failed");
-		this.cluster = parts.cluster();
-		this.retryQueue = parts.retryQueue();
-		this.server = parts.server();
-		this.database = parts.database();
+		this.parts = parts;
 	}
 
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
-		ClusterView view = this.cluster.view();
+		ClusterView view = this.parts.cluster().view();
 		builder.status(status(view.status()))
 			.withDetail("cluster", view.cluster())
 			.withDetail("status", view.status().name())
@@ -62,14 +51,15 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("term", view.term())
 			.withDetail("revision", view.revision())
 			.withDetail("staleness", view.staleness().toString())
-			.withDetail("retryQueue", describe(this.retryQueue.get()));
-		MonitoredServer server = this.server;
+			.withDetail("retryQueue", describe(this.parts.retryQueue().get()));
+		MonitoredServer server = this.parts.server();
+		Supplier<DatabaseView> database = this.parts.database();
 		if (server != null) {
 			VotersView voters = server.voters();
 			builder.withDetail("server", describe(view, server.stats()))
 				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
 			if (view.leader() != null) {
-				builder.withDetail("failuresTolerated", voters.failuresTolerated(this.database != null));
+				builder.withDetail("failuresTolerated", voters.failuresTolerated(database != null));
 			}
 			String zone = voters.criticalZone();
 			if (zone != null) {
@@ -86,8 +76,8 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 				builder.withDetail("waitingFor", voters.waitingFor());
 			}
 		}
-		if (this.database != null) {
-			addDetails(builder, this.database.get());
+		if (database != null) {
+			addDetails(builder, database.get());
 		}
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());

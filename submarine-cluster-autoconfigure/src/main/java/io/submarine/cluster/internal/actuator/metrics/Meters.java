@@ -16,11 +16,11 @@ import io.micrometer.core.instrument.Timer;
 import org.jspecify.annotations.Nullable;
 
 /** Registers meters with common tags and a common unit. */
-record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
+public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 
 	private static final String PREFIX = "submarine.cluster.";
 
-	Meters(MeterRegistry registry, Tags tags) {
+	public Meters(MeterRegistry registry, Tags tags) {
 		this(registry, tags, null);
 	}
 
@@ -59,7 +59,7 @@ record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 	 * Registers a counter that reads its value from a count maintained by another
 	 * component.
 	 */
-	void count(String name, String description, DoubleSupplier value) {
+	public void count(String name, String description, DoubleSupplier value) {
 		// Micrometer holds only a weak reference to the state object. The lambda
 		// captures the supplier so that it is not garbage collected.
 		FunctionCounter.builder(PREFIX + name, value, (same) -> value.getAsDouble())

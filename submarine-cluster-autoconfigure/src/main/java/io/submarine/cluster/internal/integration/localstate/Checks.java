@@ -401,11 +401,7 @@ final class Checks {
 	}
 
 	private static Stream<String> rateLimiters(Components components) {
-		Stream<String> beans = components.beans()
-			.entrySet()
-			.stream()
-			.filter((bean) -> components.is(bean.getValue(), "io.github.bucket4j.local.LocalBucket"))
-			.map(Map.Entry::getKey);
+		Stream<String> beans = components.names((bean) -> components.is(bean, "io.github.bucket4j.local.LocalBucket"));
 		Stream<Object> resilience4j = Stream
 			.concat(components.values("io.github.resilience4j.ratelimiter.RateLimiter", "getName"), components
 				.values("io.github.resilience4j.ratelimiter.RateLimiterRegistry", "getAllRateLimiters.getName"));

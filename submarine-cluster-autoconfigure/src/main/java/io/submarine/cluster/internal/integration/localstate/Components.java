@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -106,6 +107,13 @@ final class Components {
 		return this.beans;
 	}
 
+	/**
+	 * Returns the names of the beans that match the condition.
+	 */
+	Stream<String> names(Predicate<Object> condition) {
+		return this.beans.entrySet().stream().filter((bean) -> condition.test(bean.getValue())).map(Map.Entry::getKey);
+	}
+
 	Stream<Object> ofType(String type) {
 		return load(type).stream().flatMap((loaded) -> this.all.stream().filter(loaded::isInstance));
 	}
@@ -118,10 +126,8 @@ final class Components {
 	 * Returns the beans into which a bean of the given type was injected.
 	 */
 	Stream<Map.Entry<String, Object>> dependents(String type) {
-		List<String> names = this.beans.entrySet()
-			.stream()
-			.filter((bean) -> is(bean.getValue(), type))
-			.flatMap((bean) -> Stream.of(this.factory.getDependentBeans(bean.getKey())))
+		List<String> names = names((bean) -> is(bean, type))
+			.flatMap((name) -> Stream.of(this.factory.getDependentBeans(name)))
 			.toList();
 		return this.beans.entrySet().stream().filter((bean) -> names.contains(bean.getKey()));
 	}

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,7 +94,7 @@ final class RecurringTasks {
 			.map((task) -> IDENTITY.matcher(task).replaceFirst(""))
 			// A custom description can contain secrets.
 			.map((origin) -> beans.getOrDefault(origin, CLASS_NAME.matcher(origin).matches() ? origin : "unnamed"));
-		return Stream.concat(listed, names(components, ScheduledExecutorFactoryBean.class::isInstance));
+		return Stream.concat(listed, components.names(ScheduledExecutorFactoryBean.class::isInstance));
 	}
 
 	private static boolean isJob(Components components, Task task) {
@@ -130,7 +129,7 @@ final class RecurringTasks {
 		Stream.of(TaskScheduler.class, ScheduledExecutorService.class)
 			.flatMap((type) -> components.dependents(type.getName()))
 			.forEach((bean) -> injected.add(bean.getValue()));
-		return names(components, (bean) -> {
+		return components.names((bean) -> {
 			Class<?> type = ClassUtils.getUserClass(bean);
 			if (type.getName().startsWith("org.springframework.") || FRAMEWORK.matcher(type.getName()).lookingAt()
 					|| bean instanceof TaskScheduler || bean instanceof Executor) {
@@ -146,18 +145,10 @@ final class RecurringTasks {
 	 * started by a leader election.
 	 */
 	static Stream<String> pollers(Components components) {
-		return names(components,
+		return components.names(
 				(bean) -> (components.is(bean, POLLING_FACTORY) ? Components.read(bean, "getObject") : Stream.of(bean))
 					.anyMatch((adapter) -> components.is(adapter, POLLING_ADAPTER)
 							&& Components.read(adapter, "getRole").findAny().isEmpty()));
-	}
-
-	private static Stream<String> names(Components components, Predicate<Object> condition) {
-		return components.beans()
-			.entrySet()
-			.stream()
-			.filter((bean) -> condition.test(bean.getValue()))
-			.map(Map.Entry::getKey);
 	}
 
 	private static boolean hasSchedulerField(Class<?> type) {

@@ -141,7 +141,7 @@ final class LockedMethod {
 
 	private static void checkResult(Method method) {
 		boolean suspends = KotlinDetector.isSuspendingFunction(method);
-		if (suspends && !isPresent("kotlinx.coroutines.reactor.MonoKt")) {
+		if (suspends && !AcquiredLocks.isPresent("kotlinx.coroutines.reactor.MonoKt")) {
 			throw new IllegalArgumentException(
 					"The method is a suspending function, which requires kotlinx-coroutines-reactor. Add "
 							+ "that dependency.");
@@ -173,10 +173,6 @@ final class LockedMethod {
 				+ "value, or a CompletableFuture or Mono of a plain value, as the return type. Alternatively, call a "
 				+ "locked method of a different bean from that work.")
 			.formatted(ClassUtils.getShortName(type));
-	}
-
-	private static boolean isPresent(String type) {
-		return ClassUtils.isPresent(type, LockedMethod.class.getClassLoader());
 	}
 
 	private static String resolve(String attribute, String text, ConfigurableBeanFactory beans) {

@@ -18,7 +18,6 @@ import reactor.util.context.ContextView;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.transaction.reactive.TransactionContext;
-import org.springframework.util.ClassUtils;
 
 /**
  * Applies the lock to a method that returns a {@code Mono} or is a Kotlin suspending
@@ -26,8 +25,8 @@ import org.springframework.util.ClassUtils;
  */
 final class LockedMono {
 
-	private static final boolean TRANSACTIONS = ClassUtils
-		.isPresent("org.springframework.transaction.reactive.TransactionContext", LockedMono.class.getClassLoader());
+	private static final boolean TRANSACTIONS = AcquiredLocks
+		.isPresent("org.springframework.transaction.reactive.TransactionContext");
 
 	private final ClusterLocks locks;
 

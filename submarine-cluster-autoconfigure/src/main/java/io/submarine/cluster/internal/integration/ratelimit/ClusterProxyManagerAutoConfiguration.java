@@ -4,9 +4,10 @@ import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
-import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.actuator.metrics.Meters;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.properties.RateLimitProperties;
@@ -61,17 +62,13 @@ final class ClusterProxyManagerAutoConfiguration {
 		MeterBinder rateLimitMeters(ObjectProvider<DefaultClusterProxyManager> managers, Cluster cluster) {
 			// A test can replace the manager with a mock, which has no counters.
 			return (registry) -> managers.ifAvailable((manager) -> {
-				FunctionCounter
-					.builder("submarine.cluster.buckets.fallbacks", manager, DefaultClusterProxyManager::fallbacks)
-					.tag("cluster", String.valueOf(cluster.name()))
-					.description("Number of calls that used a local bucket because the cluster was unavailable")
-					.register(registry);
-				FunctionCounter
-					.builder("submarine.cluster.buckets.overflows", manager, DefaultClusterProxyManager::overflows)
-					.tag("cluster", String.valueOf(cluster.name()))
-					.description(
-							"Number of buckets that were created while their limit had more keys than the cluster can track")
-					.register(registry);
+				Meters meters = new Meters(registry, Tags.of("cluster", String.valueOf(cluster.name())));
+				meters.count("buckets.fallbacks",
+						"Number of calls that used a local bucket because the cluster was unavailable",
+						manager::fallbacks);
+				meters.count("buckets.overflows",
+						"Number of buckets that were created while their limit had more keys than the cluster can track",
+						manager::overflows);
 			});
 		}
 

@@ -31,11 +31,6 @@ final class AttributeSerializer {
 
 	private final AttributeFormat format;
 
-	/** Uses Java serialization without an application's filter. */
-	AttributeSerializer(@Nullable ClassLoader classLoader) {
-		this(new JavaFormat(classLoader, null));
-	}
-
 	AttributeSerializer(AttributeFormat format) {
 		this.format = format;
 	}

@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.actuator.metrics.Meters;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
@@ -286,14 +287,11 @@ final class ClusterSessionAutoConfiguration {
 		@Bean("submarine.sessionMeters")
 		MeterBinder sessionMeters(ObjectProvider<SessionStore> stores, Cluster cluster) {
 			return (registry) -> stores.ifAvailable((store) -> {
-				FunctionCounter.builder("submarine.cluster.http.sessions.unreadable", store, SessionStore::unreadable)
-					.description("Reads of an HTTP session or attribute that could not be deserialized")
-					.tag("cluster", cluster.name())
-					.register(registry);
-				FunctionCounter.builder("submarine.cluster.http.sessions.failures", store, SessionStore::failures)
-					.description("Operations on HTTP sessions that failed because of the cluster")
-					.tag("cluster", cluster.name())
-					.register(registry);
+				Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
+				meters.count("http.sessions.unreadable",
+						"Reads of an HTTP session or attribute that could not be deserialized", store::unreadable);
+				meters.count("http.sessions.failures", "Operations on HTTP sessions that failed because of the cluster",
+						store::failures);
 			});
 		}
 

@@ -583,12 +583,6 @@ final class SessionStore {
 
 	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
 			AttributeSerializer serializer, SessionOptions options) {
-
-		Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
-				AttributeSerializer serializer) {
-			this(namespace, timeout, maxStaleness, ids, serializer, SessionOptions.DEFAULTS);
-		}
-
 	}
 
 }

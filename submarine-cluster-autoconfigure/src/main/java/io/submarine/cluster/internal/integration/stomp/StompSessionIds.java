@@ -80,7 +80,7 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 
 	private @Nullable Started started;
 
-	private Loop.@Nullable Task renewal;
+	private Loop.Task renewal = Loop.Task.DROPPED;
 
 	private Loop.@Nullable Task pause;
 
@@ -276,9 +276,7 @@ final class StompSessionIds implements WebSocketMessageBrokerConfigurer, AutoClo
 			this.started.subscription().close();
 			this.started = null;
 		}
-		if (this.renewal != null) {
-			this.renewal.cancel();
-		}
+		this.renewal.cancel();
 		if (this.pause != null) {
 			this.pause.cancel();
 		}

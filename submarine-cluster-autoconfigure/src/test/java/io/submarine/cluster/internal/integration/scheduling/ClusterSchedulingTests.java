@@ -349,7 +349,7 @@ class ClusterSchedulingTests {
 	private static JsonNode jobs(Cluster cluster, @Nullable String prefix) {
 		return JsonMapper.shared()
 			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterInstance) cluster))),
-					ClusterEndpoint.ShowEntries.NONE)
+					ClusterEndpoint.ShowEntries.NONE, null)
 				.look(cluster.name(), "jobs", null, null, prefix, null));
 	}
 

@@ -31,7 +31,8 @@ class AttributeSerializerTests {
 
 	private final JavaFormat format = new JavaFormat(getClass().getClassLoader(), null);
 
-	private final AttributeSerializer serializer = new AttributeSerializer(getClass().getClassLoader());
+	private final AttributeSerializer serializer = new AttributeSerializer(
+			new JavaFormat(getClass().getClassLoader(), null));
 
 	@Test
 	void largeAndDeeplyNestedValuesCanBeSerializedAndDeserialized() {

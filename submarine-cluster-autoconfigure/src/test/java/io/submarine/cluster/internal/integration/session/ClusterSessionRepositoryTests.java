@@ -569,7 +569,8 @@ class ClusterSessionRepositoryTests {
 
 	private SessionStore store(ClusterInstance instance, String namespace) {
 		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO,
-				UuidSessionIdGenerator.getInstance(), new AttributeSerializer(getClass().getClassLoader()));
+				UuidSessionIdGenerator.getInstance(),
+				new AttributeSerializer(new JavaFormat(getClass().getClassLoader(), null)), SessionOptions.DEFAULTS);
 		return new SessionStore(instance.transientEntries(), instance.topics(), settings, new Clock() {
 
 			@Override

@@ -20,7 +20,8 @@ class ClusterSessionTests {
 
 	private static final String BEAN = "scopedTarget.cart";
 
-	private final AttributeSerializer serializer = new AttributeSerializer(getClass().getClassLoader());
+	private final AttributeSerializer serializer = new AttributeSerializer(
+			new JavaFormat(getClass().getClassLoader(), null));
 
 	@Test
 	void unreadableScopedBeanCanBeRemovedButNotOverwritten() {
@@ -75,7 +76,8 @@ class ClusterSessionTests {
 		SessionRecord record = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, timeout, null,
 				Map.of(name, bytes));
 		return new ClusterSession(new StoredSession(record, 1, false), new SessionStore.Settings("shop", timeout,
-				Duration.ZERO, UuidSessionIdGenerator.getInstance(), this.serializer), Clock.SYSTEM);
+				Duration.ZERO, UuidSessionIdGenerator.getInstance(), this.serializer, SessionOptions.DEFAULTS),
+				Clock.SYSTEM);
 	}
 
 }

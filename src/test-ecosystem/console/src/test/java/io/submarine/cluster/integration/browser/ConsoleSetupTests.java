@@ -270,7 +270,8 @@ class ConsoleSetupTests {
 				.toList()).given(directory).list();
 			Cluster cluster = mock(Cluster.class, delegatesTo(real));
 			willReturn(directory).given(cluster).members();
-			return new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of())), ClusterEndpoint.ShowEntries.NONE);
+			return new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of())), ClusterEndpoint.ShowEntries.NONE,
+					null);
 		}
 
 	}
