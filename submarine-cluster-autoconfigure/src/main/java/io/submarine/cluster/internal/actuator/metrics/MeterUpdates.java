@@ -93,7 +93,8 @@ final class MeterUpdates {
 		schedule();
 	}
 
-	private synchronized void schedule() {
+	/** The caller must hold the monitor. */
+	private void schedule() {
 		if (!this.scheduled && !this.waiting.isEmpty()) {
 			this.scheduler.schedule(this::apply, DELAY, this.thread);
 			this.scheduled = true;

@@ -14,7 +14,8 @@ import io.submarine.cluster.internal.stats.ReplicaView;
 /**
  * The meters of the quotas for transient entries. A quota gets its meters when it is
  * first used, so that applications without sessions and rate limits export no additional
- * time series. This class is thread-safe.
+ * time series. This class needs no lock, because {@link MeterUpdates} makes one call at a
+ * time.
  */
 final class QuotaMeters {
 
@@ -41,7 +42,7 @@ final class QuotaMeters {
 	 * Registers the missing meters. This method is called for every write to the Raft
 	 * log, so it checks at most once per second.
 	 */
-	synchronized void bindUsedQuotas() {
+	void bindUsedQuotas() {
 		long now = this.clock.getAsLong();
 		if (now - this.nextCheck >= 0) {
 			this.nextCheck = now + CHECK_INTERVAL;

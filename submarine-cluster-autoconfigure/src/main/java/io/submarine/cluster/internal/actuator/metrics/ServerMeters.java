@@ -57,6 +57,7 @@ final class ServerMeters implements ServerObserver {
 
 	private final QuotaMeters quotas;
 
+	/** After construction, only {@link MeterUpdates} accesses this field, in order. */
 	private List<ServerAddress> peers = List.of();
 
 	private volatile @Nullable TimedStats latest;
@@ -134,7 +135,7 @@ final class ServerMeters implements ServerObserver {
 	 * Keeps one gauge for each other voter. The gauges of former voters are removed,
 	 * because changing pod addresses would otherwise add time series without a limit.
 	 */
-	private synchronized void bindPeers(Meters meters) {
+	private void bindPeers(Meters meters) {
 		ClusterView view = this.server.view();
 		// A voter whose address is not known yet has a placeholder without a port.
 		List<ServerAddress> current = view.servers()

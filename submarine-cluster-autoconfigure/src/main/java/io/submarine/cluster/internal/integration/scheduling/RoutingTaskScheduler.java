@@ -187,7 +187,8 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		}
 	}
 
-	private synchronized void withdrawDisabled() {
+	/** The caller must hold the monitor. */
+	private void withdrawDisabled() {
 		this.disabled.forEach(Runnable::run);
 		this.disabled.clear();
 	}
@@ -223,11 +224,13 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		return warning != null;
 	}
 
-	private synchronized boolean isActive(String name) {
+	/** The caller must hold the monitor. */
+	private boolean isActive(String name) {
 		return this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name));
 	}
 
-	private synchronized void warnIfTaken(String name) {
+	/** The caller must hold the monitor. */
+	private void warnIfTaken(String name) {
 		if (isActive(name)) {
 			logger.warn(
 					"Job '{}' is defined by several objects of the same bean, but each scheduled run "

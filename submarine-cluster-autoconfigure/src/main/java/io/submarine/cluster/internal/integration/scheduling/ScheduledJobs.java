@@ -380,7 +380,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		}
 	}
 
-	private synchronized void activate() {
+	/** The caller must hold the monitor. */
+	private void activate() {
 		Services services = (this.names.isEmpty() && this.disabled.isEmpty()) ? null : services();
 		if (services != null && this.scheduler != null) {
 			this.scheduler.declareDisabled(services, this.disabled);

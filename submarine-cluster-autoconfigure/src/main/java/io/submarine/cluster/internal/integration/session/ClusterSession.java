@@ -122,7 +122,7 @@ final class ClusterSession implements Session {
 	}
 
 	@Override
-	public synchronized Instant getCreationTime() {
+	public Instant getCreationTime() {
 		return this.saved.created();
 	}
 
@@ -163,7 +163,7 @@ final class ClusterSession implements Session {
 		return this.accessed != null;
 	}
 
-	synchronized StoredSession stored() {
+	StoredSession stored() {
 		return this.stored;
 	}
 

@@ -141,7 +141,8 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 		}
 	}
 
-	private synchronized void broadcastAfter(Duration delay) {
+	/** The caller must hold the monitor. */
+	private void broadcastAfter(Duration delay) {
 		this.timer.cancel();
 		this.timer = this.scheduler.schedule(this::broadcast, delay, this.executor);
 	}
