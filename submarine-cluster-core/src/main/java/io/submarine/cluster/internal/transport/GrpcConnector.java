@@ -15,13 +15,11 @@ import io.submarine.cluster.internal.security.Identity;
  */
 public final class GrpcConnector implements Connector {
 
-	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
-
 	private final Identity self;
 
 	private final TransportSettings settings;
 
-	private final EventLoops loops = new EventLoops(THREADS);
+	private final EventLoops loops = new EventLoops();
 
 	private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 

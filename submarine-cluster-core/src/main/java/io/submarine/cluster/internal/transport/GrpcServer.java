@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ServerChannel;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
+import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +56,13 @@ final class GrpcServer {
 	 */
 	void start(ServerSocketChannel socket, List<ClusterPort.Service> services) throws IOException {
 		LinkSettings links = this.settings.links();
-		ServerBuilder<?> builder = NettyGrpcBuilders
-			.server(socket.getLocalAddress(), () -> listenOn(socket), this.acceptor.group(), this.workers.group(),
-					ReconnectingChannel.WINDOW_BYTES)
+		ServerBuilder<?> builder = NettyServerBuilder.forAddress(socket.getLocalAddress())
+			.channelFactory(() -> listenOn(socket))
+			.bossEventLoopGroup(this.acceptor.group())
+			.workerEventLoopGroup(this.workers.group())
+			.flowControlWindow(ReconnectingChannel.WINDOW_BYTES)
+			.maxConcurrentCallsPerConnection(PortLimits.CALLS_PER_CONNECTION)
+			.maxRstFramesPerWindow(PortLimits.RESETS_PER_WINDOW, Math.toIntExact(PortLimits.WINDOW.toSeconds()))
 			.directExecutor()
 			.decompressorRegistry(ReconnectingChannel.NO_COMPRESSION)
 			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)

@@ -21,6 +21,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -191,11 +195,19 @@ public final class ReconnectingChannel {
 		LinkSettings links = settings.links();
 		// gRPC is configured for plaintext because ConnectionSecurity adds encryption
 		// and authentication to the socket's pipeline, underneath gRPC.
-		return NettyGrpcBuilders.channel(ServerNameResolver.target(server), () -> {
+		ChannelFactory<NioSocketChannel> sockets = () -> {
 			NioSocketChannel socket = new NioSocketChannel();
 			settings.security().connect(socket, self, server);
 			return socket;
-		}, loop, Math.toIntExact(links.connectTimeout().toMillis()), WINDOW_BYTES)
+		};
+		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(ServerNameResolver.target(server));
+		// With tracing enabled, gRPC searches the class path for OpenCensus for every
+		// new channel. That search takes longer than the rest of the connection setup.
+		InternalNettyChannelBuilder.setTracingEnabled(builder, false);
+		return builder.channelFactory(sockets)
+			.eventLoopGroup(loop)
+			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(links.connectTimeout().toMillis()))
+			.flowControlWindow(WINDOW_BYTES)
 			.usePlaintext()
 			.directExecutor()
 			.offloadExecutor(ServerNameResolver.THREADS)
