@@ -122,12 +122,11 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.rest = new RestState(clock(), this::tickSoon);
 		this.reader = new StateReader(this.replica, () -> state().history(), this,
 				(retry) -> this.loop.schedule(retry, Duration.ofMillis(100)), this.loop, this.loop,
-				Duration.ofSeconds(1), clock());
+				Duration.ofSeconds(1), this.rest::wake, clock());
 		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
 		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this);
-		this.reader.whenWaiting(this.rest::wake);
 		this.ticker.start(List.of(this.reader::tick, this::decideRest, this.liveness::tick));
 	}
 

@@ -242,8 +242,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.ticker = new Ticker(this.threads.timer(), Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), bind, transport);
 		open.push(this.port::close);
-		this.raft = new RaftTransport(this.port);
-		this.raft.extendTimeouts(this.ticker.timeoutExtension());
+		this.raft = new RaftTransport(this.port, this.ticker.timeoutExtension());
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft(), this.threads.entries());
 		ClusterService calls = host.remoteCalls();
 		this.port.serve(calls);
@@ -273,7 +272,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 				this.ticker.timeoutExtension(), this.threads.raft(), this.failure::report);
 		Executor retry = (read) -> this.threads.timer().schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this::history, this.node, retry, this.threads.readers(),
-				this.threads.streams(), settings.electionTimeout(), Clock.SYSTEM);
+				this.threads.streams(), settings.electionTimeout(), this.rest::wake, Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
@@ -386,7 +385,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 
 	private void start() {
 		this.reports.disk().check();
-		this.reader.whenWaiting(this.rest::wake);
 		this.open.push(this::stopNode);
 		this.raft.serveReports(this.voters::answer, this.threads.raft());
 		this.raft.whenConnected(this.voters::connected);

@@ -57,6 +57,7 @@ final class GrpcConnection implements Connection {
 		this.address = address;
 		this.onClose = onClose;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
+		}, (wasUp) -> {
 		});
 		this.callStream = new CallStream(address, this.channel, settings.links().maximumPendingBytes());
 	}

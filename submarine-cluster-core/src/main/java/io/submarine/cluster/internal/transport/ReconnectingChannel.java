@@ -83,8 +83,7 @@ public final class ReconnectingChannel {
 
 	private final Runnable onUp;
 
-	private volatile FailureListener onFailure = (wasUp) -> {
-	};
+	private final FailureListener onFailure;
 
 	private final Status unknownHost;
 
@@ -130,7 +129,7 @@ public final class ReconnectingChannel {
 	 */
 	private long postponedNanos = Clock.SYSTEM.nanoTime();
 
-	private volatile long openedNanos;
+	private long openedNanos;
 
 	private List<ReconnectingStream<?, ?, ?>> streams = List.of();
 
@@ -166,14 +165,17 @@ public final class ReconnectingChannel {
 	 * @param settings the timeouts, limits and security settings
 	 * @param onUp a callback that runs on the event loop each time the connection is
 	 * established
+	 * @param onFailure the listener for lost connections and failed connection attempts,
+	 * which runs on the event loop and must not block
 	 */
 	public ReconnectingChannel(ServerAddress server, Identity self, EventLoop loop, TransportSettings settings,
-			Runnable onUp) {
+			Runnable onUp, FailureListener onFailure) {
 		this.server = server;
 		this.self = self;
 		this.loop = loop;
 		this.settings = settings;
 		this.onUp = onUp;
+		this.onFailure = onFailure;
 		this.unknownHost = Status.UNAVAILABLE.withDescription("cannot resolve the host name " + server.host());
 		this.channel = newChannel();
 	}
@@ -223,14 +225,6 @@ public final class ReconnectingChannel {
 			.keepAliveWithoutCalls(true)
 			.intercept(settings.interceptors())
 			.build();
-	}
-
-	/**
-	 * Sets the listener for lost connections and failed connection attempts.
-	 * @param listener the listener, which runs on the event loop and must not block
-	 */
-	public void whenFailed(FailureListener listener) {
-		this.onFailure = listener;
 	}
 
 	/**

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -251,7 +253,7 @@ class ClusterPortLifecycleTests {
 			assertThat(port.nextLoop().isShuttingDown()).isFalse();
 			return List.of();
 		}).willCallRealMethod().given(settings).interceptors();
-		new RaftTransport(port).keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
+		new RaftTransport(port, new TimeoutExtension(Clock.SYSTEM)).keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
 		closing.join();
 		assertThat(port.nextLoop().isShuttingDown()).isTrue();
 	}

@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.awaitility.Awaitility;
@@ -45,7 +47,7 @@ public final class Loopback implements AutoCloseable {
 		ClusterPort port = new ClusterPort(CLUSTER, bind, settings);
 		atEnd(port::close);
 		port.serve(service);
-		new RaftTransport(port);
+		new RaftTransport(port, new TimeoutExtension(Clock.SYSTEM));
 		port.start();
 		return port;
 	}

@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.security.MutualTls;
 import io.submarine.cluster.internal.security.ServerNames;
 import io.submarine.cluster.internal.security.TlsContext;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import io.submarine.cluster.testing.Certificates;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +125,7 @@ class MutualTlsTests {
 		ClusterPort other = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT,
 				settings(CERTIFICATES.issue((certificate) -> certificate.addSanDnsName(removed.host()))));
 		this.loopback.atEnd(other::close);
-		RaftTransport transport = new RaftTransport(other);
+		RaftTransport transport = new RaftTransport(other, new TimeoutExtension(Clock.SYSTEM));
 		transport.identify(removed);
 		this.port.settings().security().acceptServers(List.of(removed));
 		transport.keepConnected(List.of(Loopback.address(this.port)));

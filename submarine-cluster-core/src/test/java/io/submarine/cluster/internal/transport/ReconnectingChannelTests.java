@@ -32,6 +32,7 @@ class ReconnectingChannelTests {
 		try (EventLoops loops = new EventLoops(1)) {
 			this.channel = new ReconnectingChannel(Loopback.ANY_PORT, new Identity(Loopback.CLUSTER, "test", false),
 					loops.next(), Loopback.settings(new ClosingInterceptor(step)), () -> {
+					}, (wasUp) -> {
 					});
 			this.channel.call(ClusterMethods.LISTEN, CallOptions.DEFAULT, TopicListenRequest.getDefaultInstance(),
 					new ClientCall.Listener<TopicBatch>() {

@@ -16,6 +16,8 @@ import io.grpc.MethodDescriptor;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +57,7 @@ class WrongServerTests {
 		wrong.identify(OTHER);
 		ClusterPort own = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, settings);
 		this.loopback.atEnd(own::close);
-		RaftTransport caller = new RaftTransport(own);
+		RaftTransport caller = new RaftTransport(own, new TimeoutExtension(Clock.SYSTEM));
 		caller.identify(own.start());
 		List<String> reported = new CopyOnWriteArrayList<>();
 		Loopback.soon().until(() -> {

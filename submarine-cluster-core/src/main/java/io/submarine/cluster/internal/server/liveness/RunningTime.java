@@ -55,8 +55,9 @@ final class RunningTime {
 	/**
 	 * Counts or discards the time since the last reading. The decision is final, because
 	 * a lease would expire early if time from before its renewal were counted afterward.
+	 * The caller must hold the monitor.
 	 */
-	private synchronized void advance(long nowNanos) {
+	private void advance(long nowNanos) {
 		long elapsed = nowNanos - this.readNanos;
 		if (elapsed > 0) {
 			this.latest = Math.max(this.latest, Math.min(this.latest + elapsed, this.time + this.maxStepNanos));

@@ -126,8 +126,9 @@ final class FeedStreams {
 		/**
 		 * The first chunk to send if the reader's position does not belong to this
 		 * server's history. The chunk tells the reader that the data has been replaced.
+		 * The field is written before {@link #begun} is set, and read only afterward.
 		 */
-		private volatile @Nullable FeedChunk replaced;
+		private @Nullable FeedChunk replaced;
 
 		/** The next revision to read. */
 		private volatile long position;

@@ -57,8 +57,7 @@ public final class StateReader {
 
 	private final ScanStreams scans;
 
-	private volatile Runnable onWaiting = () -> {
-	};
+	private final Runnable onWaiting;
 
 	/**
 	 * Creates a reader for the given replica.
@@ -70,12 +69,15 @@ public final class StateReader {
 	 * @param streams the executor that runs change feed streams and scans
 	 * @param electionTimeout how long to wait for a ReadIndex response before the request
 	 * is retried
+	 * @param onWaiting the callback for reads that have to wait. Such reads time out only
+	 * if {@link #tick} is called
 	 */
 	public StateReader(Replica replica, LongSupplier history, ReadIndexSource node, Executor retry, Executor executor,
-			Executor streams, Duration electionTimeout, Clock clock) {
+			Executor streams, Duration electionTimeout, Runnable onWaiting, Clock clock) {
 		this.replica = replica;
 		this.history = history;
 		this.node = node;
+		this.onWaiting = onWaiting;
 		this.clock = clock;
 		this.indexes = new ApplyWaiters("log index",
 				(index) -> replica.appliedIndex() >= index || node.lastApplied() >= index, executor);
@@ -128,14 +130,6 @@ public final class StateReader {
 		if (!read.hasEnded()) {
 			this.onWaiting.run();
 		}
-	}
-
-	/**
-	 * Sets the callback for reads that have to wait. Such reads time out only if
-	 * {@link #tick} is called.
-	 */
-	public void whenWaiting(Runnable callback) {
-		this.onWaiting = callback;
 	}
 
 	/**

@@ -109,13 +109,12 @@ final class PeerLink {
 			this.stopped = false;
 			this.wasUp = true;
 			onConnected.run();
-		});
+		}, onFailure);
 		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
 				Runtime.getRuntime().maxMemory() / HEAP_PER_LINK);
 		this.entries = new RaftStream(address, this.channel, RaftFrame.ENTRIES, maximumBytes);
 		this.heartbeats = new RaftStream(address, this.channel, RaftFrame.HEARTBEATS, maximumBytes);
 		this.reports = new RaftStream(address, this.channel, RaftFrame.REPORTS, maximumBytes);
-		this.channel.whenFailed(onFailure);
 		this.channel.open(this.entries, this.heartbeats, this.reports);
 	}
 

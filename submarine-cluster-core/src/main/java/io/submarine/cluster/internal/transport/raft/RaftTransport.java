@@ -71,6 +71,8 @@ public final class RaftTransport {
 
 	private final ClusterPort port;
 
+	private final TimeoutExtension extension;
+
 	private final GrpcRaftServer server;
 
 	private final Map<ServerAddress, PeerLink> links = new ConcurrentHashMap<>();
@@ -107,17 +109,18 @@ public final class RaftTransport {
 
 	private volatile BooleanSupplier leading = () -> false;
 
-	private volatile TimeoutExtension extension = new TimeoutExtension(Clock.SYSTEM);
-
 	private volatile Runnable afterResponseToEntries = () -> {
 	};
 
 	/**
 	 * Creates the transport for a Raft node.
 	 * @param port the node's cluster port, which must not have been started yet
+	 * @param extension the extension that is added to the timeouts of requests to other
+	 * servers
 	 */
-	public RaftTransport(ClusterPort port) {
+	public RaftTransport(ClusterPort port, TimeoutExtension extension) {
 		this.port = port;
+		this.extension = extension;
 		this.server = new GrpcRaftServer(port);
 		this.self = new Identity(port.cluster(), "", true);
 		serve(StringValue.class, this::onPeerStopping, Runnable::run);
@@ -339,14 +342,6 @@ public final class RaftTransport {
 	 */
 	public long quorumDelayNanos() {
 		return quorumRoundTripNanos(this.links.values().stream().mapToLong(PeerLink::delayNanos));
-	}
-
-	/**
-	 * Sets the extension that is added to the timeouts of requests to other servers.
-	 * @param ofServer the timeout extension of the server that owns this transport
-	 */
-	public void extendTimeouts(TimeoutExtension ofServer) {
-		this.extension = ofServer;
 	}
 
 	long extensionMillis() {

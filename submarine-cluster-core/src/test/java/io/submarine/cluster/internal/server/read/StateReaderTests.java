@@ -26,7 +26,8 @@ class StateReaderTests {
 	private static final long HISTORY = 7;
 
 	private final StateReader reader = new StateReader(new Replica(ClusterState.empty("test", DefaultLimits.limits())),
-			() -> HISTORY, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1),
+			() -> HISTORY, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1), () -> {
+},
 			new SimulatedScheduler().clock());
 
 	@Test
@@ -48,7 +49,8 @@ class StateReaderTests {
 		SimulatedScheduler time = new SimulatedScheduler();
 		ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).withInitialEntry("k", ByteString.EMPTY);
 		StateReader delaying = new StateReader(new Replica(state), () -> HISTORY, new UnresponsiveNode(), Runnable::run,
-				Runnable::run, Runnable::run, Duration.ofSeconds(1), time.clock());
+				Runnable::run, Runnable::run, Duration.ofSeconds(1), () -> {
+}, time.clock());
 		List<String> outcomes = new ArrayList<>();
 		delaying.await(Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setAwaitDeletion("k").build(), null,
 				new PendingRead(Long.MAX_VALUE, () -> outcomes.add("proceeded"),

@@ -20,6 +20,8 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.storage.RaftLogFiles;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.testing.Addresses;
@@ -61,7 +63,7 @@ final class RaftMember implements AutoCloseable {
 		this.executor = Executors.newFixedThreadPool(4);
 		this.inOrder = Executors.newSingleThreadExecutor();
 		this.port = new ClusterPort(GROUP, this.address, Loopback.settings(this.links));
-		this.raft = new RaftTransport(this.port);
+		this.raft = new RaftTransport(this.port, new TimeoutExtension(Clock.SYSTEM));
 		RaftEnvironment.registerProcessors(this.raft.server(), this.executor, this.inOrder);
 		this.address = this.port.start();
 		return this.address;

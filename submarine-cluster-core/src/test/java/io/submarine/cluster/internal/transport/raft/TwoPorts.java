@@ -22,6 +22,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -42,11 +44,11 @@ final class TwoPorts implements AutoCloseable {
 
 	final ClusterPort asked = port();
 
-	final RpcServer server = new RaftTransport(this.asked).server();
+	final RpcServer server = new RaftTransport(this.asked, new TimeoutExtension(Clock.SYSTEM)).server();
 
 	private final ClusterPort asking = port();
 
-	final RaftTransport transport = new RaftTransport(this.asking);
+	final RaftTransport transport = new RaftTransport(this.asking, new TimeoutExtension(Clock.SYSTEM));
 
 	TwoPorts() {
 		this.asked.start();
@@ -114,7 +116,7 @@ final class TwoPorts implements AutoCloseable {
 	 * the same server identity.
 	 */
 	void replaceConnection() {
-		RaftTransport twin = new RaftTransport(port());
+		RaftTransport twin = new RaftTransport(port(), new TimeoutExtension(Clock.SYSTEM));
 		twin.identify(Loopback.address(this.asking));
 		twin.keepConnected(List.of(Loopback.address(this.asked)));
 		Loopback.soon().pollInterval(Duration.ofMillis(1)).until(() -> twin.connected() == 1);
