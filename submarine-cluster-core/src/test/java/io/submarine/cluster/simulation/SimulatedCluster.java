@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -126,7 +127,7 @@ final class SimulatedCluster {
 	ClusterState reloadFromSnapshot() {
 		Committed last = this.log.remove(this.log.size() - 1);
 		try {
-			ClusterState loaded = SnapshotReader.read(SnapshotWriter.stream(last.state()), NAME);
+			ClusterState loaded = SnapshotReader.read(SnapshotWriter.stream(last.state()), NAME, FormatLevel.NEWEST);
 			this.log.add(new Committed(loaded, last.replies(), last.proposal()));
 			return loaded;
 		}

@@ -52,8 +52,7 @@ final class SimulatedConnection implements Connection {
 		server.connections.add(this);
 	}
 
-	@Override
-	public ServerAddress address() {
+	private ServerAddress address() {
 		return this.server.address;
 	}
 

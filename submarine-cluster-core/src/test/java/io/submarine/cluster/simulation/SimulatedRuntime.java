@@ -136,6 +136,11 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
+	public boolean isPaused() {
+		return false;
+	}
+
+	@Override
 	public boolean isResting() {
 		return this.rest.isResting();
 	}
@@ -435,6 +440,11 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	@Override
 	public long logMillis() {
 		return this.logClock.getAsLong();
+	}
+
+	@Override
+	public @Nullable Refusal refusal(Command command, long term) {
+		return null;
 	}
 
 	@Override

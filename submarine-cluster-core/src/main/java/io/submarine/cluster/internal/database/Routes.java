@@ -14,24 +14,15 @@ import org.jspecify.annotations.Nullable;
 public interface Routes {
 
 	/**
-	 * The routes of a network in which addresses never change.
-	 */
-	Routes FIXED = new Routes() {
-	};
-
-	/**
 	 * Returns where this instance can be reached if its machine has lost the registered
 	 * address, and otherwise {@code null}.
 	 */
-	default @Nullable ServerAddress movedTo() {
-		return null;
-	}
+	@Nullable ServerAddress movedTo();
 
 	/**
 	 * Replaces the current addresses of all instances that have moved.
 	 * @param moved the current addresses, keyed by the registered addresses
 	 */
-	default void redirect(Map<ServerAddress, ServerAddress> moved) {
-	}
+	void redirect(Map<ServerAddress, ServerAddress> moved);
 
 }

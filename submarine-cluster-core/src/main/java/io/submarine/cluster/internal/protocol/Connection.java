@@ -1,7 +1,5 @@
 package io.submarine.cluster.internal.protocol;
 
-import io.submarine.cluster.ServerAddress;
-
 /**
  * A connection to a remote server. The connection is established automatically and is
  * re-established whenever it is lost.
@@ -11,12 +9,6 @@ import io.submarine.cluster.ServerAddress;
  * that reports the request as not sent.
  */
 public interface Connection extends ClusterService, AutoCloseable {
-
-	/**
-	 * Returns the address of the remote server.
-	 * @return the address, whose host name is resolved again for every connection attempt
-	 */
-	ServerAddress address();
 
 	/** Fails all pending calls and streams, and closes the connection. */
 	@Override

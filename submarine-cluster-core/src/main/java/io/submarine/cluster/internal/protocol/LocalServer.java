@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.protocol;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import org.jspecify.annotations.Nullable;
@@ -67,9 +66,7 @@ public interface LocalServer extends ClusterService {
 	 * several seconds.
 	 * @return {@code true} if the client does not need to poll the server's status
 	 */
-	default boolean isResting() {
-		return false;
-	}
+	boolean isResting();
 
 	/**
 	 * Returns a stage that completes when the server stops {@linkplain #isResting
@@ -77,9 +74,7 @@ public interface LocalServer extends ClusterService {
 	 * block.
 	 * @return the stage, which is already complete if the server is not resting
 	 */
-	default CompletionStage<Void> endOfRest() {
-		return CompletableFuture.completedStage(null);
-	}
+	CompletionStage<Void> endOfRest();
 
 	/**
 	 * Renews leases on the calling thread if the server {@linkplain #isResting is
@@ -88,8 +83,6 @@ public interface LocalServer extends ClusterService {
 	 * @return the response, or {@code null} if nothing was renewed and the request must
 	 * be sent as a regular call
 	 */
-	default @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		return null;
-	}
+	@Nullable KeepAliveReply renewWhileResting(KeepAlive request);
 
 }

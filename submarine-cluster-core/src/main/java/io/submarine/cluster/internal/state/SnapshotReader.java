@@ -12,7 +12,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberStatus;
@@ -54,18 +53,11 @@ public final class SnapshotReader {
 	 * Reads a complete snapshot.
 	 * @param in the stream to read, which is consumed to the end but not closed
 	 * @param expectedCluster the name of the cluster that the snapshot must belong to
+	 * @param newestLevel the highest format level to accept
 	 * @return the state that the snapshot contains
 	 * @throws SnapshotFormatException if the snapshot is corrupt, belongs to another
 	 * cluster, or was written by a newer release
 	 * @throws IOException if reading from the stream fails
-	 */
-	public static ClusterState read(InputStream in, String expectedCluster) throws IOException {
-		return read(in, expectedCluster, FormatLevel.NEWEST);
-	}
-
-	/**
-	 * Like {@link #read(InputStream, String)}, but only accepts snapshots up to the given
-	 * format level.
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel) throws IOException {
 		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel).read();

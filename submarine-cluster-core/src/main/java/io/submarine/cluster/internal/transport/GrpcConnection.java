@@ -70,11 +70,6 @@ final class GrpcConnection implements Connection {
 	}
 
 	@Override
-	public ServerAddress address() {
-		return this.address;
-	}
-
-	@Override
 	public void call(CallRequest request, ReplyReceiver receiver) {
 		this.callStream.call(request, receiver);
 	}

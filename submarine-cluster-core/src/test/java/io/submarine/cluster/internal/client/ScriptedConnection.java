@@ -44,8 +44,7 @@ final class ScriptedConnection implements Connection {
 		this.server = server;
 	}
 
-	@Override
-	public ServerAddress address() {
+	ServerAddress address() {
 		return this.address;
 	}
 

@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -110,6 +112,11 @@ final class ScriptedLocalServer implements LocalServer {
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		return this.inside.feed(request, receiver);
+	}
+
+	@Override
+	public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+		return null;
 	}
 
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -126,7 +127,7 @@ class BackupTests {
 	}
 
 	private static ClusterState read(InputStream backup) throws IOException {
-		return SnapshotReader.read(backup, TestCluster.NAME);
+		return SnapshotReader.read(backup, TestCluster.NAME, FormatLevel.NEWEST);
 	}
 
 }

@@ -23,6 +23,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.FixedRoutes;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
@@ -95,7 +96,7 @@ public final class TestCluster implements AutoCloseable {
 	Duration lease = Duration.ofMinutes(10);
 
 	/** The routes of the instances in database mode that start from now on. */
-	Routes routes = Routes.FIXED;
+	Routes routes = new FixedRoutes();
 
 	private final Path root;
 
@@ -247,7 +248,7 @@ public final class TestCluster implements AutoCloseable {
 		this.pollers.put(name, poller);
 		return launch(name,
 				new JRaftClusterServer(settings(name, self, List.of(self))
-					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3)))
+					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3), PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
 					.build(), withLinks(name, TransportSettings.DEFAULT), poller));
 	}
 

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.state;
 
+import io.submarine.cluster.internal.protocol.FormatLevel;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -25,7 +27,7 @@ final class Snapshots {
 	}
 
 	static ClusterState read(byte[] snapshot, String cluster) throws IOException {
-		return SnapshotReader.read(new ByteArrayInputStream(snapshot), cluster);
+		return SnapshotReader.read(new ByteArrayInputStream(snapshot), cluster, FormatLevel.NEWEST);
 	}
 
 	/** Writes the state to a snapshot and reads it back, as a restarted server would. */

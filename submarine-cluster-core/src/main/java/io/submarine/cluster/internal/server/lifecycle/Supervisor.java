@@ -249,9 +249,7 @@ public final class Supervisor<S extends Supervisor.Server> {
 		@Nullable String checkForStall();
 
 		/** Returns the delay until the next call of {@link #checkForStall}. */
-		default long nanosUntilStallCheck() {
-			return STALL_CHECK_NANOS;
-		}
+		long nanosUntilStallCheck();
 
 		/**
 		 * Rejects all calls and starts closing all resources in the background.

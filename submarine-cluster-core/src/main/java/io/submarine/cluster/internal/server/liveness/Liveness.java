@@ -285,9 +285,7 @@ public final class Liveness {
 		 * Returns whether this leader rejects all heartbeats because it has no database
 		 * lease. Nothing expires during that time.
 		 */
-		default boolean isPaused() {
-			return false;
-		}
+		boolean isPaused();
 
 		/**
 		 * Returns the latest state that this server has applied.

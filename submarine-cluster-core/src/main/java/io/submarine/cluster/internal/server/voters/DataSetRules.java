@@ -375,10 +375,9 @@ record DataSetRules(DatabaseStep step) {
 	 * The input of one decision.
 	 *
 	 * @param reports the recent reports of all instances, including this instance
-	 * @param leader the report of the leader of the local data set, if there is one
 	 * @param led whether this instance is the leader of its data set or knows that leader
 	 */
-	record Round(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader, boolean led) {
+	record Round(Survey survey, Map<ServerAddress, ServerReport> reports, boolean led) {
 
 		Collection<ServerReport> all() {
 			return this.reports.values();

@@ -174,7 +174,7 @@ final class DatabaseStep extends VoterStep<DatabaseState> {
 		ServerReport leader = dataSets.hasLostOtherVoter(survey) ? null : leader(reports.values());
 		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		DataSetRules.Round round = new DataSetRules.Round(survey, reports, leader, led);
+		DataSetRules.Round round = new DataSetRules.Round(survey, reports, led);
 		if (dataSets.switchesDataSet(round)) {
 			return;
 		}

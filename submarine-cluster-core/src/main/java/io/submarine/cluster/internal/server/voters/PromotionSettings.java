@@ -52,11 +52,4 @@ public record PromotionSettings(int voters, String zone, Duration heartbeatTimeo
 		}
 	}
 
-	/**
-	 * Creates the settings for an application with the default shutdown timeout.
-	 */
-	public PromotionSettings(int voters, String zone, Duration heartbeatTimeout) {
-		this(voters, zone, heartbeatTimeout, DEFAULT_SHUTDOWN_TIMEOUT);
-	}
-
 }

@@ -61,20 +61,11 @@ public final class VoterRules {
 	private final List<ServerAddress> missing;
 
 	/**
-	 * Creates the rules for the state of the cluster at one point in time, without a heap
-	 * requirement for new voters.
+	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param formatLevel the format level that the cluster currently uses
-	 * @param reports the recent reports of all servers, including this server
-	 */
-	VoterRules(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
-		this(voters, dataSet, formatLevel, 0, reports);
-	}
-
-	/**
-	 * Creates the rules for a cluster in which the size of the key-value store is limited
-	 * by the smallest heap among the servers.
 	 * @param storeBytes the size in bytes of the key-value store that a new voter must be
-	 * able to hold
+	 * able to hold, or 0 if the store is not limited by the smallest heap among the servers
+	 * @param reports the recent reports of all servers, including this server
 	 */
 	VoterRules(Voters voters, long dataSet, int formatLevel, long storeBytes,
 			Map<ServerAddress, ServerReport> reports) {

@@ -541,9 +541,7 @@ public final class GroupCommit {
 		 * {@code null} if there is no such reason. The check is atomic with the queuing,
 		 * so {@link GroupCommit#isIdle} accounts for every command that has passed it.
 		 */
-		default @Nullable Refusal refusal(Command command, long term) {
-			return null;
-		}
+		@Nullable Refusal refusal(Command command, long term);
 
 		/**
 		 * Returns whether the given session is known to have expired or been closed.

@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.server.lifecycle.ManagedRuntime;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -207,6 +208,11 @@ final class DatabaseNode extends VoterNode implements DatabaseModeHost, ManagedR
 	@Override
 	public @Nullable String checkForStall() {
 		return null;
+	}
+
+	@Override
+	public long nanosUntilStallCheck() {
+		return Supervisor.STALL_CHECK_NANOS;
 	}
 
 	@Override

@@ -17,13 +17,13 @@ import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.FixedRoutes;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.LocalLog;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
-import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
 import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
@@ -148,7 +148,7 @@ final class DatabaseProcess implements ServerLifecycle.Host<DatabaseNode>, Sched
 		note("starts");
 		this.poller = new RegistryPoller(
 				new DatabaseSettings("test", "test", this.address, "host-" + this, this.lease, this.lockTime),
-				InMemoryRegistry.through(this::execute), Routes.FIXED, this, this.simulation.random);
+				InMemoryRegistry.through(this::execute), new FixedRoutes(), this, this.simulation.random);
 		this.lifecycle = new ServerLifecycle<>("server", Duration.ZERO, this, this,
 				(created) -> new DatabaseServerMode(created, this.poller,
 						new DatabaseServerMode.Settings(Path.of("data"), null, this.formatLevel, 0)));

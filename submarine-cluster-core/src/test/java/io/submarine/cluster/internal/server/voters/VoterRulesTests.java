@@ -88,9 +88,9 @@ class VoterRulesTests {
 		report(A, 1, DATA_SET, true);
 		report(B, 1, DATA_SET, true);
 		Voters all = Voters.of(voters(1, 1, 1));
-		assertThat(message(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor())).isNull();
+		assertThat(message(new VoterRules(all, DATA_SET, 1, 0, this.reports).waitingFor())).isNull();
 		this.reports.put(A, this.reports.get(A).toBuilder().setFormatLevel(2).build());
-		assertThat(message(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()))
+		assertThat(message(new VoterRules(all, DATA_SET, 1, 0, this.reports).waitingFor()))
 			.contains("also runs on b:1, c:1.");
 	}
 
@@ -139,7 +139,7 @@ class VoterRulesTests {
 		report(A, 1, 8, true);
 		report(B, 2, 8, true);
 
-		assertThat(message(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor()))
+		assertThat(message(new VoterRules(Voters.of(voters(1, 2)), 8, 1, 0, this.reports).waitingFor()))
 			.contains("Correct the server list of this cluster")
 			.doesNotContain("archive", "data directory");
 	}
@@ -166,7 +166,7 @@ class VoterRulesTests {
 	}
 
 	private VoterRules rules(List<PeerId> voters) {
-		return new VoterRules(Voters.of(voters), DATA_SET, 1, this.reports);
+		return new VoterRules(Voters.of(voters), DATA_SET, 1, 0, this.reports);
 	}
 
 	@Test
@@ -229,7 +229,7 @@ class VoterRulesTests {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, true);
 		report(C, 4, DATA_SET, false);
-		VoterRules upgraded = new VoterRules(Voters.of(voters(1, 2)), DATA_SET, 2, this.reports);
+		VoterRules upgraded = new VoterRules(Voters.of(voters(1, 2)), DATA_SET, 2, 0, this.reports);
 		assertThat(upgraded.next(voters(1).get(0), 0)).isNull();
 		assertThat(message(upgraded.waitingFor())).contains("c:1 needs a newer release");
 	}
@@ -244,7 +244,7 @@ class VoterRulesTests {
 		report(B, 2, DATA_SET, true);
 		report(C, 3, DATA_SET, true);
 		assertThat(message(
-				new VoterRules(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader()))
+				new VoterRules(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, 0, this.reports).withoutLeader()))
 			.contains("a:1", "recover");
 		assertThat(message(rules(voters(1, 2, 3)).withoutLeader())).doesNotContain("recover");
 	}
