@@ -264,9 +264,7 @@ final class StatusTracker {
 	}
 
 	void caughtUp() {
-		update(() -> {
-			setCaughtUp();
-		});
+		update(this::setCaughtUp);
 	}
 
 	private void setCaughtUp() {

@@ -13,14 +13,20 @@ import org.pcollections.TreePMap;
 
 /**
  * The retained, most recent part of the change feed. It contains one item for each
- * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This class is
+ * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This record is
  * immutable.
  * <p>
  * Items are grouped into {@linkplain FeedBlock blocks} by revision. A block is only
  * released once all of its items have been trimmed, so up to 63 trimmed items can remain
  * in memory.
+ *
+ * @param full all blocks except the last one, keyed by revision divided by 64
+ * @param tail the last block
+ * @param trimmedTo the highest revision that is no longer retained
+ * @param last the latest revision, whether or not its item is retained
+ * @param bytes the total encoded size of the retained items
  */
-final class RetainedFeed {
+record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long trimmedTo, long last, long bytes) {
 
 	/**
 	 * The maximum number of revisions that one read scans. This bounds the work for a
@@ -39,56 +45,14 @@ final class RetainedFeed {
 	private static final int MASK = FeedBlock.SLOTS - 1;
 
 	/**
-	 * All blocks except the last one, keyed by revision divided by 64.
-	 */
-	private final TreePMap<Long, FeedBlock> full;
-
-	private final FeedBlock.Open tail;
-
-	private final long trimmedTo;
-
-	private final long last;
-
-	private final long bytes;
-
-	private RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long trimmedTo, long last, long bytes) {
-		this.full = full;
-		this.tail = tail;
-		this.trimmedTo = trimmedTo;
-		this.last = last;
-		this.bytes = bytes;
-	}
-
-	/**
 	 * Returns an empty change feed whose first item will follow the given revision.
 	 */
 	static RetainedFeed after(long revision) {
 		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, 0);
 	}
 
-	/**
-	 * Returns the highest revision that is no longer retained.
-	 */
-	long trimmedTo() {
-		return this.trimmedTo;
-	}
-
-	/**
-	 * Returns the latest revision, whether or not its item is retained.
-	 */
-	long last() {
-		return this.last;
-	}
-
 	long size() {
 		return this.last - this.trimmedTo;
-	}
-
-	/**
-	 * Returns the total encoded size of the retained items.
-	 */
-	long bytes() {
-		return this.bytes;
 	}
 
 	FeedItem get(long revision) {
