@@ -13,8 +13,8 @@ import org.pcollections.TreePMap;
 
 /**
  * The retained, most recent part of the change feed. It contains one item for each
- * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This record is
- * immutable.
+ * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This record
+ * is immutable.
  * <p>
  * Items are grouped into {@linkplain FeedBlock blocks} by revision. A block is only
  * released once all of its items have been trimmed, so up to 63 trimmed items can remain

@@ -29,10 +29,10 @@ final class EventLoops implements AutoCloseable {
 	private static final long CLOSE_SECONDS = 5;
 
 	/**
-	 * The number of event loops of a port or a connector. A machine with two cores gets only one,
-	 * because a second event loop costs 9% of the write throughput there. The price is a
-	 * smaller share of the CPU time while the application is busy, so repeat the long
-	 * form of CpuStarvationTests if you change this number.
+	 * The number of event loops of a port or a connector. A machine with two cores gets
+	 * only one, because a second event loop costs 9% of the write throughput there. The
+	 * price is a smaller share of the CPU time while the application is busy, so repeat
+	 * the long form of CpuStarvationTests if you change this number.
 	 */
 	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 

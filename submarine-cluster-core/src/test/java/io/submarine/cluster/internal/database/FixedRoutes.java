@@ -6,7 +6,7 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The routes of a network in which addresses never change. */
-public class FixedRoutes implements Routes {
+public final class FixedRoutes implements Routes {
 
 	@Override
 	public @Nullable ServerAddress movedTo() {

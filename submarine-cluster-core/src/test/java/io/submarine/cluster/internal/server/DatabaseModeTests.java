@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.FixedRoutes;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
+import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
@@ -343,7 +343,7 @@ class DatabaseModeTests {
 
 	private void launchMoved(String instance, ServerAddress current) {
 		this.cluster.customizer = (settings) -> settings.bind(current);
-		this.cluster.routes = new FixedRoutes() {
+		this.cluster.routes = new Routes() {
 
 			@Override
 			public ServerAddress movedTo() {

@@ -248,7 +248,8 @@ public final class TestCluster implements AutoCloseable {
 		this.pollers.put(name, poller);
 		return launch(name,
 				new JRaftClusterServer(settings(name, self, List.of(self))
-					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3), PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
+					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3),
+							PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
 					.build(), withLinks(name, TransportSettings.DEFAULT), poller));
 	}
 

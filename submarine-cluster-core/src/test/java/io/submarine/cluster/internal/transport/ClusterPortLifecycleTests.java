@@ -253,7 +253,8 @@ class ClusterPortLifecycleTests {
 			assertThat(port.nextLoop().isShuttingDown()).isFalse();
 			return List.of();
 		}).willCallRealMethod().given(settings).interceptors();
-		new RaftTransport(port, new TimeoutExtension(Clock.SYSTEM)).keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
+		new RaftTransport(port, new TimeoutExtension(Clock.SYSTEM))
+			.keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
 		closing.join();
 		assertThat(port.nextLoop().isShuttingDown()).isTrue();
 	}

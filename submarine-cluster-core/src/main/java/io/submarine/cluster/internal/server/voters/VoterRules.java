@@ -64,7 +64,8 @@ public final class VoterRules {
 	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param formatLevel the format level that the cluster currently uses
 	 * @param storeBytes the size in bytes of the key-value store that a new voter must be
-	 * able to hold, or 0 if the store is not limited by the smallest heap among the servers
+	 * able to hold, or 0 if the store is not limited by the smallest heap among the
+	 * servers
 	 * @param reports the recent reports of all servers, including this server
 	 */
 	VoterRules(Voters voters, long dataSet, int formatLevel, long storeBytes,

@@ -26,9 +26,9 @@ class StateReaderTests {
 	private static final long HISTORY = 7;
 
 	private final StateReader reader = new StateReader(new Replica(ClusterState.empty("test", DefaultLimits.limits())),
-			() -> HISTORY, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1), () -> {
-},
-			new SimulatedScheduler().clock());
+			() -> HISTORY, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1),
+			() -> {
+			}, new SimulatedScheduler().clock());
 
 	@Test
 	void queryReplyContainsTheHistoryIdEvenBeforeTheFirstCommandIsApplied() {
@@ -50,7 +50,7 @@ class StateReaderTests {
 		ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).withInitialEntry("k", ByteString.EMPTY);
 		StateReader delaying = new StateReader(new Replica(state), () -> HISTORY, new UnresponsiveNode(), Runnable::run,
 				Runnable::run, Runnable::run, Duration.ofSeconds(1), () -> {
-}, time.clock());
+				}, time.clock());
 		List<String> outcomes = new ArrayList<>();
 		delaying.await(Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setAwaitDeletion("k").build(), null,
 				new PendingRead(Long.MAX_VALUE, () -> outcomes.add("proceeded"),

@@ -21,7 +21,9 @@ class DatabaseRulesTests {
 	private int wanted = 3;
 
 	private DatabaseRules rules(String voters) {
-		return new DatabaseRules(new PromotionSettings(this.wanted, "", Duration.ofSeconds(9), PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT),
+		return new DatabaseRules(
+				new PromotionSettings(this.wanted, "", Duration.ofSeconds(9),
+						PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT),
 				Voters.of(peers(voters)), InstanceReports.DATA_SET, new StorageAccess.Store(true, 1, 0, 0, 0, 0, 0),
 				this.reports.build().values(), (voter) -> true, (standby) -> false);
 	}
@@ -38,10 +40,12 @@ class DatabaseRulesTests {
 	void invalidServerCountOrZoneIsRejected() {
 		Duration timeout = Duration.ofSeconds(9);
 		for (int count : List.of(0, 10)) {
-			assertThatIllegalArgumentException().isThrownBy(() -> new PromotionSettings(count, "", timeout, PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> new PromotionSettings(count, "", timeout, PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
 				.withMessageContaining("server-count is " + count);
 		}
-		assertThatIllegalArgumentException().isThrownBy(() -> new PromotionSettings(3, "z".repeat(254), timeout, PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
+		assertThatIllegalArgumentException().isThrownBy(
+				() -> new PromotionSettings(3, "z".repeat(254), timeout, PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
 			.withMessageContaining("zone is 254");
 	}
 
