@@ -21,7 +21,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
@@ -202,11 +201,8 @@ public final class ReconnectingChannel {
 			settings.security().connect(socket, self, server);
 			return socket;
 		};
-		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(ServerNameResolver.target(server));
-		// With tracing enabled, gRPC searches the class path for OpenCensus for every
-		// new channel. That search takes longer than the rest of the connection setup.
-		InternalNettyChannelBuilder.setTracingEnabled(builder, false);
-		return builder.channelFactory(sockets)
+		return NettyChannelBuilder.forTarget(ServerNameResolver.target(server))
+			.channelFactory(sockets)
 			.eventLoopGroup(loop)
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(links.connectTimeout().toMillis()))
 			.flowControlWindow(WINDOW_BYTES)
