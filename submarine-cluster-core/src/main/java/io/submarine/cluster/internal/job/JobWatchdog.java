@@ -2,9 +2,7 @@ package io.submarine.cluster.internal.job;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
-import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.LeadershipEvent;
@@ -61,17 +59,8 @@ final class JobWatchdog {
 
 	private void ping(LeadershipEvent event) {
 		CompletableFuture<Void> response = new CompletableFuture<>();
-		Runnable scheduleCheck = () -> this.loop.schedule(() -> check(event, response, 1), PERIOD);
-		CompletionStage<Void> busy = this.jobs.loop.whenBusy();
-		if (busy != null) {
-			// An idle loop cannot stall, so the watchdog waits for its next task.
-			response.complete(null);
-			var unused = busy.thenRun(Callbacks.logged(scheduleCheck));
-		}
-		else {
-			this.jobs.loop.execute(() -> response.complete(null));
-			scheduleCheck.run();
-		}
+		this.jobs.loop.execute(() -> response.complete(null));
+		this.loop.schedule(() -> check(event, response, 1), PERIOD);
 	}
 
 	private void check(LeadershipEvent event, CompletableFuture<Void> response, int checks) {

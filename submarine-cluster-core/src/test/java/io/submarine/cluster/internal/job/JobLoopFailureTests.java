@@ -153,45 +153,6 @@ class JobLoopFailureTests {
 	}
 
 	@Test
-	void watchdogSleepsWhileTheJobThreadIsIdleAndStillDetectsAStallInTime(CapturedOutput output) {
-		Instance instance = new Instance("a");
-		instance.period = Duration.ofHours(1);
-		instance.start(InstantSource.system(), this.taskScheduler::execute);
-		instance.awaitRuns(1);
-		await().atMost(LIMIT).until(() -> {
-			instance.runNextCheck();
-			return instance.checks.isEmpty();
-		});
-		instance.jobs.loop.execute(this.unblocked::join);
-		await().atMost(LIMIT).until(() -> !instance.checks.isEmpty());
-		// The checks are three seconds apart, and the first one only sends the ping.
-		for (int i = 0; i < 6; i++) {
-			instance.runNextCheck();
-		}
-		assertThat(instance.checkDelays).containsOnly(Duration.ofSeconds(3));
-		assertThat(output).contains(STALL_WARNING);
-	}
-
-	@Test
-	void watchdogLogsAFailureToScheduleItsCheckWhenTheJobThreadBecomesBusy(CapturedOutput output) {
-		Instance instance = new Instance("a");
-		CompletableFuture<Void> busy = new CompletableFuture<>();
-		Loop idle = mock(Loop.class,
-				delegatesTo(Scheduler.SYSTEM.newLoop("the jobs", Scheduler.SYSTEM.newPool("cluster-jobs", 1))));
-		doReturn(busy).when(idle).whenBusy();
-		Loop failing = mock(Loop.class, (call) -> {
-			throw new IllegalStateException("no timer for the watchdog");
-		});
-		Scheduler scheduler = instance.client.scheduler();
-		doReturn(idle).when(scheduler).newLoop(eq("the jobs"), any());
-		doReturn(failing).when(scheduler).newLoop(eq("the job watchdog"), any());
-		instance.start(InstantSource.system(), this.taskScheduler::execute);
-		instance.awaitRuns(1);
-		busy.complete(null);
-		await().untilAsserted(() -> assertThat(output).contains("no timer for the watchdog"));
-	}
-
-	@Test
 	void jobStaysOverdueWhileTheTaskSchedulerKeepsRejectingIt() {
 		Instance instance = new Instance("a");
 		List<Duration> overdue = new CopyOnWriteArrayList<>();
@@ -272,15 +233,11 @@ class JobLoopFailureTests {
 
 		private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
 
-		private final List<Duration> checkDelays = new CopyOnWriteArrayList<>();
-
 		private final AtomicInteger runs = new AtomicInteger();
 
 		private final ClusterClient client = mock(ClusterClient.class, delegatesTo(JobLoopFailureTests.this.cluster));
 
 		private final String id;
-
-		private Duration period = Duration.ofMillis(20);
 
 		private TicketLocks locks;
 
@@ -290,7 +247,6 @@ class JobLoopFailureTests {
 			this.id = id;
 			Scheduler scheduler = mock(Scheduler.class, delegatesTo(Scheduler.SYSTEM));
 			doReturn(mock(Loop.class, (call) -> {
-				this.checkDelays.add(call.getArgument(1));
 				this.checks.add(call.getArgument(0));
 				return Loop.Task.DROPPED;
 			})).when(scheduler).newLoop(eq("the job watchdog"), any());
@@ -346,15 +302,8 @@ class JobLoopFailureTests {
 					Duration.ofMinutes(15), 8);
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
-			this.jobs
-				.add(List.of(new Job("job", new Schedule.FixedDelay(this.period, Duration.ZERO), clock, dispatcher)));
-		}
-
-		void runNextCheck() {
-			Runnable check = this.checks.poll();
-			if (check != null) {
-				check.run();
-			}
+			this.jobs.add(List
+				.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock, dispatcher)));
 		}
 
 		void awaitRuns(int count) {

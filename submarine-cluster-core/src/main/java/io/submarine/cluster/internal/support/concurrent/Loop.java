@@ -1,11 +1,8 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event loop that runs tasks one at a time, in the order in which they become due.
@@ -80,18 +77,6 @@ public interface Loop extends Executor {
 				}
 			}
 		});
-	}
-
-	/**
-	 * Returns a stage that completes when this idle loop receives its next task, even if
-	 * no thread can run that task. Dependent actions run on the thread that submits the
-	 * task, so they must not block. Unlike a task that tests the loop, this method wakes
-	 * up no thread.
-	 * @return the stage, or {@code null} unless the loop is known to have no running task
-	 * and no task that waits for its turn
-	 */
-	default @Nullable CompletionStage<Void> whenBusy() {
-		return null;
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
@@ -55,11 +54,6 @@ final class PoolLoop implements Loop {
 		}
 		Task scheduled = (this.elastic != null) ? this.elastic.trySchedule(() -> execute(task), delayNanos) : null;
 		return (scheduled != null) ? scheduled : this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
-	}
-
-	@Override
-	public @Nullable CompletionStage<Void> whenBusy() {
-		return this.serial.whenBusy();
 	}
 
 	@Override

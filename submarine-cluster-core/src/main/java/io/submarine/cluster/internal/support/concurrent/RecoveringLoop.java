@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Loop} decorator that runs a recovery task after any other task has failed. A
@@ -77,11 +75,6 @@ public final class RecoveringLoop implements Loop {
 			this.failedAt = now;
 			scheduleOnce(this.planned, this.recovery, this.pause);
 		}
-	}
-
-	@Override
-	public @Nullable CompletionStage<Void> whenBusy() {
-		return this.loop.whenBusy();
 	}
 
 	@Override

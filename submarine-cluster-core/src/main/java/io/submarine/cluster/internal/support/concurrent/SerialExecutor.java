@@ -2,12 +2,8 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks on another executor one at a time, in submission order. If a task throws,
@@ -30,11 +26,6 @@ public final class SerialExecutor implements Executor {
 
 	private boolean running;
 
-	/**
-	 * The future that the next task completes, or null if nobody waits for that task.
-	 */
-	private @Nullable CompletableFuture<Void> busy;
-
 	public SerialExecutor(Executor executor) {
 		this.executor = executor;
 	}
@@ -47,20 +38,14 @@ public final class SerialExecutor implements Executor {
 	 */
 	@Override
 	public void execute(Runnable task) {
-		CompletableFuture<Void> awaited;
 		synchronized (this.waiting) {
 			this.waiting.add(task);
 			if (this.submitted) {
 				return;
 			}
 			this.submitted = true;
-			awaited = this.busy;
-			this.busy = null;
 		}
 		try {
-			if (awaited != null) {
-				awaited.complete(null);
-			}
 			this.executor.execute(this::runNext);
 		}
 		catch (RuntimeException | Error ex) {
@@ -73,21 +58,6 @@ public final class SerialExecutor implements Executor {
 				this.submitted = false;
 			}
 			throw ex;
-		}
-	}
-
-	/**
-	 * Implements {@link Loop#whenBusy()}.
-	 */
-	@Nullable CompletionStage<Void> whenBusy() {
-		synchronized (this.waiting) {
-			if (this.submitted || this.running || !this.waiting.isEmpty()) {
-				return null;
-			}
-			if (this.busy == null) {
-				this.busy = new CompletableFuture<>();
-			}
-			return this.busy;
 		}
 	}
 

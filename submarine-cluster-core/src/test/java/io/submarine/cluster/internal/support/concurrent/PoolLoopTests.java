@@ -2,15 +2,12 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Tests the delayed tasks that the only thread of a pool schedules for itself. */
 class PoolLoopTests {
@@ -50,22 +47,6 @@ class PoolLoopTests {
 			keepBusy();
 		});
 		assertThat(this.ran).succeedsWithin(LIMIT);
-	}
-
-	@Test
-	void loopIsIdleUnlessATaskIsRunningOrWaitingForTheThread() {
-		this.loop.schedule(() -> this.ran.complete("never"), Long.MAX_VALUE);
-		CompletionStage<Void> busy = this.loop.whenBusy();
-		assertThat(busy).isNotDone();
-		CompletableFuture<Void> unblocked = new CompletableFuture<>();
-		this.pool.execute(unblocked::join);
-		this.loop.execute(() -> this.ran.complete("idle: " + (this.loop.whenBusy() != null)));
-		assertThat(busy).isDone();
-		assertThat(this.loop.whenBusy()).isNull();
-		unblocked.complete(null);
-		assertThat(this.ran).succeedsWithin(LIMIT).isEqualTo("idle: false");
-		await().atMost(LIMIT).until(() -> this.loop.whenBusy() != null);
-		assertThat(this.loop.whenBusy()).isNotDone();
 	}
 
 	private void keepBusy() {
