@@ -216,8 +216,7 @@ final class ElectionTimer implements Timer {
 		 */
 		@Override
 		public Timer getStepDownTimer(boolean shared, String name) {
-			JRaftNode node = STARTING.get();
-			return (node != null) ? node.stepDownTimer(new DefaultTimer(1, "JRaft-StepDownTimer"))
+			return (STARTING.get() != null) ? new DefaultTimer(1, "JRaft-StepDownTimer")
 					: super.getStepDownTimer(shared, name);
 		}
 
