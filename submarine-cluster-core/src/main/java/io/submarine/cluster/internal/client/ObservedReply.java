@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +30,7 @@ public final class ObservedReply<P> extends CompletableFuture<P> {
 	public ObservedReply(CompletableFuture<P> reply, BiConsumer<P, @Nullable Throwable> stop, Executor callbacks) {
 		this.stop = stop;
 		this.callbacks = callbacks;
-		var unused = reply.whenComplete((value, failure) -> {
-			if (failure != null) {
-				completeExceptionally(failure);
-			}
-			else {
-				complete(value);
-			}
-		});
+		var unused = reply.whenComplete(Callbacks.completing(this));
 	}
 
 	/**

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
@@ -139,14 +140,7 @@ public final class Attempt {
 				.withLock(LOCKS + this.job.name(), Duration.ZERO, this.jobs.loop,
 						(lock) -> this.store.read()
 							.thenComposeAsync((stored) -> storeStart(stored, lock), this.jobs.loop))
-				.whenComplete((stored, failure) -> {
-					if (failure == null) {
-						this.finished.complete(stored);
-					}
-					else {
-						this.finished.completeExceptionally(failure);
-					}
-				});
+				.whenComplete(Callbacks.completing(this.finished));
 		});
 		return this.started;
 	}
@@ -287,7 +281,7 @@ public final class Attempt {
 					logger.warn(
 							"Job '{}' finished its run scheduled for {}, but the result could not be recorded, so "
 									+ "the run may be reported as interrupted. Cause: {}",
-							record.name(), run.planned(), (failure != null) ? JobStore.unwrap(failure).getMessage()
+							record.name(), run.planned(), (failure != null) ? Callbacks.unwrap(failure).getMessage()
 									: "another instance has taken over the job in the meantime");
 				}
 			})

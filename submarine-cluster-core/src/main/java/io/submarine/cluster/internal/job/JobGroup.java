@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.LeaderElection;
@@ -276,7 +277,7 @@ final class JobGroup {
 				logger.warn(
 						"Job '{}' has failed, but this instance keeps its jobs because it could not determine whether "
 								+ "another instance can run them. It checks again if the next run fails too. Cause: {}",
-						job, JobStore.unwrap(failure).toString());
+						job, Callbacks.unwrap(failure).toString());
 				return false;
 			}
 			long now = this.jobs.loop.clock().nanoTime();

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -70,11 +69,6 @@ final class JobStore {
 		this.key = Keys.JOBS + Ticket.storedName(job);
 	}
 
-	static Throwable unwrap(Throwable failure) {
-		Throwable cause = failure.getCause();
-		return (failure instanceof CompletionException && cause != null) ? cause : failure;
-	}
-
 	CompletableFuture<Stored> read() {
 		return this.client
 			.query("get '" + this.key + "'", Query.newBuilder().setGet(Get.newBuilder().setKey(this.key)).build(),
@@ -114,7 +108,7 @@ final class JobStore {
 			if (this.sizeWarning.once()) {
 				logger.warn(
 						"The history of job '{}' cannot be stored, so older runs and exception messages are discarded. Cause: {}",
-						record.name(), unwrap(failure).getMessage());
+						record.name(), Callbacks.unwrap(failure).getMessage());
 			}
 			return write(expected, smaller, now, lockKey, retry);
 		});
@@ -175,7 +169,7 @@ final class JobStore {
 	 * transient failure such as an unresponsive cluster.
 	 */
 	static boolean isPermanent(Throwable failure) {
-		return unwrap(failure) instanceof NotAppliedException rejected
+		return Callbacks.unwrap(failure) instanceof NotAppliedException rejected
 				&& PERMANENT_FAILURES.contains(rejected.reason());
 	}
 

@@ -334,7 +334,7 @@ final class JobTimer {
 				}
 			}
 			else {
-				failed(JobStore.unwrap(failure));
+				failed(Callbacks.unwrap(failure));
 			}
 		})));
 	}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -121,8 +120,7 @@ final class LockCalls implements Executor {
 				answered.accept(value);
 			}
 			else {
-				Throwable cause = failure.getCause();
-				failed.accept((failure instanceof CompletionException && cause != null) ? cause : failure);
+				failed.accept(Callbacks.unwrap(failure));
 			}
 		})));
 	}

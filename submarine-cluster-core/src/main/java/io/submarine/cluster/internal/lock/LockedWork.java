@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.lock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -120,16 +119,11 @@ final class LockedWork<T extends @Nullable Object> {
 			if (failure == null) {
 				this.result.complete(value);
 			}
-			else if (!this.result.completeExceptionally(unwrap(failure))) {
+			else if (!this.result.completeExceptionally(Callbacks.unwrap(failure))) {
 				logger.warn("The work that ran under {} failed after its caller had stopped waiting for the result",
-						lock, unwrap(failure));
+						lock, Callbacks.unwrap(failure));
 			}
 		}, this.callbacks);
-	}
-
-	private static Throwable unwrap(Throwable failure) {
-		Throwable cause = failure.getCause();
-		return (failure instanceof CompletionException && cause != null) ? cause : failure;
 	}
 
 }

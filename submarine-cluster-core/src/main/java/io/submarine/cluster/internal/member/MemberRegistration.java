@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.member;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -88,7 +87,7 @@ public final class MemberRegistration {
 
 	private final CompletableFuture<Void> first = new CompletableFuture<>();
 
-	private final CompletableFuture<Void> left = new CompletableFuture<>();
+	private final CompletableFuture<Object> left = new CompletableFuture<>();
 
 	/**
 	 * Renews the lease of the current incarnation, or is {@code null} while this instance
@@ -391,8 +390,7 @@ public final class MemberRegistration {
 		this.activity = Activity.IDLE;
 		try {
 			if (failure != null) {
-				failed((failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
-						: failure);
+				failed(Callbacks.unwrap(failure));
 			}
 			else {
 				then.accept(value);
@@ -558,14 +556,7 @@ public final class MemberRegistration {
 		endIncarnation();
 		Runnable end = () -> {
 			this.afterCall = null;
-			var unused = revoke(limit).whenComplete((reply, failure) -> {
-				if (failure != null) {
-					this.left.completeExceptionally(failure);
-				}
-				else {
-					this.left.complete(null);
-				}
-			});
+			var unused = revoke(limit).whenComplete(Callbacks.completing(this.left));
 		};
 		if (this.activity == Activity.CALLING && this.lease == 0) {
 			this.afterCall = end;

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.client.feed;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -204,8 +203,7 @@ public final class FeedFollower {
 
 		private void onResponse(Start start, @Nullable Throwable failure) {
 			if (failure != null) {
-				Throwable cause = failure.getCause();
-				failed((failure instanceof CompletionException && cause != null) ? cause : failure);
+				failed(Callbacks.unwrap(failure));
 				return;
 			}
 			try {

@@ -17,6 +17,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,14 +111,7 @@ final class Committer {
 	private void submit(DirectWrite write) {
 		CompletableFuture<Reply> reply = this.submitter.submit(write.what, write.command, write.remaining());
 		this.queue.done(write);
-		var unused = reply.whenComplete((value, failure) -> {
-			if (failure != null) {
-				write.result.completeExceptionally(failure);
-			}
-			else {
-				write.result.complete(value);
-			}
-		});
+		var unused = reply.whenComplete(Callbacks.completing(write.result));
 	}
 
 	private void commit(Batch batch) {

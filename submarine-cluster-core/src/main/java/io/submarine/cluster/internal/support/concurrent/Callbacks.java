@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.support.concurrent;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -7,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Wraps the callbacks of futures so that their exceptions are logged. A future stores
- * such an exception in the dependent stage, even if the callback runs on a {@link Loop},
- * so the exception is lost if nobody uses that stage. Logging the failure of the stage
- * instead would also report the expected failures of the original future.
+ * Helpers for the callbacks of futures.
+ * <p>
+ * The {@code logged} methods wrap a callback so that its exceptions are logged. A future
+ * stores such an exception in the dependent stage, even if the callback runs on a
+ * {@link Loop}, so the exception is lost if nobody uses that stage. Logging the failure
+ * of the stage instead would also report the expected failures of the original future.
  */
 public final class Callbacks {
 
@@ -32,6 +36,31 @@ public final class Callbacks {
 	/** Wraps a callback for {@code whenComplete}. */
 	public static <T extends @Nullable Object> BiConsumer<T, Throwable> logged(BiConsumer<T, Throwable> callback) {
 		return (value, failure) -> run(() -> callback.accept(value, failure));
+	}
+
+	/**
+	 * Returns a callback for {@code whenComplete} that completes the target with the same
+	 * value or failure. Unlike a dependent stage, the target does not wrap the failure in a
+	 * {@link CompletionException}.
+	 */
+	public static <T> BiConsumer<T, Throwable> completing(CompletableFuture<T> target) {
+		return (value, failure) -> {
+			if (failure != null) {
+				target.completeExceptionally(failure);
+			}
+			else {
+				target.complete(value);
+			}
+		};
+	}
+
+	/**
+	 * Returns the original failure if a dependent stage has wrapped it in a
+	 * {@link CompletionException}, and otherwise the given failure.
+	 */
+	public static Throwable unwrap(Throwable failure) {
+		Throwable cause = failure.getCause();
+		return (failure instanceof CompletionException && cause != null) ? cause : failure;
 	}
 
 	private static void run(Runnable callback) {
