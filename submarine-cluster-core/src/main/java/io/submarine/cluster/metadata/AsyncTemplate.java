@@ -2,10 +2,10 @@ package io.submarine.cluster.metadata;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ReplyReader;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +19,15 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	private final MetadataCalls metadataCalls;
 
-	private final AsyncCalls async;
+	private final Executor callbacks;
 
 	AsyncTemplate(MetadataCalls metadataCalls) {
 		this.metadataCalls = metadataCalls;
-		this.async = new AsyncCalls(metadataCalls.client.callbacks());
+		this.callbacks = metadataCalls.client.callbacks();
 	}
 
 	private <R> CompletableFuture<R> start(Supplier<ReplyReader<?, R>> call) {
-		return this.async.start(() -> this.async.chain(call.get()));
+		return ReplyReader.startAsync(() -> call.get().toFuture(this.callbacks));
 	}
 
 	@Override
@@ -44,11 +44,11 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	private <T, R> CompletableFuture<R> get(String key, ParameterizedTypeReference<T> type, ReadOptions[] options,
 			Function<MetadataList<T>, R> reader) {
-		return this.async.start(() -> {
+		return ReplyReader.startAsync(() -> {
 			ReadOptions all = ReadOptions.of(options);
 			MetadataList<T> local = this.metadataCalls.localGet(key, type, all);
 			return (local != null) ? CompletableFuture.completedFuture(reader.apply(local))
-					: this.async.chain(this.metadataCalls.nonBlocking().get(key, type, all).map(reader));
+					: this.metadataCalls.nonBlocking().get(key, type, all).map(reader).toFuture(this.callbacks);
 		});
 	}
 
@@ -71,7 +71,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
 			Function<@Nullable T, T> change, WriteOptions... options) {
-		return this.async.start(() -> {
+		return ReplyReader.startAsync(() -> {
 			Update<T> update = new Update<>(this.metadataCalls.nonBlocking(), key, type, change,
 					WriteOptions.unconditional("update", options));
 			return update.toFuture();
@@ -108,7 +108,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	private CompletableFuture<Watch> open(Supplier<Watch> opener) {
 		CompletableFuture<Watch> opened = new CompletableFuture<>();
-		this.metadataCalls.client.callbacks().execute(() -> {
+		this.callbacks.execute(() -> {
 			try {
 				Watch watch = opener.get();
 				if (!opened.complete(watch)) {

@@ -7,7 +7,6 @@ import java.util.function.Function;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.RequestId;
-import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import org.jspecify.annotations.Nullable;
@@ -106,13 +105,12 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public CompletableFuture<Long> submit(String key, Object value, WriteOptions... options) {
-		return new AsyncCalls(this.metadataCalls.client.callbacks())
-			.chain(this.metadataCalls.enqueue(key, value, WriteOptions.unconditional("submit", options)));
+		return this.metadataCalls.enqueue(key, value, WriteOptions.unconditional("submit", options)).toFuture(this.metadataCalls.client.callbacks());
 	}
 
 	@Override
 	public CompletableFuture<Long> submitDelete(String key) {
-		return new AsyncCalls(this.metadataCalls.client.callbacks()).chain(this.metadataCalls.enqueueDelete(key));
+		return this.metadataCalls.enqueueDelete(key).toFuture(this.metadataCalls.client.callbacks());
 	}
 
 	@Override

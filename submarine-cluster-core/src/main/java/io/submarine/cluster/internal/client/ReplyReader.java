@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterException;
@@ -160,6 +161,20 @@ public final class ReplyReader<P, R> {
 			}
 		})));
 		return result;
+	}
+
+	/**
+	 * Starts a request of the asynchronous API. If the request throws a
+	 * {@link ClusterException} before it is sent, returns a failed future instead of
+	 * throwing.
+	 */
+	public static <R> CompletableFuture<R> startAsync(Supplier<CompletableFuture<R>> request) {
+		try {
+			return request.get();
+		}
+		catch (ClusterException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
 	}
 
 	private ClusterException interrupted(InterruptedException ex) {

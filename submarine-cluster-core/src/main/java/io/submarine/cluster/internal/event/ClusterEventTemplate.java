@@ -13,7 +13,6 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.event.PublishedEvent;
-import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.client.ReplyReader;
@@ -154,7 +153,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target, boolean deferred) {
-		return new AsyncCalls(this.client.callbacks()).start(() -> {
+		return ReplyReader.startAsync(() -> {
 			EventMessage message = encode(event, target);
 			// A future that waited for the commit would deadlock a caller that joins the
 			// future inside the transaction.
@@ -163,8 +162,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	CompletableFuture<PublishedEvent> submit(EventMessage message) {
-		return new AsyncCalls(this.client.callbacks())
-			.chain(write(message, this.client.startupWait().extend(this.settings.timeout())));
+		return write(message, this.client.startupWait().extend(this.settings.timeout())).toFuture(this.client.callbacks());
 	}
 
 	@Override
