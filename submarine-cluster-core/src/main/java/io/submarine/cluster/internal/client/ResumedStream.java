@@ -75,13 +75,17 @@ abstract class ResumedStream<T> implements StreamCall {
 	 * Returns whether the stream is complete when the server ends its stream normally. If
 	 * not, the end of a server stream is treated as a failure.
 	 */
-	abstract boolean endsWithServer();
+	boolean endsWithServer() {
+		return false;
+	}
 
 	/**
 	 * Returns whether the stream can be resumed on another server. Called with this
 	 * object's monitor held.
 	 */
-	abstract boolean mayResume();
+	boolean mayResume() {
+		return true;
+	}
 
 	@Override
 	public final void request(int parts) {

@@ -179,16 +179,6 @@ final class Streams {
 			return chunk.toBuilder().clearItems().addAllItems(unseen).build();
 		}
 
-		@Override
-		boolean endsWithServer() {
-			return false;
-		}
-
-		@Override
-		boolean mayResume() {
-			return true;
-		}
-
 	}
 
 	/**
@@ -213,16 +203,6 @@ final class Streams {
 		@Override
 		TopicBatch advance(TopicBatch batch) {
 			return batch;
-		}
-
-		@Override
-		boolean endsWithServer() {
-			return false;
-		}
-
-		@Override
-		boolean mayResume() {
-			return true;
 		}
 
 	}

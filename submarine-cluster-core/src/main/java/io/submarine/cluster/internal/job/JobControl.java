@@ -56,7 +56,7 @@ public final class JobControl implements ClusterJobs {
 		awaitClient();
 		String what = "list jobs";
 		Query query = Query.newBuilder().setList(ListQuery.newBuilder().setPrefix(Keys.JOBS)).build();
-		PrefixReader reader = new PrefixReader(this.client.scheduler(), this.client::query, this.client::scan);
+		PrefixReader reader = new PrefixReader(this.client);
 		return ReplyReader
 			.ofRead(what, reader.read(what, query, this.jobs.timeout), (reply) -> reply.getList().getEntriesList())
 			.await()
