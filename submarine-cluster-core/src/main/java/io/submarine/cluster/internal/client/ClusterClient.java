@@ -56,9 +56,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * the name that the user has configured.
 	 * @return the name for messages
 	 */
-	default String displayName() {
-		return cluster();
-	}
+	String displayName();
 
 	/**
 	 * Returns this instance's current view of the cluster. This method sends no request
@@ -74,9 +72,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * @param wanted the time that this instance is configured with
 	 * @return the given time, or the announced maximum if that is shorter
 	 */
-	default Duration limitLockTrust(Duration wanted) {
-		return wanted;
-	}
+	Duration limitLockTrust(Duration wanted);
 
 	/**
 	 * Returns statistics about the writes that were passed to {@link #enqueue} and are
@@ -107,9 +103,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * startup.
 	 * @return the wait, which has no effect after the application has started
 	 */
-	default StartupWait startupWait() {
-		return StartupWait.NONE;
-	}
+	StartupWait startupWait();
 
 	/**
 	 * Stops the client. First waits, up to the drain timeout, for the retry queue to
@@ -200,9 +194,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * @param timeout how long to keep retrying
 	 * @return a future with the reply, which may still come from a follower
 	 */
-	default CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout) {
-		return query(what, query, timeout);
-	}
+	CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout);
 
 	/**
 	 * Renews the given leases. Concurrent calls are batched into one message.

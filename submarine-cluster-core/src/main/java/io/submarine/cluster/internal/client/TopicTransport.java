@@ -22,9 +22,7 @@ public interface TopicTransport {
 	 * Returns whether the only server is the local server, and is resting.
 	 * @return {@code true} if no relay can have restarted recently
 	 */
-	default boolean isServerResting() {
-		return false;
-	}
+	boolean isServerResting();
 
 	/**
 	 * Returns the servers that must receive published messages. Must be called on the

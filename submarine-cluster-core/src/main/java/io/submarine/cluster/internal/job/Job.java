@@ -16,11 +16,4 @@ import java.util.function.Consumer;
  */
 public record Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher, int maxAttempts) {
 
-	/**
-	 * Creates a job whose interrupted runs are not repeated.
-	 */
-	public Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher) {
-		this(name, schedule, clock, dispatcher, 1);
-	}
-
 }

@@ -440,6 +440,26 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
+	public String displayName() {
+		return cluster();
+	}
+
+	@Override
+	public Duration limitLockTrust(Duration wanted) {
+		return wanted;
+	}
+
+	@Override
+	public StartupWait startupWait() {
+		return StartupWait.NONE;
+	}
+
+	@Override
+	public CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout) {
+		return query(what, query, timeout);
+	}
+
+	@Override
 	public ClusterView view() {
 		return new ClusterView(cluster(), "test", RaftRole.CLIENT, ClusterStatus.AVAILABLE, null, 1,
 				this.state.revision(), 0, List.of(), Duration.ZERO, null);

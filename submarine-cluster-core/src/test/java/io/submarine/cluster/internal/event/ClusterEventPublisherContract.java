@@ -65,7 +65,7 @@ abstract class ClusterEventPublisherContract {
 			assertThat(event.revision()).isEqualTo(published.revision());
 			assertThat(event.origin()).isEqualTo("me");
 			assertThat(event.target()).isEmpty();
-			assertThat(event.targetKind()).isEmpty();
+			assertThat(event.event().getTargetKind()).isEmpty();
 			assertThat(CODEC.read(event).payload()).isEqualTo(RENAMED);
 		}
 	}
@@ -131,8 +131,7 @@ abstract class ClusterEventPublisherContract {
 
 	@Test
 	void preEncodedEventKeepsItsIdAndHeaders() {
-		EventMessage message = ((EventMessage) client().eventEncoder().encode(new Text("x"), ""))
-			.withHeaders(Map.of("a", "b"));
+		EventMessage message = messageWithHeaders(Map.of("a", "b"));
 		assertThat(this.events.publish(message).id()).isEqualTo(message.id());
 		try (ReadEvents read = read()) {
 			assertThat(read.awaitOne().headers()).containsExactly(Map.entry("a", "b"));
@@ -151,8 +150,7 @@ abstract class ClusterEventPublisherContract {
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.publish(new Text("x".repeat(70_000))))
 			.withMessageContainingAll("payload", "70011", "65536", "submarine.cluster.metadata.max-value-size");
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
-			.isThrownBy(() -> this.events.publish(((EventMessage) client().eventEncoder().encode(new Text("x"), ""))
-				.withHeaders(Map.of("h", "x".repeat(17_000)))))
+			.isThrownBy(() -> this.events.publish(messageWithHeaders(Map.of("h", "x".repeat(17_000)))))
 			.withMessageContaining("headers and other metadata")
 			.withMessageContaining("exceeds the limit of 16384 bytes");
 		assertOnlyEventIs(this.events.publish(new Text("after")));
@@ -161,6 +159,11 @@ abstract class ClusterEventPublisherContract {
 	@Test
 	void sendRejectsAnEmptyMemberId() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.events.send("", new Text("x")));
+	}
+
+	private EventMessage messageWithHeaders(Map<String, String> headers) {
+		EventMessage plain = (EventMessage) client().eventEncoder().encode(new Text("x"), "");
+		return new EventMessage(plain.id(), plain.type(), plain.origin(), plain.bytes(), plain.target(), headers);
 	}
 
 	private void assertOnlyEventIs(PublishedEvent last) {

@@ -303,7 +303,7 @@ class JobLoopFailureTests {
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
 			this.jobs.add(List
-				.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock, dispatcher)));
+				.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock, dispatcher, 1)));
 		}
 
 		void awaitRuns(int count) {

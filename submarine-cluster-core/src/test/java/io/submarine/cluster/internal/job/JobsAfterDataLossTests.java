@@ -87,7 +87,7 @@ class JobsAfterDataLossTests {
 			String requested, int runs, int missed, String next) {
 		AtomicInteger started = new AtomicInteger();
 		Job job = new Job("job", SCHEDULES.get(schedule), InstantSource.fixed(at("02:05")),
-				(attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)));
+				(attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)), 1);
 		Instant last = at("01:00");
 		JobRecord record = JobRecord.first(job, "", last)
 			.startRun(new JobRun(last, last, last, JobRun.Outcome.SUCCEEDED, null, null, "b", 1, false, 1))

@@ -135,7 +135,7 @@ class MetricsDocumentationTests {
 		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO, Duration.ofMinutes(15),
 				8);
 		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
-		})));
+		}, 1)));
 
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));

@@ -40,15 +40,6 @@ public record EventMessage(String id, String type, String origin, ByteString byt
 		return new EventMessage(this.id, this.type, this.origin, this.bytes, memberId, this.headers);
 	}
 
-	/**
-	 * Returns a copy of this event with the given headers instead of the current ones.
-	 * @param newHeaders the headers of the copy
-	 * @return the new event
-	 */
-	public EventMessage withHeaders(Map<String, String> newHeaders) {
-		return new EventMessage(this.id, this.type, this.origin, this.bytes, this.target, newHeaders);
-	}
-
 	@Override
 	public byte[] payload() {
 		return this.bytes.toByteArray();

@@ -49,15 +49,6 @@ public record EventPublished(long revision, Instant time, Event event) implement
 	}
 
 	/**
-	 * Returns the kind of member that the event is addressed to.
-	 * @return the member kind, or an empty string if the event is not restricted to one
-	 * kind
-	 */
-	public String targetKind() {
-		return this.event.getTargetKind();
-	}
-
-	/**
 	 * Returns the serialized payload.
 	 * @return a copy of the payload bytes
 	 */

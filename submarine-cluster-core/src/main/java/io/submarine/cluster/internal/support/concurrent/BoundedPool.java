@@ -22,14 +22,6 @@ public class BoundedPool extends ThreadPoolExecutor {
 	private final ThreadStarter starter;
 
 	/**
-	 * Creates a pool with an unbounded queue. This constructor is intended for pools that
-	 * are never shut down.
-	 */
-	public BoundedPool(String name, int threads, Duration idle) {
-		this(new DaemonThreads(name), threads, idle, Integer.MAX_VALUE, new AbortPolicy());
-	}
-
-	/**
 	 * Creates a pool with a bounded queue.
 	 * @param onRejected the handler for tasks that are submitted while the queue is full
 	 * or after the pool has been shut down

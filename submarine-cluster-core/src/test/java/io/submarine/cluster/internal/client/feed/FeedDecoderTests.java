@@ -76,7 +76,7 @@ class FeedDecoderTests {
 		assertThat(event.type()).isEqualTo("NEW_NOTE");
 		assertThat(event.origin()).isEqualTo("a:1");
 		assertThat(event.target()).isEqualTo("b:1");
-		assertThat(event.targetKind()).isEqualTo("SERVER");
+		assertThat(event.event().getTargetKind()).isEqualTo("SERVER");
 		assertThat(event.payload()).asString().isEqualTo("{}");
 		assertThat(event.headers()).isEqualTo(Map.of("trace", "1"));
 		assertThat(event).hasToString("9 EVENT NEW_NOTE e-1 from 'a:1'");

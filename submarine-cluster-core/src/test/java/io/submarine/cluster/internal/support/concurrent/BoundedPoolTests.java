@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.AfterEach;
@@ -12,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 class BoundedPoolTests {
 
-	private final BoundedPool pool = new BoundedPool("test", 8, Duration.ofMinutes(5));
+	private final BoundedPool pool = new BoundedPool(new DaemonThreads("test"), 8, Duration.ofMinutes(5), Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
 
 	@AfterEach
 	void stop() {
