@@ -339,7 +339,8 @@ public final class Jobs {
 		}
 	}
 
-	private synchronized void addCounters(String job) {
+	/** Called with this object's monitor held. */
+	private void addCounters(String job) {
 		if (this.observer != null && !this.missed.containsKey(new Counter(job, Cause.LATE))) {
 			this.observer.jobAdded(job);
 		}

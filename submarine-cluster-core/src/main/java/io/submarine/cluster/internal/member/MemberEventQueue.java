@@ -40,7 +40,7 @@ final class MemberEventQueue {
 
 	private MemberTable current;
 
-	private boolean closed;
+	private volatile boolean closed;
 
 	MemberEventQueue(Consumer<MemberEvent> listener, Executor executor, MemberTable current) {
 		this.listener = listener;
@@ -72,12 +72,8 @@ final class MemberEventQueue {
 		this.executor.execute(() -> take().forEach(this::deliver));
 	}
 
-	synchronized void close() {
+	void close() {
 		this.closed = true;
-	}
-
-	private synchronized boolean isClosed() {
-		return this.closed;
 	}
 
 	private synchronized List<MemberEvent> take() {
@@ -92,7 +88,7 @@ final class MemberEventQueue {
 	}
 
 	private void deliver(MemberEvent event) {
-		if (isClosed()) {
+		if (this.closed) {
 			return;
 		}
 		try {

@@ -244,7 +244,8 @@ final class ElasticPool implements Pool {
 			}
 		}
 
-		private synchronized @Nullable Runnable begin() {
+		/** Called with this object's monitor held. */
+		private @Nullable Runnable begin() {
 			Runnable task = this.waiting.poll();
 			if (task == null) {
 				this.active--;

@@ -121,7 +121,8 @@ public final class LogQueue {
 		return Thread.currentThread() == this.writer;
 	}
 
-	private synchronized void awaitWritten(long nanos) {
+	/** Called with this object's monitor held. */
+	private void awaitWritten(long nanos) {
 		long last = this.added;
 		long deadline = Clock.SYSTEM.nanoTime() + nanos;
 		try {

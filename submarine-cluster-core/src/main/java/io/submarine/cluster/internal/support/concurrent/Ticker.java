@@ -23,7 +23,8 @@ public final class Ticker {
 
 	private final TimeoutExtension extension;
 
-	private volatile List<LongSupplier> checks = List.of();
+	/** Set by {@link #start} under the monitor, which every tick acquires first. */
+	private List<LongSupplier> checks = List.of();
 
 	/**
 	 * Whether {@link #tickSoon} has been called since the last tick started.
