@@ -493,7 +493,8 @@ class DatabaseModeApplicationTests {
 		AtomicBoolean ran = new AtomicBoolean();
 		node(context).localJobs()
 			.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO),
-					InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start(), 1)));
+					InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start(),
+					1)));
 		await().atMost(LIMIT).untilTrue(ran);
 	}
 

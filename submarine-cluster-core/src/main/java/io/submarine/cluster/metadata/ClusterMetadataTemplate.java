@@ -105,7 +105,8 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public CompletableFuture<Long> submit(String key, Object value, WriteOptions... options) {
-		return this.metadataCalls.enqueue(key, value, WriteOptions.unconditional("submit", options)).toFuture(this.metadataCalls.client.callbacks());
+		return this.metadataCalls.enqueue(key, value, WriteOptions.unconditional("submit", options))
+			.toFuture(this.metadataCalls.client.callbacks());
 	}
 
 	@Override

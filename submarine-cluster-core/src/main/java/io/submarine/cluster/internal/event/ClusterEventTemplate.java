@@ -162,7 +162,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	CompletableFuture<PublishedEvent> submit(EventMessage message) {
-		return write(message, this.client.startupWait().extend(this.settings.timeout())).toFuture(this.client.callbacks());
+		return write(message, this.client.startupWait().extend(this.settings.timeout()))
+			.toFuture(this.client.callbacks());
 	}
 
 	@Override

@@ -49,7 +49,8 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	private static final Logger logger = Loggers.get(UsageSampler.class);
 
 	/** A runtime that is built with jlink may lack the module {@code jdk.management}. */
-	private static final boolean EXTENDED_BEAN_PRESENT = ClassUtils.isPresent("com.sun.management.OperatingSystemMXBean", UsageSampler.class.getClassLoader());
+	private static final boolean EXTENDED_BEAN_PRESENT = ClassUtils
+		.isPresent("com.sun.management.OperatingSystemMXBean", UsageSampler.class.getClassLoader());
 
 	private static final int MAX_SAMPLES = 10_000;
 

@@ -243,6 +243,8 @@ class JobLoopFailureTests {
 
 		private Jobs jobs;
 
+		private Duration period = Duration.ofMillis(20);
+
 		Instance(String id) {
 			this.id = id;
 			Scheduler scheduler = mock(Scheduler.class, delegatesTo(Scheduler.SYSTEM));
@@ -302,8 +304,8 @@ class JobLoopFailureTests {
 					Duration.ofMinutes(15), 8);
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
-			this.jobs.add(List
-				.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock, dispatcher, 1)));
+			this.jobs.add(
+					List.of(new Job("job", new Schedule.FixedDelay(this.period, Duration.ZERO), clock, dispatcher, 1)));
 		}
 
 		void awaitRuns(int count) {

@@ -110,8 +110,6 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile @Nullable ElectionTimer electionTimer;
 
-	
-
 	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Consumer<Throwable> errors) {
 		super(group, self);
 		this.errors = errors;

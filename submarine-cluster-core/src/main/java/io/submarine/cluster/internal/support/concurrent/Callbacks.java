@@ -40,8 +40,8 @@ public final class Callbacks {
 
 	/**
 	 * Returns a callback for {@code whenComplete} that completes the target with the same
-	 * value or failure. Unlike a dependent stage, the target does not wrap the failure in a
-	 * {@link CompletionException}.
+	 * value or failure. Unlike a dependent stage, the target does not wrap the failure in
+	 * a {@link CompletionException}.
 	 */
 	public static <T> BiConsumer<T, Throwable> completing(CompletableFuture<T> target) {
 		return (value, failure) -> {

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.support.concurrent;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-
 /**
  * A {@link Loop} decorator that runs a recovery task after any other task has failed. A
  * task that throws halfway may not have scheduled its successor, so the component would

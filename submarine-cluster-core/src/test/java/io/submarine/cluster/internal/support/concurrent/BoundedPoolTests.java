@@ -13,7 +13,8 @@ import static org.awaitility.Awaitility.await;
 
 class BoundedPoolTests {
 
-	private final BoundedPool pool = new BoundedPool(new DaemonThreads("test"), 8, Duration.ofMinutes(5), Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
+	private final BoundedPool pool = new BoundedPool(new DaemonThreads("test"), 8, Duration.ofMinutes(5),
+			Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy());
 
 	@AfterEach
 	void stop() {
