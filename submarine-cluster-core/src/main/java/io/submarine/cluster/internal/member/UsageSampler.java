@@ -24,7 +24,6 @@ import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.springframework.util.ClassUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -49,8 +48,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	private static final Logger logger = Loggers.get(UsageSampler.class);
 
 	/** A runtime that is built with jlink may lack the module {@code jdk.management}. */
-	private static final boolean EXTENDED_BEAN_PRESENT = ClassUtils
-		.isPresent("com.sun.management.OperatingSystemMXBean", UsageSampler.class.getClassLoader());
+	private static final boolean EXTENDED_BEAN_PRESENT = isPresent("com.sun.management.OperatingSystemMXBean");
 
 	private static final int MAX_SAMPLES = 10_000;
 
@@ -182,6 +180,16 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		gauges.put("HEAP_MAX_BYTES", (double) heap.getMax());
 		gauges.values().removeIf((value) -> !(value >= 0));
 		return gauges;
+	}
+
+	private static boolean isPresent(String className) {
+		try {
+			Class.forName(className);
+			return true;
+		}
+		catch (ClassNotFoundException ex) {
+			return false;
+		}
 	}
 
 	/**
