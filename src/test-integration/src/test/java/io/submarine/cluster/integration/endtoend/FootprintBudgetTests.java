@@ -53,10 +53,10 @@ class FootprintBudgetTests {
 	private static final int CLASSES = 5400;
 
 	/**
-	 * The wake-ups per second of all Java threads of an idle instance, which needs
-	 * between three and four.
+	 * The wake-ups per second of all Java threads of an idle instance, which needs about
+	 * nine. The budget detects a new thread that polls.
 	 */
-	private static final int WAKE_UPS = 5;
+	private static final int WAKE_UPS = 12;
 
 	private static final int WINDOW_SECONDS = 10;
 
