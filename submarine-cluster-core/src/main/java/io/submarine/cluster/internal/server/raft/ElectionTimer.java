@@ -216,7 +216,8 @@ final class ElectionTimer implements Timer {
 		 */
 		@Override
 		public Timer getStepDownTimer(boolean shared, String name) {
-			return (STARTING.get() != null) ? new DefaultTimer(1, "JRaft-StepDownTimer")
+			JRaftNode node = STARTING.get();
+			return (node != null) ? node.stepDownTimer(new DefaultTimer(1, "JRaft-StepDownTimer"))
 					: super.getStepDownTimer(shared, name);
 		}
 

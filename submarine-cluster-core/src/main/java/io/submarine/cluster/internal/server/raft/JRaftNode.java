@@ -9,7 +9,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
@@ -30,6 +32,8 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.server.raft.AppendRules.Admission;
 import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
@@ -37,7 +41,6 @@ import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Extends JRaft's node implementation, and changes some of its decisions. This class
@@ -110,6 +113,8 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile @Nullable ElectionTimer electionTimer;
 
+	private volatile @Nullable StepDownTimer stepDownTimer;
+
 	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Consumer<Throwable> errors) {
 		super(group, self);
 		this.errors = errors;
@@ -154,6 +159,12 @@ final class JRaftNode extends NodeImpl {
 		return new VoteTimer(new LockingTimer(timer, this.voting.readLock()), extension(), Clock.SYSTEM);
 	}
 
+	StepDownTimer stepDownTimer(Timer timer) {
+		StepDownTimer created = new StepDownTimer(timer, () -> termAsOnlyVoter() != 0);
+		this.stepDownTimer = created;
+		return created;
+	}
+
 	/**
 	 * Returns the current term if this node is the leader and the only voter of a
 	 * committed configuration. Returns 0 otherwise, or if the node's lock is unavailable.
@@ -168,6 +179,12 @@ final class JRaftNode extends NodeImpl {
 			}
 		});
 		return term.get();
+	}
+
+	@Override
+	public void changePeers(Configuration peers, Closure done) {
+		Objects.requireNonNull(this.stepDownTimer).resume();
+		super.changePeers(peers, done);
 	}
 
 	TimeoutExtension extension() {

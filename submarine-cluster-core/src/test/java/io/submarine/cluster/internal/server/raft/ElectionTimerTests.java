@@ -7,15 +7,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.alipay.sofa.jraft.util.JRaftServiceLoader;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import org.junit.jupiter.api.Test;
+
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
@@ -179,6 +181,19 @@ class ElectionTimerTests {
 	@Test
 	void jraftServiceLoaderFindsTheCustomElectionTimerFactory() {
 		assertThat(JRaftServiceLoader.load(RaftTimerFactory.class).first()).isInstanceOf(ElectionTimer.Factory.class);
+	}
+
+	@Test
+	void stepDownTimerOfTheOnlyVoterIsSuspendedUntilAMembershipChangeStarts() throws Exception {
+		AtomicInteger checks = new AtomicInteger();
+		StepDownTimer stepDown = new StepDownTimer(this.timer, () -> true);
+		stepDown.newTimeout((timeout) -> checks.incrementAndGet(), 350, TimeUnit.MILLISECONDS);
+		this.timer.expire();
+		assertThat(checks).hasValue(0);
+		assertThat(this.timer.waiting()).isZero();
+		stepDown.resume();
+		this.timer.expire();
+		assertThat(checks).hasValue(1);
 	}
 
 	private Timeout begin() {
