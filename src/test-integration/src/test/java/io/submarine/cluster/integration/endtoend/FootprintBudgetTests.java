@@ -56,7 +56,7 @@ class FootprintBudgetTests {
 	 * The wake-ups per second of all Java threads of an idle instance, which needs about
 	 * nine. The budget detects a new thread that polls.
 	 */
-	private static final int WAKE_UPS = 12;
+	private static final int WAKE_UPS = 8;
 
 	private static final int WINDOW_SECONDS = 10;
 
