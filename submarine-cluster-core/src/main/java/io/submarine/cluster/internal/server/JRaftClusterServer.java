@@ -80,7 +80,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	private JRaftClusterServer(RuntimeFactory factory) {
-		this.settings = factory.settings();
+		this.settings = factory.context().settings();
 		this.factory = factory;
 		this.lifecycle = factory.lifecycle();
 		this.local = new ServerCalls.Local(this, this.lifecycle);
@@ -136,12 +136,12 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public long heartbeats() {
-		return this.factory.instrumentation().heartbeats();
+		return this.factory.context().instrumentation().heartbeats();
 	}
 
 	@Override
 	public void observe(ServerObserver observer) {
-		this.factory.instrumentation().setObserver(observer);
+		this.factory.context().instrumentation().setObserver(observer);
 	}
 
 	/**
@@ -336,7 +336,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
-		this.factory.listeners().add(listener);
+		this.factory.context().listeners().add(listener);
 	}
 
 	@Override

@@ -2,10 +2,8 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -36,15 +34,9 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 
 	private final ServerSettings settings;
 
-	private final TransportSettings transport;
-
-	private final ToLongFunction<Path> freeSpace;
+	private final ServerContext context;
 
 	private final ServerLifecycle<ServerRuntime> lifecycle;
-
-	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
-
-	private final Instrumentation instrumentation = new Instrumentation();
 
 	private final AtomicLong restarts = new AtomicLong();
 
@@ -63,26 +55,16 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 	RuntimeFactory(ServerSettings settings, TransportSettings transport, ToLongFunction<Path> freeSpace,
 			Function<ServerLifecycle<?>, ServerMode> mode) {
 		this.settings = settings;
-		this.transport = transport;
-		this.freeSpace = freeSpace;
+		this.context = new ServerContext(settings, transport, freeSpace, new CopyOnWriteArrayList<>(),
+				new Instrumentation());
 		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STOPPED, 0);
 		this.lifecycle = new ServerLifecycle<>(settings.cluster() + "@" + settings.self(), settings.stallTimeout(),
 				this, Scheduler.SYSTEM, mode);
 	}
 
 	@Override
-	public ServerSettings settings() {
-		return this.settings;
-	}
-
-	@Override
-	public TransportSettings transport() {
-		return this.transport;
-	}
-
-	@Override
-	public ToLongFunction<Path> freeSpace() {
-		return this.freeSpace;
+	public ServerContext context() {
+		return this.context;
 	}
 
 	@Override
@@ -93,16 +75,6 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 	@Override
 	public ClusterService remoteCalls() {
 		return new ServerCalls(this.lifecycle);
-	}
-
-	@Override
-	public List<BiConsumer<ClusterView, ClusterView>> listeners() {
-		return this.listeners;
-	}
-
-	@Override
-	public Instrumentation instrumentation() {
-		return this.instrumentation;
 	}
 
 	long restarts() {

@@ -20,10 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -229,13 +227,14 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 
 	private ServerRuntime(Host host, ServerAddress bind, ClusterView before, @Nullable String recovering,
 			Deque<Runnable> open) {
-		ServerSettings settings = host.settings();
-		TransportSettings transport = host.transport();
+		ServerContext context = host.context();
+		ServerSettings settings = context.settings();
+		TransportSettings transport = context.transport();
 		ServerMode mode = host.lifecycle().mode();
 		this.settings = settings;
 		this.host = host;
 		this.databaseMode = mode instanceof DatabaseServerMode;
-		this.instrumentation = host.instrumentation();
+		this.instrumentation = context.instrumentation();
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
@@ -265,7 +264,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.lockTrust = new LockTrustFile(settings.dataDirectory());
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
-				() -> this.replica.state().snapshotBytes(), host.freeSpace());
+				() -> this.replica.state().snapshotBytes(), context.freeSpace());
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
 				Clock.SYSTEM);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
@@ -280,7 +279,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica,
 				new RuntimeStatusHost(this.node, this.reports, host.lifecycle(), dataSet), Clock.SYSTEM,
-				host.listeners(), this.threads.listeners(), before, recovering, this.reader::quorumLost);
+				context.listeners(), this.threads.listeners(), before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer(), this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
@@ -377,7 +376,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		catch (RuntimeException | Error ex) {
 			closeAll(open);
 			if (ex instanceof ServerStartException refusal) {
-				refusal.setCluster(host.settings().cluster());
+				refusal.setCluster(host.context().settings().cluster());
 			}
 			throw ex;
 		}
@@ -915,18 +914,11 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 	}
 
 	/**
-	 * The settings and services that outlive a runtime.
+	 * The services that outlive a runtime.
 	 */
 	interface Host {
 
-		ServerSettings settings();
-
-		TransportSettings transport();
-
-		/**
-		 * Returns the function that determines the free bytes at a path.
-		 */
-		ToLongFunction<Path> freeSpace();
+		ServerContext context();
 
 		ServerLifecycle<ServerRuntime> lifecycle();
 
@@ -934,10 +926,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		 * Returns the service for the requests that arrive at the cluster port.
 		 */
 		ClusterService remoteCalls();
-
-		List<BiConsumer<ClusterView, ClusterView>> listeners();
-
-		Instrumentation instrumentation();
 
 		void reportDataLoss(String message);
 
