@@ -54,7 +54,7 @@ class FootprintBudgetTests {
 
 	/**
 	 * The wake-ups per second of all Java threads of an idle instance, which needs about
-	 * nine. The budget detects a new thread that polls.
+	 * six. The budget detects a new thread that polls.
 	 */
 	private static final int WAKE_UPS = 8;
 
