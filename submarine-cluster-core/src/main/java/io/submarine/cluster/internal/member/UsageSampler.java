@@ -71,7 +71,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	/**
 	 * The number of heartbeats until the next sample. The first sample covers almost no
-	 * time, so the next one follows early. Guarded by {@code this}.
+	 * time, so the second sample is taken early. Guarded by {@code this}.
 	 */
 	private long heartbeatsLeft;
 

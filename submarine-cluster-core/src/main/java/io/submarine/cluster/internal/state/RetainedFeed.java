@@ -20,7 +20,7 @@ import org.pcollections.TreePMap;
  * released once all of its items have been trimmed, so up to 63 trimmed items can remain
  * in memory.
  *
- * @param full all blocks except the last one, keyed by revision divided by 64
+ * @param full all blocks except the last block, keyed by revision divided by 64
  * @param tail the last block
  * @param trimmedTo the highest revision that is no longer retained
  * @param last the latest revision, whether or not its item is retained

@@ -14,8 +14,8 @@ import io.submarine.cluster.internal.stats.ReplicaView;
 /**
  * The meters of the quotas for transient entries. A quota gets its meters when it is
  * first used, so that applications without sessions and rate limits export no additional
- * time series. This class needs no lock, because {@link MeterUpdates} makes one call at a
- * time.
+ * time series. This class does not need a lock, because {@link MeterUpdates} makes one
+ * call at a time.
  */
 final class QuotaMeters {
 
