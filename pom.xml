@@ -71,7 +71,7 @@
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
 		<tests.jvm-seconds>1500</tests.jvm-seconds>
-		<!-- The number of JVMs that run the library's server tests in parallel. FreePorts supports at most eight. -->
+		<!-- The number of JVMs that run the core's tests and the server tests in parallel. FreePorts supports at most eight. -->
 		<tests.forks>8</tests.forks>
 		<!-- Profiles switch the quick tests and the slow tests on and off by changing their phase. Surefire's own
 		     parameters are not used for that purpose, because a value in a pom would override -DskipTests. -->

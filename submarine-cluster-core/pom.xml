@@ -379,7 +379,8 @@
 						<id>default-test</id>
 						<configuration>
 							<excludedGroups>server,conditional,simulation</excludedGroups>
-							<forkCount>4</forkCount>
+							<!-- Many of these tests wait for timeouts, so fewer JVMs would leave the cores idle. -->
+							<forkCount>${tests.forks}</forkCount>
 							<!-- ConsoleProgress replaces the two lines that Surefire would print for each class. -->
 							<statelessTestsetInfoReporter>
 								<disable>true</disable>

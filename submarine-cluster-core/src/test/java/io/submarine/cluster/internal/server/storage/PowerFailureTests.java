@@ -32,6 +32,7 @@ import io.submarine.cluster.testing.SimulatedDisk;
 import io.submarine.cluster.testing.SimulatedDisk.Restart;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * change. Each log entry in these tests puts a key that consists of one letter, so a
  * string of letters describes the data.
  */
+@Tag("simulation")
 class PowerFailureTests {
 
 	private static final String CLUSTER = "test";
