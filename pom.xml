@@ -37,6 +37,7 @@
 		<module>submarine-cluster-core</module>
 		<module>submarine-cluster-autoconfigure</module>
 		<module>submarine-cluster-spring-boot-starter</module>
+		<module>src/test-end-to-end</module>
 		<module>examples</module>
 		<module>examples/chat</module>
 		<module>examples/shop</module>

@@ -59,11 +59,6 @@
 		</dependency>
 
 		<dependency>
-			<groupId>io.submarine</groupId>
-			<artifactId>submarine-cluster-test-support</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
