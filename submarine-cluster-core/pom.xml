@@ -480,7 +480,8 @@
 										<junit.jupiter.execution.timeout.default>1 h</junit.jupiter.execution.timeout.default>
 										<simulation.first>${simulation.first}</simulation.first>
 										<simulation.seeds>${simulation.seeds}</simulation.seeds>
-										<faults.long>true</faults.long>
+										<!-- The nightly workflow passes -Dfaults.long=false to this build, so the search has its own property. -->
+										<search.long>true</search.long>
 									</systemPropertyVariables>
 								</configuration>
 							</execution>

@@ -51,7 +51,7 @@ class RaftSearchTests {
 	static Stream<Bounds> rulesKeepAllPropertiesInEveryState() {
 		Stream<Bounds> regular = Stream.of(ONE_VOTER, TWO_VOTERS, TWO_SERVERS, THREE_VOTERS, TWO_CHANGES, THREE_TERMS,
 				FOUR_SERVERS);
-		return Boolean.getBoolean("faults.long") ? Stream.concat(regular, NIGHTLY.stream()) : regular;
+		return Boolean.getBoolean("search.long") ? Stream.concat(regular, NIGHTLY.stream()) : regular;
 	}
 
 	@ParameterizedTest
