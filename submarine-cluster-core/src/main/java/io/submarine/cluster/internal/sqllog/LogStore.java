@@ -1,0 +1,104 @@
+package io.submarine.cluster.internal.sqllog;
+
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log and the snapshots of one cluster in a database. Every statement commits on its
+ * own and is conditional, so a statement that arrives late or twice does no harm.
+ * <p>
+ * Three threads can use a store at the same time without waiting for each other. One
+ * calls {@link #append} and {@link #announce}, one calls {@link #poll} and
+ * {@link #content}, and one calls the remaining methods. Every method ends within a
+ * timeout, and throws {@link LogStoreException} if it fails. A later call reconnects.
+ */
+public interface LogStore extends AutoCloseable {
+
+	/** The maximum number of rows that a poll returns after its anchor. */
+	int POLL_ROWS = 500;
+
+	/** The size above which a poll omits the content of a row. */
+	int POLL_CONTENT_BYTES = 16_384;
+
+	/** The maximum size of a snapshot's chunk. */
+	int CHUNK_BYTES = 512 * 1024;
+
+	/**
+	 * Creates the tables if they are missing and the settings allow it, checks them, and
+	 * inserts the cluster's head row if it is missing.
+	 */
+	void prepare();
+
+	/**
+	 * Appends a row, provided that the anchor exists and that no row of this writer
+	 * follows the anchor.
+	 * @param anchor the last row that the caller has applied
+	 * @param tag a random number that is new for every call
+	 * @return {@code true} if the database has confirmed the commit, or {@code false} if
+	 * the row was certainly not inserted, because a condition did not hold or a race was
+	 * lost
+	 */
+	boolean append(RowId anchor, long tag, long writer, ByteString content);
+
+	/**
+	 * Returns the rows from the anchor's index up to {@link #POLL_ROWS} indexes after it,
+	 * in order. The result lacks the anchor if that row no longer exists, and it can skip
+	 * a row that is not visible yet. A replica causes an exception.
+	 */
+	List<LogRow> poll(long anchorIndex);
+
+	/** Returns the content of a row, or {@code null} if the row no longer exists. */
+	@Nullable ByteString content(RowId row);
+
+	/** Returns the lowest index in the log, or 0 if the cluster has no log. */
+	long firstIndex();
+
+	/** Returns the seals whose log rows exist, newest first. */
+	List<Seal> seals();
+
+	/** Stores a part of the snapshot at the given row. Chunks are numbered from 0. */
+	void writeChunk(RowId row, int chunk, ByteString content);
+
+	/** Returns a part of a snapshot, or {@code null} if there is no such chunk. */
+	@Nullable ByteString readChunk(RowId row, int chunk);
+
+	/**
+	 * Marks the snapshot at the given row as complete, provided that all of its chunks
+	 * are stored.
+	 * @return whether the seal was inserted
+	 */
+	boolean seal(RowId row, int chunks);
+
+	/**
+	 * Inserts row 1 without content, provided that the snapshot for index 1 and this tag
+	 * is sealed and that the cluster has no log.
+	 * @return whether the row was inserted
+	 */
+	boolean create(long tag, long writer);
+
+	/**
+	 * Deletes the log rows and the snapshots below the given row in bounded steps. Each
+	 * step deletes nothing unless the row exists and its snapshot is sealed.
+	 */
+	void deleteBelow(RowId sealed);
+
+	/**
+	 * Asks the other instances to poll now. Does nothing if the database cannot deliver
+	 * notifications.
+	 */
+	void announce();
+
+	/**
+	 * Runs the callback whenever an instance calls {@link #announce}, if the database can
+	 * deliver notifications. Returns at once, and notifications can be lost.
+	 * @param onAnnounced a callback that does not block
+	 */
+	void listen(Runnable onAnnounced);
+
+	/** Releases all connections and threads. A later call of another method reopens. */
+	@Override
+	void close();
+
+}
