@@ -1,5 +1,5 @@
 /**
- * The SQL of database mode. {@link io.submarine.cluster.internal.jdbc.JdbcRegistry} is
+ * The SQL of database mode. {@code JdbcLogStore} is
  * the entry point, and {@code Schema} creates and checks the tables.
  * <p>
  * All operations block the calling thread, which is never a Raft thread. A failure at

@@ -24,8 +24,6 @@ import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.instance.DatabaseInstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
-import io.submarine.cluster.internal.jdbc.JdbcRegistry;
-import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
@@ -165,10 +163,10 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 					"Specify a duration with a unit, such as '30s'.");
 		}
 		String key = this.name.cluster() + "/" + qualifiedName();
-		if (key.length() > JdbcRegistry.MAX_NAME_LENGTH) {
+		if (key.length() > 255) {
 			throw new ClusterStartException(
 					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
-							JdbcRegistry.MAX_NAME_LENGTH),
+							255),
 					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(),
 							this.name.property("environment")));
 		}
@@ -178,16 +176,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 							+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.",
 					this.databaseName, displayName(), this.name.property("environment"));
 		}
-		Access access = (this.properties.database()
-			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS) ? Access.CREATE : Access.WRITE;
-		boolean detected = this.properties.self() == null && this.properties.bindAddress() == null;
-		return new RegistryPoller(
-				new DatabaseSettings(this.name.cluster(), displayName(), role.self(), MachineName.get(), lease,
-						LockTrust.of(this.properties.heartbeatTimeout())),
-				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
-						database::runInitializers, this.properties.startupTimeout(), Clock.SYSTEM),
-				new MachineRoutes(detected ? role.self() : null,
-						resolver().hostDetector(detected ? databaseHost(this.environment) : null)));
+		throw new IllegalStateException("Database mode has no log store");
 	}
 
 	/**
