@@ -83,8 +83,8 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 	 * sends them.
 	 */
 	private static final Set<Command.OperationCase> LEADERS_OWN = EnumSet.of(Command.OperationCase.LEASE_EXPIRE,
-			Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT, Command.OperationCase.CONFIGURE,
-			Command.OperationCase.OPERATION_NOT_SET);
+			Command.OperationCase.LEASE_MARK, Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT,
+			Command.OperationCase.CONFIGURE, Command.OperationCase.OPERATION_NOT_SET);
 
 	/**
 	 * Handles a request that has a single response.

@@ -581,6 +581,16 @@ public final class ClusterState {
 	}
 
 	/**
+	 * Returns whether the expiry of a lease has begun in database mode. A marked lease
+	 * still has its entries, but cannot be renewed and accepts no further entries.
+	 * @param id the ID of the lease
+	 * @return {@code true} if the lease exists and is marked
+	 */
+	public boolean isLeaseMarked(long id) {
+		return lease(id).marked();
+	}
+
+	/**
 	 * Returns the number of leases, including sessions.
 	 * @return the number
 	 */
@@ -629,7 +639,7 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Reads a chunk of the change feed. Each call scans a limited number of revisions. If
+	 * Reads a chunk of the change feed. Each call scans a limited number of changes. If
 	 * {@code read_to} in the result is less than {@link #revision()}, the caller can
 	 * immediately read the next chunk.
 	 * <p>
@@ -656,7 +666,48 @@ public final class ClusterState {
 	 * @return the oldest revision, or {@link #revision()} + 1 if the change feed is empty
 	 */
 	public long feedFirstRevision() {
-		return this.feed.trimmedTo() + 1;
+		return feedRevisionOfLast(this.feed.size());
+	}
+
+	/**
+	 * Returns the revision from which a reader receives the most recent changes.
+	 * @param count the number of changes, which is reduced to the number of retained
+	 * changes
+	 * @return the revision of the oldest of those changes, or {@link #revision()} + 1 if
+	 * there is none
+	 */
+	public long feedRevisionOfLast(long count) {
+		long retained = Math.min(count, this.feed.size());
+		return (retained > 0) ? this.feed.revision(this.feed.end() - retained + 1) : this.revision + 1;
+	}
+
+	/**
+	 * Returns the number of changes that the change feed retains.
+	 * @return the number
+	 */
+	public long feedSize() {
+		return this.feed.size();
+	}
+
+	/**
+	 * Counts the changes that follow a revision. Use this method instead of subtracting
+	 * revisions, which are not consecutive in database mode.
+	 * @param revision any revision
+	 * @return the number of changes. Unless revisions are consecutive, it includes only
+	 * the retained changes.
+	 */
+	public long changesAfter(long revision) {
+		return this.feed.countAfter(revision);
+	}
+
+	/**
+	 * Returns whether a revision is certainly not part of this state's past, because it
+	 * is in the future or lies between two retained changes.
+	 * @param revision any revision
+	 * @return {@code false} if the revision was issued, or is too old to tell
+	 */
+	public boolean lacksRevision(long revision) {
+		return this.feed.lacks(revision);
 	}
 
 	/**

@@ -9,11 +9,17 @@ import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
- * Applies the commands in the Raft log to the cluster state. Applying is deterministic,
- * so the same state and the same batch of commands produce the same result on every
- * server.
+ * Applies the commands in the Raft log or the SQL log to the cluster state. Applying is
+ * deterministic, so the same state and the same batch of commands produce the same result
+ * on every server.
  */
 public final class ClusterStateMachine {
+
+	/**
+	 * How far the database's clock may fall behind the log time before the log time stops
+	 * waiting for that clock to catch up.
+	 */
+	private static final long MAX_CLOCK_SETBACK_MILLIS = 60_000;
 
 	private ClusterStateMachine() {
 	}
@@ -32,9 +38,45 @@ public final class ClusterStateMachine {
 		Draft draft = new Draft(state);
 		draft.timeMillis = Math.max(draft.timeMillis, batch.getTimeMillis());
 		draft.wallOffsetMillis = batch.getWallOffsetMillis();
-		List<Reply> replies = new ArrayList<>(batch.getCommandsCount());
+		return apply(draft, batch.getCommandsList());
+	}
+
+	/**
+	 * Applies one row of the SQL log, with the same guarantees as
+	 * {@link #apply(ClusterState, CommandBatch)}.
+	 * <p>
+	 * Revisions and lease IDs continue from the time in microseconds. A restore of the
+	 * database removes the newest rows, and their numbers must not be issued again,
+	 * because applications use them as fencing tokens.
+	 * @param state the state before the row
+	 * @param index the index of the row, which is at least 1
+	 * @param rowTimeMillis the database's time at which the row was appended
+	 * @param renewals the IDs of the leases to renew before the commands are applied.
+	 * Leases that are marked or do not exist are ignored.
+	 * @param commands the commands as parsed from the row
+	 * @return the new state and one reply per command
+	 */
+	public static Applied applyRow(ClusterState state, long index, long rowTimeMillis, List<Long> renewals,
+			List<Command> commands) {
+		Draft draft = new Draft(state);
+		draft.row = index;
+		if (rowTimeMillis - draft.wallOffsetMillis < draft.timeMillis - MAX_CLOCK_SETBACK_MILLIS) {
+			// Without a new offset, no entry would expire until the clock has caught up.
+			draft.wallOffsetMillis = rowTimeMillis - draft.timeMillis;
+		}
+		draft.timeMillis = Math.max(draft.timeMillis, rowTimeMillis - draft.wallOffsetMillis);
+		// Imported data can have a log time that is behind the clock. Its revisions start
+		// at the clock's time, and would not follow the log time until that catches up.
+		draft.minRevision = Draft.micros(Math.max(draft.timeMillis, rowTimeMillis));
+		draft.nextLeaseId = Math.max(draft.nextLeaseId, draft.minRevision);
+		LeaseOperations.renew(draft, renewals);
+		return apply(draft, commands);
+	}
+
+	private static Applied apply(Draft draft, List<Command> commands) {
+		List<Reply> replies = new ArrayList<>(commands.size());
 		List<RuntimeException> faults = new ArrayList<>(0);
-		for (Command command : batch.getCommandsList()) {
+		for (Command command : commands) {
 			// Trim the change feed with the old limits before they change. Otherwise,
 			// the retained items would depend on how the commands were grouped into
 			// batches.

@@ -20,13 +20,6 @@ final class ConfigureOperation {
 	 */
 	static final long MAX_VALUE_BYTES = 1L << 20;
 
-	/**
-	 * Caps the timestamp from which the first lease ID is derived. Even if the clock is
-	 * wrong, lease IDs then stay below 2^53, up to which JSON parsers represent integers
-	 * exactly.
-	 */
-	private static final long MAX_MILLIS = (1L << 52) / 1000;
-
 	private ConfigureOperation() {
 	}
 
@@ -62,7 +55,7 @@ final class ConfigureOperation {
 			draft.history = configure.getHistory();
 			// Skip ahead to unused lease IDs, because instances may still hold leases
 			// and sessions from an earlier history.
-			draft.nextLeaseId = Math.max(draft.nextLeaseId, Math.min(draft.timeMillis, MAX_MILLIS) * 1000);
+			draft.nextLeaseId = Math.max(draft.nextLeaseId, Draft.micros(draft.timeMillis));
 		}
 	}
 

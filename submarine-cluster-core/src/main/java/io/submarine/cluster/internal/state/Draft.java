@@ -26,7 +26,20 @@ import org.pcollections.TreePSet;
  */
 final class Draft {
 
+	private static final long MAX_MILLIS = (1L << 52) / 1000;
+
 	final String cluster;
+
+	/**
+	 * The index of the row of the SQL log that is being applied, or 0 for a Raft log
+	 * entry.
+	 */
+	long row;
+
+	/**
+	 * The lowest revision that a change may receive.
+	 */
+	long minRevision;
 
 	long timeMillis;
 
@@ -130,6 +143,8 @@ final class Draft {
 	 */
 	private final List<FeedItem> items = new ArrayList<>();
 
+	private int itemsBeforeCommand;
+
 	private FeedItem.@Nullable Builder last;
 
 	/**
@@ -184,11 +199,21 @@ final class Draft {
 	}
 
 	/**
+	 * Converts a time to the microseconds from which revisions and lease IDs continue.
+	 * The result is capped, so that these numbers stay below 2^53 even if the clock is
+	 * wrong. JSON parsers represent integers exactly only up to that value.
+	 */
+	static long micros(long millis) {
+		return Math.min(millis, MAX_MILLIS) * 1000;
+	}
+
+	/**
 	 * Starts a command, and saves the current contents of the draft so that the command
 	 * can be rolled back.
 	 */
 	void begin(long commandOwner) {
 		this.owner = commandOwner;
+		this.itemsBeforeCommand = this.items.size();
 		if (this.before == null) {
 			this.before = new Draft(this);
 		}
@@ -249,7 +274,7 @@ final class Draft {
 		this.writtenTransients.clear();
 		this.endedSessions.removeIf((ended) -> ended.number() > this.transients.endedSessions());
 		this.last = null;
-		this.items.subList((int) (this.revision - this.feed.last()), this.items.size()).clear();
+		this.items.subList(this.itemsBeforeCommand, this.items.size()).clear();
 	}
 
 	private void copy(Draft source) {
@@ -273,13 +298,18 @@ final class Draft {
 		this.reservedLeases = source.reservedLeases;
 	}
 
+	long nextRevision() {
+		return Math.max(this.revision + 1, this.minRevision);
+	}
+
 	/**
 	 * Adds a change feed item with the next revision, and returns its builder so that the
 	 * caller can describe the change.
 	 */
 	FeedItem.Builder change() {
 		flush(true);
-		FeedItem.Builder item = FeedItem.newBuilder().setRevision(++this.revision).setTimeMillis(this.timeMillis);
+		this.revision = nextRevision();
+		FeedItem.Builder item = FeedItem.newBuilder().setRevision(this.revision).setTimeMillis(this.timeMillis);
 		this.last = item;
 		return item;
 	}
@@ -342,7 +372,7 @@ final class Draft {
 		this.reservedLeases -= lease.reserved() ? 1 : 0;
 	}
 
-	private void updateLease(long id, UnaryOperator<Lease> change) {
+	void updateLease(long id, UnaryOperator<Lease> change) {
 		Lease lease = this.leases.get(id);
 		if (lease != null) {
 			this.leases = this.leases.plus(id, change.apply(lease));

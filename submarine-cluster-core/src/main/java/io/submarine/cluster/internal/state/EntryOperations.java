@@ -139,13 +139,16 @@ final class EntryOperations {
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
 		boolean keep = put.getKeepLease() && present != null;
 		long lease = keep ? before.getLeaseId() : put.getLeaseId();
-		if (lease != 0 && !draft.leases.containsKey(lease)) {
+		// A marked lease is about to end. If it accepted entries, an instance could
+		// acquire a lock or register as a member with a lease that it cannot renew.
+		Lease attached = (lease != 0) ? draft.leases.get(lease) : Lease.NONE;
+		if (attached == null || (attached.marked() && !keep)) {
 			throw RejectedException.leaseNotFound(lease);
 		}
 		Ownership.checkPut(draft, put.getKey(), present, lease);
 		long expiresAt = (put.getTtlMillis() != 0) ? draft.timeMillis + put.getTtlMillis() : 0;
 		long wallOffset = (put.getTtlMillis() != 0) ? draft.wallOffsetMillis : 0;
-		long revision = draft.revision + 1;
+		long revision = draft.nextRevision();
 		Entry entry = Entry.newBuilder()
 			.setKey(put.getKey())
 			.setValue(put.getValue())
@@ -187,7 +190,7 @@ final class EntryOperations {
 			return DeleteResult.newBuilder().setDeleted(true).build();
 		}
 		Ownership.checkDelete(draft, present);
-		long revision = draft.revision + 1;
+		long revision = draft.nextRevision();
 		remove(draft, present, Deletion.Cause.DELETED);
 		return DeleteResult.newBuilder().setDeleted(true).setRevision(revision).build();
 	}

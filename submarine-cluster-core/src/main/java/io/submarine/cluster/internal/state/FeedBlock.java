@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A block of 64 consecutive change feed items. The slot of an item within the block is
- * its revision modulo 64.
+ * its position (see {@link RetainedFeed}) modulo 64.
  */
 interface FeedBlock {
 
@@ -20,6 +20,8 @@ interface FeedBlock {
 	int SLOTS = 1 << SHIFT;
 
 	FeedItem get(int slot);
+
+	long revision(int slot);
 
 	/**
 	 * Writes the encoded item in the given slot, which takes {@link #size} bytes.
@@ -78,6 +80,11 @@ interface FeedBlock {
 		}
 
 		@Override
+		public long revision(int slot) {
+			return get(slot).getRevision();
+		}
+
+		@Override
 		public void write(int slot, CodedOutputStream target) throws IOException {
 			get(slot).writeTo(target);
 		}
@@ -120,14 +127,16 @@ interface FeedBlock {
 		 */
 		private final int[] ends = new int[SLOTS];
 
+		private final long[] revisions = new long[SLOTS];
+
 		/**
 		 * The {@code more} flags of the items, as one bit per slot.
 		 */
 		private final long more;
 
 		/**
-		 * Encodes the given items. The slots before the first revision of the change feed
-		 * are {@code null} and take no space.
+		 * Encodes the given items. The slots before the first item of the change feed are
+		 * {@code null} and take no space.
 		 */
 		Packed(@Nullable FeedItem[] items, int size) {
 			this.bytes = new byte[size];
@@ -138,6 +147,7 @@ interface FeedBlock {
 					FeedItem item = items[slot];
 					if (item != null) {
 						item.writeTo(target);
+						this.revisions[slot] = item.getRevision();
 						bits |= item.getMore() ? 1L << slot : 0;
 					}
 					this.ends[slot] = target.getTotalBytesWritten();
@@ -157,6 +167,11 @@ interface FeedBlock {
 			catch (InvalidProtocolBufferException ex) {
 				throw new UncheckedIOException(ex);
 			}
+		}
+
+		@Override
+		public long revision(int slot) {
+			return this.revisions[slot];
 		}
 
 		@Override

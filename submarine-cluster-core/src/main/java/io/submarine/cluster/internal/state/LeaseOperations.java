@@ -6,12 +6,13 @@ import java.util.Objects;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
+import io.submarine.cluster.internal.protocol.LeaseMark;
 import io.submarine.cluster.internal.protocol.LeaseResult;
 import org.pcollections.TreePSet;
 
 /**
- * Applies the commands that grant, revoke and expire leases and sessions. A session is a
- * lease that also caches the results of commands.
+ * Applies the commands that grant, revoke, mark and expire leases and sessions. A session
+ * is a lease that also caches the results of commands.
  */
 final class LeaseOperations {
 
@@ -25,7 +26,8 @@ final class LeaseOperations {
 		}
 		Capacity.checkLease(draft, reserved);
 		long id = draft.nextLeaseId++;
-		draft.addLease(id, new Lease(ttlMillis, reserved, reserved ? draft.owner : 0, TreePSet.empty()));
+		draft.addLease(id,
+				new Lease(ttlMillis, reserved, reserved ? draft.owner : 0, TreePSet.empty(), draft.row, false));
 		return LeaseResult.newBuilder().setId(id).setTtlMillis(ttlMillis).build();
 	}
 
@@ -44,8 +46,29 @@ final class LeaseOperations {
 		end(draft, id, Deletion.Cause.LEASE_REVOKED);
 	}
 
+	static void renew(Draft draft, List<Long> ids) {
+		ids.forEach((id) -> draft.updateLease(id, (lease) -> lease.renew(draft.row)));
+	}
+
+	static void mark(Draft draft, LeaseMark mark) {
+		if (draft.row == 0) {
+			// Older releases reject this command, and all servers of a server list must
+			// compute the same result.
+			throw RejectedException.unsupported("command");
+		}
+		mark.getLeaseIdsList().forEach((id) -> draft.updateLease(id, (lease) -> lease.mark(mark.getDecidedAt())));
+	}
+
+	/**
+	 * Ends the given leases. In the SQL log, a lease without a mark survives, because a
+	 * renewal has overtaken its expiry.
+	 */
 	static void expire(Draft draft, List<Long> ids) {
-		ids.forEach((id) -> end(draft, id, Deletion.Cause.LEASE_EXPIRED));
+		for (long id : ids) {
+			if (draft.row == 0 || draft.leases.getOrDefault(id, Lease.NONE).marked()) {
+				end(draft, id, Deletion.Cause.LEASE_EXPIRED);
+			}
+		}
 	}
 
 	static void closeSession(Draft draft, long session) {

@@ -29,6 +29,7 @@ final class Operations {
 			case LEASE_GRANT ->
 				reply.setLease(LeaseOperations.grant(draft, command.getLeaseGrant().getTtlMillis(), reserved));
 			case LEASE_REVOKE -> LeaseOperations.revoke(draft, command.getLeaseRevoke().getLeaseId());
+			case LEASE_MARK -> LeaseOperations.mark(draft, command.getLeaseMark());
 			case LEASE_EXPIRE -> LeaseOperations.expire(draft, command.getLeaseExpire().getLeaseIdsList());
 			case SESSION_OPEN ->
 				reply.setLease(LeaseOperations.openSession(draft, command.getSessionOpen().getTtlMillis()));

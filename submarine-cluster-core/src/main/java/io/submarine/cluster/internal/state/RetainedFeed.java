@@ -12,25 +12,33 @@ import io.submarine.cluster.internal.protocol.Gap;
 import org.pcollections.TreePMap;
 
 /**
- * The retained, most recent part of the change feed. It contains one item for each
- * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This record
- * is immutable.
+ * The retained, most recent part of the change feed. It contains the items whose
+ * revisions are after {@link #trimmedTo()}, up to and including {@link #last()}. This
+ * record is immutable.
  * <p>
- * Items are grouped into {@linkplain FeedBlock blocks} by revision. A block is only
+ * Revisions are not consecutive in database mode, so items are addressed by consecutive
+ * <em>positions</em>. Positions are not replicated. They start at the revision of the
+ * empty change feed, so they equal the revisions until a revision is skipped, and a
+ * server list never has to search for an item.
+ * <p>
+ * Items are grouped into {@linkplain FeedBlock blocks} by position. A block is only
  * released once all of its items have been trimmed, so up to 63 trimmed items can remain
  * in memory.
  *
- * @param full all blocks except the last block, keyed by revision divided by 64
+ * @param full all blocks except the last block, keyed by position divided by 64
  * @param tail the last block
+ * @param start the position before the first retained item
+ * @param end the position of the last item
  * @param trimmedTo the highest revision that is no longer retained
  * @param last the latest revision, whether or not its item is retained
  * @param bytes the total encoded size of the retained items
  */
-record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long trimmedTo, long last, long bytes) {
+record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long start, long end, long trimmedTo,
+		long last, long bytes) {
 
 	/**
-	 * The maximum number of revisions that one read scans. This bounds the work for a
-	 * reader whose filter matches none of the items.
+	 * The maximum number of items that one read scans. This bounds the work for a reader
+	 * whose filter matches none of the items.
 	 */
 	private static final int MAX_SEARCHED = 10_000;
 
@@ -48,31 +56,69 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 	 * Returns an empty change feed whose first item will follow the given revision.
 	 */
 	static RetainedFeed after(long revision) {
-		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, 0);
+		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, revision, revision, 0);
 	}
 
 	long size() {
-		return this.last - this.trimmedTo;
+		return this.end - this.start;
 	}
 
-	FeedItem get(long revision) {
-		return block(revision).get((int) revision & MASK);
+	FeedItem get(long position) {
+		return block(position).get((int) position & MASK);
 	}
 
-	FeedBlock block(long revision) {
-		long index = revision >> SHIFT;
-		return (index == this.last >> SHIFT) ? this.tail : Objects.requireNonNull(this.full.get(index));
+	long revision(long position) {
+		return block(position).revision((int) position & MASK);
+	}
+
+	FeedBlock block(long position) {
+		long index = position >> SHIFT;
+		return (index == this.end >> SHIFT) ? this.tail : Objects.requireNonNull(this.full.get(index));
 	}
 
 	/**
-	 * Returns the last revision of the feed batch that contains the given revision.
+	 * Counts the items that follow a revision, as described in
+	 * {@link ClusterState#changesAfter}.
 	 */
-	long endOfBatch(long revision) {
-		long end = revision;
-		while (end < this.last && block(end).more((int) end & MASK)) {
-			end++;
+	long countAfter(long revision) {
+		if (revision >= this.last) {
+			return 0;
 		}
-		return end;
+		if (this.end == this.last) {
+			return this.last - revision;
+		}
+		// Search for the last position whose revision is not above the given revision.
+		long low = this.start;
+		long high = this.end;
+		while (low < high) {
+			long middle = (low + high + 1) >>> 1;
+			if (revision(middle) <= revision) {
+				low = middle;
+			}
+			else {
+				high = middle - 1;
+			}
+		}
+		return this.end - low;
+	}
+
+	boolean lacks(long revision) {
+		if (revision <= this.trimmedTo) {
+			return false;
+		}
+		long position = this.end - countAfter(revision);
+		return position == this.start || revision(position) != revision;
+	}
+
+	/**
+	 * Returns the last position of the feed batch that contains the given position.
+	 */
+	long endOfBatch(long position) {
+		long next = position;
+		while (next < this.end && block(next).more((int) next & MASK)) {
+			next++;
+		}
+		return next;
 	}
 
 	RetainedFeed append(List<FeedItem> items) {
@@ -81,17 +127,18 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 		}
 		TreePMap<Long, FeedBlock> blocks = this.full;
 		FeedBlock.Open open = this.tail;
-		long newest = this.last;
+		long newest = this.end;
 		long size = this.bytes;
 		for (FeedItem item : items) {
 			if (((newest + 1) & MASK) == 0) {
-				blocks = (newest > this.trimmedTo) ? pack(blocks.plus(newest >> SHIFT, open), newest >> SHIFT) : blocks;
+				blocks = (newest > this.start) ? pack(blocks.plus(newest >> SHIFT, open), newest >> SHIFT) : blocks;
 				open = new FeedBlock.Open();
 			}
 			open = open.with((int) ++newest & MASK, item);
 			size += item.getSerializedSize();
 		}
-		return new RetainedFeed(blocks, open, this.trimmedTo, newest, size);
+		long revision = items.get(items.size() - 1).getRevision();
+		return new RetainedFeed(blocks, open, this.start, newest, this.trimmedTo, revision, size);
 	}
 
 	private static TreePMap<Long, FeedBlock> pack(TreePMap<Long, FeedBlock> blocks, long newest) {
@@ -105,13 +152,14 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 	 * size, because readers that are waiting for it must still receive it.
 	 */
 	RetainedFeed trim(long maxItems, long maxBytes) {
-		long begin = this.trimmedTo + 1;
-		long from = this.trimmedTo;
+		long begin = this.start + 1;
+		long from = this.start;
+		long revision = this.trimmedTo;
 		long size = this.bytes;
 		long rest = size;
 		FeedBlock block = this.tail;
 		// The loop stops before the last item, so the newest batch is never dropped.
-		for (long next = begin; next < this.last && (this.last - from > maxItems || size > maxBytes); next++) {
+		for (long next = begin; next < this.end && (this.end - from > maxItems || size > maxBytes); next++) {
 			if (next == begin || (next & MASK) == 0) {
 				block = block(next);
 			}
@@ -119,17 +167,18 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 			rest -= block.size(slot);
 			if (!block.more(slot)) {
 				from = next;
+				revision = block.revision(slot);
 				size = rest;
 			}
 		}
-		if (from == this.trimmedTo) {
+		if (from == this.start) {
 			return this;
 		}
 		TreePMap<Long, FeedBlock> blocks = this.full;
 		for (long index = begin >> SHIFT; index < (from + 1) >> SHIFT; index++) {
 			blocks = blocks.minus(index);
 		}
-		return new RetainedFeed(blocks, this.tail, from, this.last, size);
+		return new RetainedFeed(blocks, this.tail, from, this.end, revision, this.last, size);
 	}
 
 	/**
@@ -143,14 +192,17 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 			chunk.setGap(Gap.newBuilder().setFromRevision(from).setToRevision(this.trimmedTo));
 			from = this.trimmedTo + 1;
 		}
+		if (from > this.last) {
+			return chunk.setReadTo(from - 1).build();
+		}
 		List<FeedItem> batch = new ArrayList<>();
-		long searchTo = Math.min(this.last, from + MAX_SEARCHED - 1);
 		long size = 0;
-		long readTo = from - 1;
+		long readTo = this.end - countAfter(from - 1);
+		long searchTo = Math.min(this.end, readTo + MAX_SEARCHED);
 		while (readTo < searchTo) {
-			long end = endOfBatch(readTo + 1);
-			for (long revision = readTo + 1; revision <= end; revision++) {
-				FeedItem item = get(revision);
+			long batchEnd = endOfBatch(readTo + 1);
+			for (long position = readTo + 1; position <= batchEnd; position++) {
+				FeedItem item = get(position);
 				if (wants(request, item)) {
 					batch.add(item);
 					size += item.getSerializedSize();
@@ -162,9 +214,9 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long tr
 			}
 			addBatch(chunk, batch);
 			batch.clear();
-			readTo = end;
+			readTo = batchEnd;
 		}
-		return chunk.setReadTo(readTo).build();
+		return chunk.setReadTo(revision(readTo)).build();
 	}
 
 	/**

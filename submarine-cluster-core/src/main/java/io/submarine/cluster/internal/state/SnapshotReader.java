@@ -72,7 +72,8 @@ public final class SnapshotReader {
 		}
 		check(this.ended, "the file is truncated before the end marker");
 		long last = this.draft.feed.last();
-		check(last == this.draft.revision && (this.draft.feed.size() == 0 || !this.draft.feed.get(last).getMore()),
+		check(last == this.draft.revision
+				&& (this.draft.feed.size() == 0 || !this.draft.feed.get(this.draft.feed.end()).getMore()),
 				"the change feed ends at revision " + last
 						+ ", but must end with a complete batch at the snapshot's revision " + this.draft.revision);
 		return this.draft.toState();
@@ -173,8 +174,8 @@ public final class SnapshotReader {
 	private void add(LeaseRecord lease) throws SnapshotFormatException {
 		check(!this.draft.leases.containsKey(lease.getId()), "lease " + lease.getId() + " appears more than once");
 		check(lease.getId() < this.draft.nextLeaseId, "a lease has an ID that the cluster had not assigned yet");
-		this.draft.addLease(lease.getId(),
-				new Lease(lease.getTtlMillis(), lease.getReserved(), lease.getOwner(), TreePSet.empty()));
+		this.draft.addLease(lease.getId(), new Lease(lease.getTtlMillis(), lease.getReserved(), lease.getOwner(),
+				TreePSet.empty(), lease.getRenewedAt(), lease.getMarked()));
 	}
 
 	private void add(SessionRecord record) throws SnapshotFormatException {
@@ -209,8 +210,9 @@ public final class SnapshotReader {
 	}
 
 	private void add(FeedItem item) throws SnapshotFormatException {
-		long revision = this.draft.feed.last() + 1;
-		check(item.getRevision() == revision, "revision " + revision + " is missing from the change feed");
+		long last = this.draft.feed.last();
+		check(item.getRevision() > last,
+				"revision " + item.getRevision() + " follows revision " + last + " in the change feed");
 		this.draft.feed = this.draft.feed.append(List.of(item));
 	}
 

@@ -58,7 +58,7 @@ public final class SnapshotWriter {
 
 	private final ByteArrayOutputStream block = new ByteArrayOutputStream(2 * BLOCK_BYTES);
 
-	private long nextRevision;
+	private long nextPosition;
 
 	private long blocks;
 
@@ -69,7 +69,7 @@ public final class SnapshotWriter {
 	private SnapshotWriter(ClusterState state) {
 		this.remaining = records(state).iterator();
 		this.feed = state.feed;
-		this.nextRevision = state.feedFirstRevision();
+		this.nextPosition = state.feed.start() + 1;
 	}
 
 	/**
@@ -153,7 +153,9 @@ public final class SnapshotWriter {
 					.setId(lease.getKey())
 					.setTtlMillis(lease.getValue().ttlMillis())
 					.setReserved(lease.getValue().reserved())
-					.setOwner(lease.getValue().owner())));
+					.setOwner(lease.getValue().owner())
+					.setRenewedAt(lease.getValue().renewedAt())
+					.setMarked(lease.getValue().marked())));
 		Stream<SnapshotRecord.Builder> sessions = state.sessions.entrySet()
 			.stream()
 			.flatMap((session) -> records(session.getKey(), session.getValue()));
@@ -209,8 +211,8 @@ public final class SnapshotWriter {
 			if (this.remaining.hasNext()) {
 				out.writeMessageNoTag(this.remaining.next().build());
 			}
-			else if (this.nextRevision <= this.feed.last()) {
-				writeFeedItem(this.nextRevision++, out);
+			else if (this.nextPosition <= this.feed.end()) {
+				writeFeedItem(this.nextPosition++, out);
 			}
 			else {
 				out.writeMessageNoTag(
@@ -233,9 +235,9 @@ public final class SnapshotWriter {
 	 * encoded form, so this method copies their bytes instead of building a
 	 * {@code SnapshotRecord}.
 	 */
-	private void writeFeedItem(long revision, CodedOutputStream out) throws IOException {
-		FeedBlock items = this.feed.block(revision);
-		int slot = (int) (revision % FeedBlock.SLOTS);
+	private void writeFeedItem(long position, CodedOutputStream out) throws IOException {
+		FeedBlock items = this.feed.block(position);
+		int slot = (int) (position % FeedBlock.SLOTS);
 		int size = items.size(slot);
 		int field = SnapshotRecord.FEED_ITEM_FIELD_NUMBER;
 		out.writeUInt32NoTag(CodedOutputStream.computeUInt32Size(field, size) + size);
