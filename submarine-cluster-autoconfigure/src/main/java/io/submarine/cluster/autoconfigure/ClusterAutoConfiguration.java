@@ -47,9 +47,9 @@ import org.springframework.context.annotation.Primary;
  * The {@code submarine.server.addr} property configures the {@code submarine-server}
  * cluster. If the property contains a server list, an instance that has one of the listed
  * addresses is a server, and all other instances are clients. If the property contains
- * {@code database:} followed by a name, the instances find each other through the
- * application's database (see {@link ClusterDataSource}). Some of them become servers,
- * and the rest are standbys. The {@code workbench.server.addr} property configures the
+ * {@code database:} followed by a name, the application's database (see
+ * {@link ClusterDataSource}) stores the cluster's log, and every instance appends to that
+ * log and applies it. The {@code workbench.server.addr} property configures the
  * {@code workbench-server} cluster in the same way. If neither property is set, the
  * application runs {@code submarine-server} as a single-instance cluster.
  * <p>

@@ -11,8 +11,7 @@ import org.springframework.boot.availability.ReadinessState;
 
 /**
  * Reports the readiness state {@code REFUSING_TRAFFIC} until this instance has joined its
- * clusters, and the application's own state from then on. A cluster that is waiting for a
- * takeover without any server does not have to be joined. Spring Boot's default readiness
+ * clusters, and the application's own state from then on. Spring Boot's default readiness
  * probe reads this bean.
  * <p>
  * Publishing a {@code REFUSING_TRAFFIC} event instead would leave a moment in which a

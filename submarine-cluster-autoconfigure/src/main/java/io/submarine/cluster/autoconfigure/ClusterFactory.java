@@ -204,7 +204,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	ClusterInstance create(ClusterName name) {
 		ClusterProperties properties = PropertyBinder.bind(name, this.environment);
 		ModeSetup setup = ModeSetup.of(name, this.environment, properties);
-		ProcessRole processRole = setup.claimRole(this.closer);
+		ProcessRole processRole = setup.role();
 		// OnClusterCondition also checks the libraries, but conditions are not evaluated
 		// at runtime in an AOT-processed application.
 		SupportedLibraries.check();
@@ -215,7 +215,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
-		Path data = processRole.server() ? this.closer.add(setup.dataDirectory(processRole, this.application)).path()
+		Path data = processRole.server()
+				? this.closer.add(DataDirectoryChoice.of(name, processRole, properties, this.application)).path()
 				: null;
 		String clientName = clientName();
 		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName), settings.mode(),

@@ -101,7 +101,7 @@ final class EngineSettings {
 						.formatted(this.name.property("startup-timeout"), timeout),
 					"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
 		}
-		return timeout.isZero() ? timeout : timeout.plus(this.parts.takeoverTime());
+		return timeout;
 	}
 
 	private ServerSettings server(Path directory) {
@@ -116,7 +116,6 @@ final class EngineSettings {
 				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.limits(limits())
-				.finalBackupMaxSessionBytes(this.properties.sessions().finalBackupMaxSize().toBytes())
 				.snapshots(new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
@@ -128,7 +127,6 @@ final class EngineSettings {
 				this.options.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
 				this.options.nodeOptions.forEach((customizer) -> customizer.accept(node));
 			});
-			this.setup.configure(settings);
 			return settings.build();
 		});
 	}

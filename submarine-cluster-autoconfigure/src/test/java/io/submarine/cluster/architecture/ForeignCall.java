@@ -40,8 +40,8 @@ final class ForeignCall {
 				"InetAddress\\.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\("
 						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.lookUp\\(",
 				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
-				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|ServerProbe|LocalAddresses"
-						+ "|ClusterSecurity|DatabaseSetup|MachineRoutes");
+				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|LocalAddresses"
+						+ "|ClusterSecurity|DatabaseSetup");
 	}
 
 	static ArchRule watchThreads() {

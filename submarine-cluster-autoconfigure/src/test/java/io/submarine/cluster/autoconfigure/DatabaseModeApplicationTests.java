@@ -1,23 +1,14 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -28,11 +19,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
-import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
-import io.submarine.cluster.internal.job.Job;
-import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.testing.FreePorts;
@@ -45,8 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -59,7 +45,6 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -70,8 +55,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -115,73 +98,8 @@ class DatabaseModeApplicationTests {
 			write(second);
 			assertWritten(first);
 			await().atMost(LIMIT).until(() -> node(second).view().servers().size() == 2);
-			assertThat(node(first).raftServer().dataDirectory()).hasFileName("database-shop");
-			assertThat(node(second).raftServer().dataDirectory()).hasFileName("database-shop+2");
-			assertThatIllegalStateException()
-				.isThrownBy(() -> node(first).raftServer().recover(List.of(node(second).raftServer().address())))
-				.withMessageContaining("database");
 		}));
-		assertThat(log).doesNotContain("ERROR", column("secret", String.class));
-	}
-
-	@Test
-	void restartAfterARollingUpdateUsesTheDirectoryWithTheLatestData() {
-		String shared = "submarine.cluster.data-dir=" + this.directory;
-		instance().withPropertyValues(shared).run((old) -> instance().withPropertyValues(shared).run((next) -> {
-			await().atMost(LIMIT).until(() -> node(next).view().servers().size() == 2);
-			old.close();
-			write(next);
-		}));
-		// A crash would not have stored the write in the database.
-		this.admin.batchUpdate("UPDATE submarine_cluster SET released_at = NULL, idle_ms = 0",
-				"DELETE FROM submarine_backup");
-		instance().withPropertyValues(shared).run((context) -> {
-			assertWritten(context);
-			assertThat(health(context)).doesNotContainKey("possibleDataLoss");
-		});
-	}
-
-	@Test
-	void successorOfTheOnlyServerIsReadyOnlyAsAServer() {
-		instance().run((old) -> instance().run((next) -> {
-			await().atMost(LIMIT)
-				.pollDelay(Duration.ZERO)
-				.pollInterval(Duration.ofMillis(1))
-				.until(node(next)::isReady);
-			assertThat(node(old).view().servers()).hasSize(2);
-		}));
-	}
-
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void lastServerKeepsServingAnInstanceThatIsFinishingItsWork(boolean isClient, CapturedOutput log) {
-		instance().run((server) -> (isClient ? client() : instance()).run((busy) -> {
-			await().atMost(LIMIT).until(node(busy)::isReady);
-			CompletableFuture<Void> stopped;
-			try (ClusterLock lock = node(busy).locks().acquire("work")) {
-				node(busy).leave().join();
-				stopped = CompletableFuture.runAsync(server::close);
-				await().during(Duration.ofSeconds(4)).atMost(LIMIT).until(() -> !stopped.isDone());
-				write(busy);
-				assertThat(lock.isHeld()).isTrue();
-			}
-			busy.close();
-			stopped.join();
-		}));
-		assertThat(column("released_at", String.class)).isNotNull();
-		assertThat(log).doesNotContain("did not finish shutting down", "no time left");
-	}
-
-	@Test
-	void lastServerWaitsForAnotherInstanceOnlyForTheShutdownTimeout(CapturedOutput log) {
-		instance().withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=1s")
-			.run((server) -> client().run((streaming) -> {
-				write(streaming);
-				node(streaming).leave().join();
-				server.close();
-				assertThat(column("released_at", String.class)).isNotNull();
-			}));
-		assertThat(log).containsPattern("final backup \\d s after the start of its shutdown, although \\[1 client");
+		assertThat(log).doesNotContain("ERROR");
 	}
 
 	@Test
@@ -195,34 +113,13 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void clientWithReadOnlyDatabaseAccessReconnectsToANewServerWithANewSecret(CapturedOutput log) {
-		instance().run(DatabaseModeApplicationTests::write);
-		client().withPropertyValues(user("reader", "SELECT")).run((client) -> {
-			for (int i = 0; i < 2; i++) {
-				this.admin.update("UPDATE submarine_cluster SET secret = ?", UUID.randomUUID().toString());
-				instance().run((server) -> {
-					await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertWritten(client));
-					node(client).locks().acquire("lock").close();
-					assertThat(this.admin.queryForList("SELECT * FROM submarine_instance")).hasSize(1);
-				});
-			}
-		});
-		assertThat(log).doesNotContain("database.invalid");
-	}
-
-	@Test
-	void httpSessionsOfTheFinalBackupAreRestoredAfterACrashOnlyIfTheRowMarksThemAsUnchanged() {
+	void httpSessionsSurviveARestart() {
 		withSessions((sessions) -> {
 			Session session = sessions.createSession();
 			session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ann");
 			sessions.save(session);
 		});
 		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).hasSize(1));
-		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = lease_ms + lock_ms");
-		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).hasSize(1));
-		this.admin.update(
-				"UPDATE submarine_cluster SET released_at = NULL, idle_ms = lease_ms + lock_ms, sessions_at = NULL");
-		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).isEmpty());
 	}
 
 	private void withSessions(Consumer<ClusterSessionRepository> test) {
@@ -239,49 +136,16 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void configuredSecretReplacesTheGeneratedSecret() {
-		String secret = "submarine.cluster.security.secret=" + UUID.randomUUID();
-		instance().withPropertyValues(secret).run((server) -> {
-			client().withPropertyValues(secret).run(DatabaseModeApplicationTests::write);
-			client().withPropertyValues("submarine.cluster.await-quorum=30s")
-				.run((client) -> assertThat(client).getFailure().hasStackTraceContaining("no shared secret in common"));
-		});
-	}
-
-	@Test
-	void startupAfterACrashRestoresTheBackupWithoutContactingTheDeadInstance(CapturedOutput log) throws IOException {
-		instance().run((context) -> {
-			write(context);
-			runJob(context);
-		});
-		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = 0, lease_ms = 6000");
-		try (ServerSocket dead = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
-			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)",
-					"127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
-			instance().run((context) -> {
-				await().atMost(LIMIT).until(() -> node(context).status() == ClusterStatus.AVAILABLE);
-				assertThat(health(context).get("possibleDataLoss")).asString()
-					.contains("restored the state of", "the HTTP sessions in the cluster may have been lost");
-				assertThat(log).contains("users have to log in again");
-				runJob(context);
-				assertThat(log).contains("Job 'job' does not catch up");
-				client().run(DatabaseModeApplicationTests::assertWritten);
-			});
-			dead.setSoTimeout(1);
-			assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(dead::accept);
-		}
-	}
-
-	@Test
-	void databaseLeaseIsRenewedInTheConfiguredSchemaWhileTheConnectionPoolIsExhausted() {
+	void logIsWrittenInTheConfiguredSchemaWhileTheConnectionPoolIsExhausted() {
 		this.admin.execute("CREATE SCHEMA shop");
 		instance()
 			.withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "spring.datasource.hikari.schema=shop")
 			.run((context) -> {
 				HikariDataSource pool = context.getBean(HikariDataSource.class);
 				try (Connection only = pool.getConnection()) {
-					awaitRenewals(only.getSchema());
 					write(context);
+					assertThat(this.admin.queryForList("SELECT idx FROM %s.submarine_log".formatted(only.getSchema())))
+						.isNotEmpty();
 				}
 				assertThat(pool.getDataSourceProperties()).isEmpty();
 			});
@@ -296,7 +160,7 @@ class DatabaseModeApplicationTests {
 			pool.setMetricsTrackerFactory(new MicrometerMetricsTrackerFactory(meters));
 			int loginTimeout = DriverManager.getLoginTimeout();
 			this.admin.execute("ALTER USER rotating PASSWORD 'second'");
-			awaitRenewals("public");
+			write(context);
 			this.admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'rotating'");
 			await().atMost(LIMIT)
 				.until(() -> String.valueOf(health(context).get("databaseProblem")).contains("rejected the login"));
@@ -309,24 +173,6 @@ class DatabaseModeApplicationTests {
 			write(context);
 		});
 		instance().run(DatabaseModeApplicationTests::assertWritten);
-	}
-
-	@Test
-	void clusterPausesWithoutFloodingTheLogUntilDroppedTablesAreRecreated(CapturedOutput log) {
-		instance().run((context) -> {
-			write(context);
-			this.admin.execute("DROP TABLE submarine_cluster, submarine_instance, submarine_backup");
-			await().atMost(LIMIT).until(() -> log.toString().contains("this server is paused"));
-			assertThat(health(context).get("databaseProblem")).asString().contains("Do not start or restart");
-			int paused = log.length();
-			this.admin.execute(new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql")
-				.getContentAsString(StandardCharsets.UTF_8));
-			await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertWritten(context));
-			assertThat(log.toString()
-				.substring(paused)
-				.lines()
-				.filter((line) -> line.matches(".*INFO.*(the Raft leader|is led by).*"))).hasSizeLessThan(10);
-		});
 	}
 
 	@Test
@@ -350,29 +196,11 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void devToolsShutsDownTheDatabaseAfterTheFinalBackup() {
-		AtomicBoolean released = new AtomicBoolean();
-		DisposableBean shutdown = () -> released.set(column("released_at", String.class) != null);
-		String name = "inMemoryDatabaseShutdownExecutor";
-		instance().withBean(name, DisposableBean.class, () -> shutdown, (bean) -> bean.setLazyInit(true))
-			.run((context) -> {
-				write(context);
-				// By default, Spring destroys the most recently created bean first.
-				context.getBean(name);
-			});
-		assertThat(released).isTrue();
-	}
-
-	@Test
-	void sharedDataSourceIsClosedOnlyAfterTheShutdownBackup(CapturedOutput log) {
+	void sharedDataSourceIsClosedOnlyAfterTheLastWrite(CapturedOutput log) {
 		instance().withBean(LateWriter.class)
 			.withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url))
 			.run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
-		assertThat(column("released_at", String.class)).isNotNull();
-		instance().run((context) -> {
-			assertWritten(context);
-			assertThat(health(context)).doesNotContainKey("possibleDataLoss");
-		});
+		instance().run(DatabaseModeApplicationTests::assertWritten);
 	}
 
 	@Test
@@ -389,7 +217,6 @@ class DatabaseModeApplicationTests {
 		instance().run((context) -> {
 			write(context);
 			context.stop();
-			assertThat(this.admin.queryForList("SELECT * FROM submarine_instance")).isEmpty();
 			context.start();
 			assertWritten(context);
 		});
@@ -409,7 +236,7 @@ class DatabaseModeApplicationTests {
 		});
 		instance().withPropertyValues(staging)
 			.run((context) -> assertThat(node(context).metadata().get("written", Boolean.class)).contains(false));
-		assertThat(this.admin.queryForList("SELECT name FROM submarine_cluster", String.class))
+		assertThat(this.admin.queryForList("SELECT name FROM submarine_head", String.class))
 			.containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shop/staging");
 	}
 
@@ -439,12 +266,8 @@ class DatabaseModeApplicationTests {
 		int port = FreePorts.next();
 		return application().withPropertyValues("submarine.cluster.self=127.0.0.1:" + port,
 				"submarine.cluster.data-dir=" + this.directory.resolve("data-" + port),
-				"submarine.cluster.database.lease=5s", "submarine.cluster.heartbeat-interval=1s",
-				"submarine.cluster.heartbeat-timeout=3s", "submarine.cluster.operation-timeout=30s");
-	}
-
-	private ApplicationContextRunner client() {
-		return instance().withPropertyValues("submarine.cluster.role=client");
+				"submarine.cluster.heartbeat-interval=1s", "submarine.cluster.heartbeat-timeout=3s",
+				"submarine.cluster.operation-timeout=30s");
 	}
 
 	private ApplicationContextRunner withFlyway() {
@@ -469,33 +292,12 @@ class DatabaseModeApplicationTests {
 				"spring.datasource.username=" + name, "spring.datasource.password=first" };
 	}
 
-	private <T> T column(String name, Class<T> type) {
-		return this.admin.queryForObject("SELECT %s FROM submarine_cluster".formatted(name), type);
-	}
-
-	private void awaitRenewals(String schema) {
-		Set<Long> versions = ConcurrentHashMap.newKeySet();
-		await().atMost(LIMIT)
-			.until(() -> versions.add(
-					this.admin.queryForObject("SELECT version FROM %s.submarine_cluster".formatted(schema), Long.class))
-					&& versions.size() > 2);
-	}
-
 	private static ClusterInstance node(ApplicationContext context) {
 		return context.getBean(ClusterInstance.class);
 	}
 
 	private static Map<String, Object> health(ApplicationContext context) {
 		return new ClusterHealthIndicator(ClusterParts.of(node(context), List.of(node(context)))).health().getDetails();
-	}
-
-	private static void runJob(ApplicationContext context) {
-		AtomicBoolean ran = new AtomicBoolean();
-		node(context).localJobs()
-			.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO),
-					InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start(),
-					1)));
-		await().atMost(LIMIT).untilTrue(ran);
 	}
 
 	private static void write(ApplicationContext context) {

@@ -2,8 +2,6 @@ package io.submarine.cluster.autoconfigure;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,9 +12,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.test.IsolatedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -29,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.ApplicationArguments;
-import org.springframework.boot.DefaultApplicationArguments;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -46,7 +40,6 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
@@ -60,16 +53,11 @@ class DatabaseModeConfigurationTests {
 			submarine.server.addr=database:                            | requires a single name
 			submarine.server.addr=10.0.0.1,database:shop               | requires a single name
 			submarine.server.addr=database:jdbc:h2:mem:a;PASSWORD=1234 | is 'database:jdbc:h2:mem:a;...'
-			submarine.cluster.database.lease=30                        | between 3 seconds and 1 hour
-			submarine.cluster.database.lease=61m                       | between 3 seconds and 1 hour
 			submarine.cluster.self=0.0.0.0                             | wildcard address
 			submarine.cluster.ephemeral=true                           | submarine.cluster.ephemeral
 			submarine.cluster.bootstrap-delay=40s                      | submarine.cluster.bootstrap-delay
 			submarine.server.addr=dns:shop                             | from a server list or through the application
-			submarine.cluster.server-count=0                           | is 0, but it must be between 1 and 9
-			submarine.cluster.restore-from=.                           | is neither a data directory nor an archive
-			submarine.cluster.security.ssl.bundle=cluster              | security.ssl.server-names
-			submarine.cluster.database.lease=3s                        | has no DataSource bean
+			submarine.cluster.environment=staging                      | has no DataSource bean
 			""")
 	void invalidConfigurationFailsStartupWithAnExplanation(String property, String message) {
 		assertFails(application().withPropertyValues(property), message);
@@ -79,20 +67,6 @@ class DatabaseModeConfigurationTests {
 	void hostNamedDatabaseWithAPortIsParsedAsAServerAddress() {
 		assertThat(ServerAddresses.read(new MockEnvironment().withProperty("addr", "database:6060"), "addr"))
 			.containsExactly(new ServerAddress("database", 6060));
-	}
-
-	/**
-	 * The event that the parent is ready does not reach its children, so a child that
-	 * waited for that event would never be promoted.
-	 */
-	@Test
-	void instanceInAChildContextIsEligibleForPromotionWithoutAReadyEvent() {
-		new ApplicationContextRunner()
-			.withBean("springApplicationArguments", ApplicationArguments.class, () -> new DefaultApplicationArguments())
-			.run((parent) -> application().withUserConfiguration(Qualified.class)
-				.withParent(parent)
-				.run((child) -> assertThat(child.getBean(ClusterInstance.class))
-					.hasFieldOrPropertyWithValue("applicationReady", true)));
 	}
 
 	@Test
@@ -108,33 +82,12 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void clientThatStartsBeforeAnyServerConnectsLater(CapturedOutput log) {
-		DataSource dataSource = h2();
-		ApplicationContextRunner application = application().withBean(DataSource.class, () -> dataSource);
-		application.run((createsTables) -> assertThat(createsTables).hasNotFailed());
-		application.withPropertyValues("submarine.cluster.role=client").run((client) -> {
-			Cluster cluster = client.getBean(Cluster.class);
-			await().untilAsserted(() -> assertThat(log).contains("No running instance"));
-			assertThat(cluster.status()).isEqualTo(ClusterStatus.STARTING);
-			application.run((server) -> await().until(() -> cluster.status() == ClusterStatus.AVAILABLE));
-		});
-	}
-
-	@Test
-	void evenServerCountIsAcceptedWithAWarning(CapturedOutput log) {
-		application().withUserConfiguration(Qualified.class)
-			.withPropertyValues("submarine.cluster.server-count=4")
-			.run((context) -> assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.AVAILABLE));
-		assertThat(log).contains("submarine.cluster.server-count is 4", "Use an odd number");
-	}
-
-	@Test
 	void propertiesOfDatabaseModeAreReportedAsIgnoredWithAServerList(CapturedOutput log) {
 		application()
 			.withPropertyValues("submarine.server.addr=localhost:" + FreePorts.next(), "submarine.cluster.role=client",
-					"submarine.cluster.zone=east")
+					"submarine.cluster.database.initialize-schema=never")
 			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(log).contains("Ignoring submarine.cluster.zone");
+		assertThat(log).contains("Ignoring submarine.cluster.database.initialize-schema");
 	}
 
 	@Test
@@ -144,17 +97,8 @@ class DatabaseModeConfigurationTests {
 			.withBean("two", DataSource.class, DatabaseModeConfigurationTests::h2);
 		assertFails(application, "cannot choose between the DataSource beans [one, two]");
 		application.withUserConfiguration(Qualified.class)
-			.run((context) -> assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(1));
+			.run((context) -> assertThat(clusters(context.getBean("dedicated", DataSource.class))).hasSize(1));
 		assertThat(log).contains("uses an in-memory database");
-	}
-
-	@Test
-	void restartWithAnInMemoryDatabaseReportsNoDataLoss(CapturedOutput log) {
-		ApplicationContextRunner application = application().withUserConfiguration(Qualified.class);
-		application.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
-		application.run(
-				(context) -> assertThat(context.getBean(Cluster.class).metadata().get("key", Integer.class)).isEmpty());
-		assertThat(log).doesNotContain("the database does not know");
 	}
 
 	@Test
@@ -179,26 +123,13 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void advertisedPortCanDifferFromTheBoundPort() {
-		int port = FreePorts.next();
-		application().withUserConfiguration(Qualified.class)
-			.withPropertyValues("submarine.cluster.self=127.0.0.1:1",
-					"submarine.cluster.bind-address=127.0.0.1:" + port)
-			.run((context) -> {
-				assertThat(addresses(context.getBean("dedicated", DataSource.class))).containsExactly("127.0.0.1:1");
-				new Socket(InetAddress.getLoopbackAddress(), port).close();
-			});
-	}
-
-	@Test
 	void twoClustersInOneApplicationRunWithoutConfiguredPortsOrAWritableHomeDirectory() throws IOException {
 		application().withUserConfiguration(Qualified.class)
 			.withSystemProperties("user.home=" + Files.createFile(this.directory.resolve("file")))
 			.withPropertyValues("workbench.server.addr=database:shop", "submarine.cluster.self=127.0.0.1",
 					"submarine.cluster.data-dir=")
 			.run((context) -> {
-				assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(2)
-					.doesNotHaveDuplicates();
+				assertThat(clusters(context.getBean("dedicated", DataSource.class))).hasSize(2);
 				context.getBeansOfType(Cluster.class).values().forEach((cluster) -> cluster.metadata().put("key", 1));
 			});
 	}
@@ -227,8 +158,8 @@ class DatabaseModeConfigurationTests {
 	@Test
 	void sharedPropertyIsNotReportedAsIgnoredIfTheOtherClusterUsesIt(CapturedOutput log) {
 		application().withUserConfiguration(Qualified.class)
-			.withPropertyValues("workbench.server.addr=localhost:" + FreePorts.next(), "submarine.cluster.zone=east",
-					"submarine.cluster.await-quorum=0")
+			.withPropertyValues("workbench.server.addr=localhost:" + FreePorts.next(),
+					"submarine.cluster.database.initialize-schema=always", "submarine.cluster.await-quorum=0")
 			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(log).doesNotContain("Ignoring submarine.cluster");
 	}
@@ -245,8 +176,8 @@ class DatabaseModeConfigurationTests {
 			.contains(message));
 	}
 
-	private static List<String> addresses(DataSource dataSource) {
-		return new JdbcTemplate(dataSource).queryForList("SELECT address FROM submarine_instance", String.class);
+	private static List<String> clusters(DataSource dataSource) {
+		return new JdbcTemplate(dataSource).queryForList("SELECT name FROM submarine_head", String.class);
 	}
 
 	private static DataSource h2() {

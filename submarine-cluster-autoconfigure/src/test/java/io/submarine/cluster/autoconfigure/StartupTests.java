@@ -7,11 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-
-import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
@@ -37,7 +34,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.SpringProperties;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -172,26 +168,6 @@ class StartupTests {
 			AvailabilityChangeEvent.publish(first, ReadinessState.REFUSING_TRAFFIC);
 			assertThat(readiness(first)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
 		});
-	}
-
-	@Test
-	void instanceInDatabaseModeIsNotReadyUntilItHasJoined() {
-		DataSource database = new DriverManagerDataSource(
-				"jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID()));
-		server(this.self).withBean(DataSource.class, () -> database)
-			.withPropertyValues("submarine.server.addr=database:shop")
-			.run((running) -> assertInstanceWithAnotherSecretIsNotReady(database));
-	}
-
-	private void assertInstanceWithAnotherSecretIsNotReady(DataSource database) {
-		server("127.0.0.1:" + FreePorts.next()).withBean(DataSource.class, () -> database)
-			.withPropertyValues("submarine.server.addr=database:shop",
-					"submarine.cluster.security.secret=" + UUID.randomUUID(),
-					"submarine.cluster.heartbeat-interval=100ms", "submarine.cluster.heartbeat-timeout=300ms")
-			.run((context) -> {
-				AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-				assertThat(readiness(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
-			});
 	}
 
 	@Test

@@ -116,8 +116,6 @@ final class JobSimulation implements AutoCloseable {
 
 	private int started;
 
-	private boolean takenOver;
-
 	JobSimulation(long seed) {
 		this.time = new SimulatedScheduler(seed);
 		this.random = this.time.newRandom();
@@ -174,24 +172,6 @@ final class JobSimulation implements AutoCloseable {
 		this.instances.add(instance);
 		note(instance.name + " starts, with a clock that is off by " + skew);
 		return instance;
-	}
-
-	/**
-	 * Kills all instances, and continues from a backup as a takeover in database mode
-	 * does.
-	 * @param activeUntil the time until which the takeover assumes that jobs have run
-	 */
-	void takeOver(ClusterState backup, Instant takeover, Instant activeUntil) {
-		note("takeover after activity until " + activeUntil);
-		List.copyOf(this.instances).forEach(Instance::kill);
-		this.cluster
-			.replaceData(
-					backup.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,
-							ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"activeUntilMillis\":%s}"
-								.formatted(takeover.toEpochMilli(), activeUntil.toEpochMilli()))),
-					Duration.ofSeconds(1));
-		this.invariants.restored(this.cluster.committed());
-		this.takenOver = true;
 	}
 
 	/**
@@ -304,9 +284,6 @@ final class JobSimulation implements AutoCloseable {
 			});
 			this.jobs = new Jobs(this.client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15),
 					Duration.ofMinutes(15), 8);
-			if (JobSimulation.this.takenOver) {
-				this.jobs.checkDataLoss();
-			}
 			this.client.start();
 			this.locks.joinElections();
 			this.jobs.add(tasks.stream().map(this::job).toList());

@@ -4,22 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.job.JobControl.Instruction;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.job.Schedule.Cron;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.JobSummary;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
@@ -302,71 +298,6 @@ class JobSimulationTests {
 			int before = simulation.starts("often").size();
 			simulation.advance(Duration.ofSeconds(20));
 			assertThat(simulation.starts("often").size() - before).as("runs of the healthy job").isBetween(9, 11);
-		});
-	}
-
-	@Test
-	void takeoverWithAnOldBackupRepeatsNoRunAndCatchesUpARunThatNobodyCanHaveStarted() {
-		forSeeds(25, (simulation) -> {
-			Duration period = Duration.ofMinutes(5);
-			Cron cron = JobSimulation.every(period);
-			List<Task> tasks = List.of(new Task("cron", cron),
-					new Task("rate", new Schedule.FixedRate(period, Duration.ZERO)));
-			Duration oldSkew = Duration.ofSeconds(simulation.random.nextInt(-MAX_SKEW_SECONDS, MAX_SKEW_SECONDS));
-			Duration newSkew = Duration.ofSeconds(simulation.random.nextInt(-MAX_SKEW_SECONDS, MAX_SKEW_SECONDS));
-			Instance old = simulation.start(oldSkew, 2, tasks);
-			simulation.advance(Duration.ofSeconds(10));
-			ClusterState backup = simulation.cluster.committed();
-			simulation.advance(period.plus(upTo(simulation, 300_000)));
-			old.kill();
-			Instant activeUntil = simulation.now().plus(oldSkew).plusSeconds(simulation.random.nextInt(6, 37));
-			simulation.jumpTo(simulation.now().plusSeconds(simulation.random.nextInt(36, 300)));
-			simulation.takeOver(backup, simulation.now().plus(newSkew), activeUntil);
-			simulation.start(newSkew, 2, tasks);
-			Instant safe = cron.after().apply(activeUntil);
-			Instant latest = cron.after().apply(simulation.now().plus(newSkew).plusSeconds(15).minus(period));
-			simulation.advance(Duration.ofMinutes(12));
-			assertThat(simulation.starts("cron")).extracting(Start::planned)
-				.doesNotHaveDuplicates()
-				.contains(Collections.max(List.of(safe, latest)));
-			assertThat(simulation.starts("rate")).extracting(Start::planned).doesNotHaveDuplicates();
-			assertThat(simulation.starts("rate")).filteredOn((run) -> !run.instance().equals(old.name))
-				.hasSizeGreaterThanOrEqualTo(1);
-			assertThat(simulation.warnings()).filteredOn((line) -> line.contains("may already have run"))
-				.hasSize(2)
-				.allMatch((line) -> line.contains(" to " + activeUntil.truncatedTo(ChronoUnit.MILLIS)));
-		});
-	}
-
-	@Test
-	void onlyInstructionsChangeThePartOfARecordThatRequiresABackup() {
-		run(1, (simulation) -> {
-			Instance instance = simulation.start(new Task("often", OFTEN));
-			Supplier<String> instructions = () -> JobSummary
-				.of(simulation.cluster.committed().get(Keys.JOBS + "often").getValue())
-				.instructions();
-			simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
-			String first = instructions.get();
-			simulation.advance(Duration.ofSeconds(10));
-			assertThat(simulation.starts("often")).isNotEmpty();
-			assertThat(instructions.get()).isEqualTo(first);
-			var unused = instance.instruct("often", Instruction.PAUSE);
-			simulation.await("the pause", Duration.ofSeconds(10), () -> !instructions.get().equals(first));
-		});
-	}
-
-	@Test
-	void runThatABackupShowsAsRunningIsNotReportedAsCertainlyInterrupted() {
-		run(1, (simulation) -> {
-			Task task = new Task("rate", new Schedule.FixedRate(Duration.ofHours(1), Duration.ZERO));
-			simulation.start(task);
-			simulation.await("a run", Duration.ofSeconds(10), () -> !simulation.starts("rate").isEmpty());
-			ClusterState backup = simulation.cluster.committed();
-			simulation.advance(Duration.ofSeconds(10));
-			simulation.takeOver(backup, simulation.now(), simulation.now());
-			simulation.start(task);
-			simulation.advance(Duration.ofSeconds(30));
-			assertThat(simulation.warnings()).singleElement().asString().contains("has no recorded end");
 		});
 	}
 

@@ -124,12 +124,6 @@ class RepeatedRunTests {
 	}
 
 	@Test
-	void runIsNotRepeatedFromARecordThatATakeoverHasRolledBack() {
-		this.simulation.takeOver(backupDuringARun(), this.simulation.now(), this.simulation.now());
-		assertThat(attemptsAfterRestart(TASK)).containsExactly(1);
-	}
-
-	@Test
 	void runIsNotRepeatedFromARestoredBackup() {
 		this.simulation.restore(backupDuringARun());
 		assertThat(attemptsAfterRestart(TASK)).containsExactly(1);

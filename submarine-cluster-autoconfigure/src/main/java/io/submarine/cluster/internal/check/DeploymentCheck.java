@@ -36,13 +36,13 @@ public final class DeploymentCheck {
 		this.container = container;
 	}
 
-	public void checkSignal(String consequence) {
+	public void checkSignal() {
 		String shell = this.container.shellThatIgnoresSigterm();
 		if (shell != null) {
 			log.warn("This JVM will not receive SIGTERM, because process 1 of its container is the shell '{}', which "
 					+ "does not forward signals. This instance will be killed without a graceful shutdown, "
-					+ "so a rolling update can {}. Use the exec form of ENTRYPOINT, "
-					+ "or start the JVM with 'exec java' in your script.", shell, consequence);
+					+ "so a rolling update can interrupt writes until the other servers have elected a new Raft leader. "
+					+ "Use the exec form of ENTRYPOINT, or start the JVM with 'exec java' in your script.", shell);
 		}
 	}
 

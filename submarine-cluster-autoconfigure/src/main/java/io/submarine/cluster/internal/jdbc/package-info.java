@@ -1,6 +1,6 @@
 /**
- * The SQL of database mode. {@code JdbcLogStore} is
- * the entry point, and {@code Schema} creates and checks the tables.
+ * The SQL of database mode. {@code JdbcLogStore} is the entry point, and {@code Schema}
+ * creates and checks the tables.
  * <p>
  * All operations block the calling thread, which is never a Raft thread. A failure at
  * startup is a {@code ClusterStartException}, and a later failure is a

@@ -21,23 +21,17 @@ import org.springframework.util.unit.DataSize;
  * @param role Role of this instance. With a server list, 'auto' makes the instance a
  * server if exactly one listed address belongs to this machine, and a client otherwise.
  * With 'server', startup fails if the instance is not one of the listed servers. In
- * database mode, both 'auto' and 'server' allow the instance to become a server. With
- * 'client', the instance is always a client and stores no data.
+ * database mode, both 'auto' and 'server' make the instance a server. With 'client', the
+ * instance is always a client.
  * @param self Address at which other instances reach this instance. With a server list,
  * it selects which of the listed servers this instance is, and is required if several or
  * none of the listed addresses belong to this machine. In database mode, it defaults to
- * an address of this machine, and the port defaults to the first free port from 6060.
- * @param serverCount Target number of servers in database mode. If there are fewer
- * instances, all of them are servers. Additional instances are standbys. The value
- * configured on the Raft leader applies to the whole cluster.
- * @param zone Name of the machine or availability zone in which this instance runs. In
- * database mode, the cluster prefers instances in different zones when it promotes
- * standbys to servers.
+ * an address of this machine.
  * @param bindAddress Host name or IP address, optionally followed by a port, on which
- * this server listens. With a server list, defaults to this server's listed address. In
- * database mode, defaults to all network interfaces. Specify a port only if the port in
- * 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a different port,
- * as with Docker's published ports.
+ * this server listens. Defaults to this server's listed address. Not used in database
+ * mode. Specify a port only if the port in 'submarine.server.addr' or
+ * 'submarine.cluster.self' is forwarded to a different port, as with Docker's published
+ * ports.
  * @param dataDir Directory in which this server stores its data. It must not be shared
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
@@ -56,13 +50,12 @@ import org.springframework.util.unit.DataSize;
  * server. Below half of this value, the server rejects writes.
  * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
  * leader after this time, the application fails to start. Set to 0 to start without
- * waiting. In database mode, a server or standby also waits to join a running cluster
- * without this property, but that wait does not cause startup to fail.
+ * waiting.
  * @param startupTimeout Maximum time for which calls wait for the cluster while the
  * application is starting, for example in a PostConstruct method or an application
- * runner. The time is measured from the first such call. In database mode, the time that
- * a takeover can take is added, and the property also limits the wait for a free database
- * connection. Set to 0 to use only the operation timeout.
+ * runner. The time is measured from the first such call. In database mode, the property
+ * also limits the wait for a free database connection. Set to 0 to use only the operation
+ * timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
  * rejected.
@@ -91,13 +84,12 @@ import org.springframework.util.unit.DataSize;
  * they are committed.
  * @param sessions Size limits for HTTP sessions.
  * @param rateLimits Size limit for the buckets of rate limits.
- * @param security Authentication between instances.
+ * @param security Authentication between instances with a server list.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role,
-		@Nullable String self, @DefaultValue("3") int serverCount, @Nullable String zone, @Nullable String bindAddress,
-		@Nullable Path dataDir, @Nullable Path restoreFrom, @Nullable String environment,
-		@Nullable String untestedJraftVersion, @DefaultValue("64MB") DataSize minFreeDisk,
+		@Nullable String self, @Nullable String bindAddress, @Nullable Path dataDir, @Nullable Path restoreFrom,
+		@Nullable String environment, @Nullable String untestedJraftVersion, @DefaultValue("64MB") DataSize minFreeDisk,
 		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("2m") Duration startupTimeout,
 		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
 		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
@@ -111,7 +103,6 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 
 	public ClusterProperties {
 		self = StringUtils.hasText(self) ? self : null;
-		zone = StringUtils.hasText(zone) ? zone : null;
 		environment = StringUtils.hasText(environment) ? environment : null;
 		if (heartbeatInterval == null && heartbeatTimeout.toSeconds() < 1) {
 			throw new ClusterStartException(
@@ -142,15 +133,10 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	/**
 	 * Settings for database mode.
 	 *
-	 * @param lease Time for which the cluster keeps working without its database in
-	 * database mode. After a majority of the servers has crashed, their replacements wait
-	 * for this time plus two thirds of the heartbeat timeout. Must be between 3 seconds
-	 * and 1 hour.
-	 * @param initializeSchema Whether a server or standby creates missing tables at
-	 * startup in database mode. Use 'never' if your migrations create the tables.
+	 * @param initializeSchema Whether a server creates missing tables at startup in
+	 * database mode. Use 'never' if your migrations create the tables.
 	 */
-	public record Database(@DefaultValue("30s") Duration lease,
-			@DefaultValue("always") InitializeSchema initializeSchema) {
+	public record Database(@DefaultValue("always") InitializeSchema initializeSchema) {
 
 		public enum InitializeSchema {
 
@@ -322,12 +308,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
 	 * half of the maximum store size, and is additional to it. The value configured on
 	 * the Raft leader applies to the whole cluster.
-	 * @param finalBackupMaxSize Maximum total size of the sessions that are saved in the
-	 * database when the last instance stops in database mode. If the sessions are larger,
-	 * some are omitted. Set to 0 to never store sessions in the database.
 	 */
-	public record Sessions(@Nullable DataSize maxSize, @Nullable DataSize anonymousMaxSize,
-			@DefaultValue("16MB") DataSize finalBackupMaxSize) {
+	public record Sessions(@Nullable DataSize maxSize, @Nullable DataSize anonymousMaxSize) {
 
 	}
 
@@ -349,8 +331,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * @param mode How instances authenticate each other. Use 'mtls' for mutual TLS,
 	 * 'secret' for a shared secret, or 'none' to disable authentication. With 'auto',
 	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
-	 * one is configured. In database mode, the secret defaults to a generated secret that
-	 * is stored in the database. All instances must use the same method.
+	 * one is configured. All instances must use the same method.
 	 * @param secret Shared secrets with which instances authenticate each other. Each
 	 * secret must have at least 32 characters, all from the standard or URL-safe Base64
 	 * alphabet. Two instances can connect if they have at least one secret in common.
@@ -380,7 +361,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		 * instance and the trusted certificate authorities.
 		 * @param serverNames Host names that identify a certificate as belonging to a
 		 * server, such as '*.example.com'. Defaults to each server's host in the server
-		 * list. Required for mutual TLS in database mode.
+		 * list.
 		 */
 		public record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
 

@@ -51,7 +51,7 @@ public record WorkbenchClusterProperties(@Nullable Boolean enabled, @Nullable Ro
 			@Nullable String defaultBindAddress) {
 		return new ClusterProperties((this.enabled != null) ? this.enabled : shared.enabled(),
 				(this.role != null) ? this.role : shared.role(), (this.self != null) ? this.self : defaultSelf,
-				shared.serverCount(), shared.zone(), (this.bindAddress != null) ? this.bindAddress : defaultBindAddress,
+				(this.bindAddress != null) ? this.bindAddress : defaultBindAddress,
 				(this.dataDir != null) ? this.dataDir : shared.dataDir(), this.restoreFrom, shared.environment(),
 				shared.untestedJraftVersion(), shared.minFreeDisk(), shared.awaitQuorum(), shared.startupTimeout(),
 				shared.onQuorumLoss(), shared.operationTimeout(), shared.electionTimeout(), shared.stallTimeout(),

@@ -8,12 +8,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
@@ -68,30 +66,6 @@ final class ClusterSecrets implements Supplier<List<String>> {
 		if (file != null) {
 			log.info("Loaded the secret file {}. Number of shared secrets in use: {}", file, this.current.size());
 		}
-	}
-
-	/**
-	 * Applies the {@link SecretFormat} to the generated secret of database mode, which a
-	 * tool that anonymizes dumps may have replaced with guessable text. While that secret
-	 * is invalid, this instance uses a secret that no other instance knows.
-	 */
-	static Supplier<List<String>> fromDatabase(String cluster, String property, Supplier<List<String>> stored) {
-		List<String> unknown = List.of(UUID.randomUUID().toString());
-		LogLimiter invalidSecretMessage = new LogLimiter();
-		return () -> {
-			List<String> secrets = stored.get();
-			String problem = SecretFormat.problem(secrets.get(0));
-			if (problem == null) {
-				invalidSecretMessage.reset();
-				return secrets;
-			}
-			if (invalidSecretMessage.once()) {
-				log.error("The instances of cluster '{}' cannot connect to each other, because the secret in the table "
-						+ "submarine_cluster {}. Store the output of 'openssl rand -base64 32' in the column 'secret', "
-						+ "or set {}.", cluster, problem, property);
-			}
-			return unknown;
-		};
 	}
 
 	@Override

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.setup;
 
 import java.net.InetAddress;
 import java.util.List;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
@@ -59,33 +58,6 @@ public final class ClusterSecurity {
 		List<String> names = this.properties.ssl().serverNames();
 		return mutualTls(names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
 				: new ServerNames(names, true));
-	}
-
-	/**
-	 * Returns the mechanism for database mode, which by default uses the secret that was
-	 * generated for the cluster row.
-	 */
-	ConnectionSecurity forDatabase(Supplier<List<String>> generated) {
-		if (usesCertificates()) {
-			List<String> names = this.properties.ssl().serverNames();
-			if (names.isEmpty()) {
-				throw new ClusterStartException(
-						("Mutual TLS in database mode requires %s, because there is no server list that identifies "
-								+ "the certificates of servers.")
-							.formatted(property("ssl.server-names")),
-						"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
-			}
-			return mutualTls(new ServerNames(names, true));
-		}
-		if (!hasSecret() && this.properties.mode() != Mode.NONE) {
-			checkJava(Runtime.version());
-			log.info(
-					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
-							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
-					this.displayName, property("secret"));
-			return new SharedSecret(ClusterSecrets.fromDatabase(this.displayName, property("secret"), generated));
-		}
-		return configuredSecretOrNone();
 	}
 
 	private boolean usesCertificates() {

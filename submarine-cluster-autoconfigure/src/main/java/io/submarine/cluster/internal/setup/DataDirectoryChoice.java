@@ -8,11 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
@@ -20,7 +17,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
-import io.submarine.cluster.internal.server.storage.DataRecency;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -36,7 +32,6 @@ import org.slf4j.Logger;
  * <pre>
  * data-dir is set:      (data-dir)/(cluster)
  * server list:          ~/.submarine-cluster/(cluster)/(host)_(port)
- * database mode:        ~/.submarine-cluster/(cluster)/database-(name)
  * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
  *
@@ -63,14 +58,10 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		this.claim = claim;
 	}
 
-	static DataDirectoryChoice forDatabase(ClusterName name, String qualifiedName, @Nullable Path configured) {
-		return mostRecentFree(
-				(configured != null) ? configured.resolve(name.cluster())
-						: defaultRoot(name.cluster()).resolve("database-" + fileName(qualifiedName)),
-				configured != null);
-	}
-
-	static DataDirectoryChoice forServerList(ClusterName name, ProcessRole role, ClusterProperties properties,
+	/**
+	 * Chooses the directory. The caller must close the result.
+	 */
+	public static DataDirectoryChoice of(ClusterName name, ProcessRole role, ClusterProperties properties,
 			String application) {
 		Path configured = properties.dataDir();
 		ServerAddress self = role.self();
@@ -90,66 +81,6 @@ public final class DataDirectoryChoice implements AutoCloseable {
 							+ "and replace {} with that directory.{}", self, old, path, grow));
 		}
 		return new DataDirectoryChoice(path, null);
-	}
-
-	/**
-	 * Claims the given directory for database mode, or one of its numbered siblings.
-	 * Releases that overlap alternate between two directories, so the unused directory
-	 * with the most recent data is preferred. The lock files are outside the directories,
-	 * whose content a takeover replaces. Containers often have no writable home
-	 * directory, in which case a temporary directory is sufficient, because the database
-	 * stores the backups.
-	 */
-	private static DataDirectoryChoice mostRecentFree(Path preferred, boolean configured) {
-		try {
-			Path parent = Objects.requireNonNull(preferred.toAbsolutePath().getParent());
-			if (!Files.isDirectory(parent)) {
-				RetryingFiles.createDirectories(parent);
-			}
-			for (Path existing : mostRecentFirst(parent, String.valueOf(preferred.getFileName()))) {
-				LockFile claim = LockFile.tryLock(parent, existing.getFileName() + ".lock");
-				if (claim != null) {
-					return new DataDirectoryChoice(existing, claim);
-				}
-			}
-			for (int number = 1;; number++) {
-				String directory = preferred.getFileName() + ((number > 1) ? "+" + number : "");
-				LockFile claim = LockFile.tryLock(parent, directory + ".lock");
-				if (claim != null) {
-					return new DataDirectoryChoice(parent.resolve(directory), claim);
-				}
-			}
-		}
-		catch (IOException ex) {
-			if (!configured) {
-				try {
-					TemporaryDirectory temporary = TemporaryDirectory.create(systemTemporary());
-					log.warn(
-							"The default data directory {} is not writable, so this instance uses the temporary directory "
-									+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.",
-							preferred, temporary.path());
-					return new DataDirectoryChoice(temporary.path(), temporary);
-				}
-				catch (IOException second) {
-					ex.addSuppressed(second);
-				}
-			}
-			// The server reports an unusable directory when it starts.
-			log.debug("Cannot lock the data directory {}", preferred, ex);
-			return new DataDirectoryChoice(preferred, null);
-		}
-	}
-
-	private static List<Path> mostRecentFirst(Path parent, String name) throws IOException {
-		Pattern siblings = Pattern.compile(Pattern.quote(name) + "(\\+\\d+)?");
-		try (Stream<Path> files = Files.list(parent)) {
-			return files.filter((file) -> siblings.matcher(String.valueOf(file.getFileName())).matches())
-				.sorted()
-				.map((directory) -> Map.entry(directory, DataRecency.of(directory)))
-				.sorted(Map.Entry.comparingByValue(DataRecency.ORDER.reversed()))
-				.map(Map.Entry::getKey)
-				.toList();
-		}
 	}
 
 	/**

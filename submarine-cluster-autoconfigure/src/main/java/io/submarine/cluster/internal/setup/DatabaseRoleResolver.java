@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
@@ -17,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the role and address of this instance in database mode. Unless it is
- * configured as a client, the instance gets the server role, which here means that it is
- * either a server or a standby. {@link ServerListRoleResolver} handles server lists.
+ * configured as a client, the instance is a server. {@link ServerListRoleResolver}
+ * handles server lists.
  */
 final class DatabaseRoleResolver {
 
@@ -52,7 +51,7 @@ final class DatabaseRoleResolver {
 				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
 		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
 		return new ProcessRole(this.name.cluster(), List.of(), own, bind, true,
-				"it discovers the other instances through the database", false);
+				"it shares the cluster's log through the database", false);
 	}
 
 	private String advertisedHost(@Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
@@ -89,20 +88,8 @@ final class DatabaseRoleResolver {
 	 * database on the loopback interface is no hint, because it may be a proxy.
 	 */
 	String detectHost(@Nullable String databaseHost) {
-		return hostDetector(databaseHost).get();
-	}
-
-	/**
-	 * Resolves the host of the database now, and returns a function that detects the
-	 * address of this machine again without a DNS lookup.
-	 */
-	Supplier<String> hostDetector(@Nullable String databaseHost) {
-		List<String> database = addressesOf(databaseHost);
-		return () -> routeTo(database).orElseGet(this::defaultHost);
-	}
-
-	private List<String> addressesOf(@Nullable String host) {
-		return (host != null) ? this.local.addresses(host) : List.of();
+		return routeTo((databaseHost != null) ? this.local.addresses(databaseHost) : List.of())
+			.orElseGet(this::defaultHost);
 	}
 
 	private Optional<String> routeTo(List<String> database) {

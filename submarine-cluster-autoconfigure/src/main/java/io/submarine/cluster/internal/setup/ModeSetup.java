@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,7 +13,6 @@ import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
-import io.submarine.cluster.internal.server.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.Environment;
@@ -22,7 +20,7 @@ import org.springframework.core.env.Environment;
 /**
  * The steps in the setup of a cluster that differ between a server list and database
  * mode. {@link #of} selects the mode. The core module receives that selection as an
- * {@link InstanceMode}, which creates the matching server and client.
+ * {@link InstanceMode}, which creates the matching server.
  */
 public interface ModeSetup {
 
@@ -79,17 +77,6 @@ public interface ModeSetup {
 	String displayName();
 
 	/**
-	 * Returns the role for the creation of the cluster. This may reserve a free port,
-	 * which later calls of {@link #role} also return.
-	 */
-	ProcessRole claimRole(ClusterCloser closer);
-
-	/**
-	 * Chooses the data directory of a server. The caller must close the result.
-	 */
-	DataDirectoryChoice dataDirectory(ProcessRole role, String application);
-
-	/**
 	 * Returns whether the {@code self} property of the submarine cluster is also valid in
 	 * this cluster.
 	 */
@@ -106,12 +93,6 @@ public interface ModeSetup {
 	Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database);
 
 	/**
-	 * Completes the settings of a server.
-	 * @throws IllegalArgumentException if a property is invalid
-	 */
-	void configure(ServerSettings.Builder server);
-
-	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
 	 * is {@code null} if this instance is a client.
 	 */
@@ -123,9 +104,8 @@ public interface ModeSetup {
 	 * @param mode the lifecycle steps of the instance
 	 * @param seeds the server addresses that are known at startup
 	 * @param security the mechanism with which the instances authenticate each other
-	 * @param takeoverTime the time that is added to the startup timeout
 	 */
-	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security, Duration takeoverTime) {
+	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security) {
 	}
 
 }

@@ -32,15 +32,8 @@ final class ResolvedRoles {
 			Supplier<ProcessRole> resolver) {
 		List<?> inputs = Arrays.asList(name, ServerAddresses.list(environment, name.addressProperty()),
 				properties.role(), properties.self(), properties.dataDir(), properties.bindAddress());
-		return in(environment).computeIfAbsent(inputs, (key) -> resolver.get());
-	}
-
-	static void replace(Environment environment, ProcessRole resolved, ProcessRole replacement) {
-		in(environment).replaceAll((inputs, role) -> role.equals(resolved) ? replacement : role);
-	}
-
-	private static Map<List<?>, ProcessRole> in(Environment environment) {
-		return ROLES.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>());
+		return ROLES.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
+			.computeIfAbsent(inputs, (key) -> resolver.get());
 	}
 
 }

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.setup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
@@ -13,7 +12,6 @@ import io.submarine.cluster.internal.instance.ServerListInstanceMode;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,16 +42,6 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public ProcessRole claimRole(ClusterCloser closer) {
-		return role();
-	}
-
-	@Override
-	public DataDirectoryChoice dataDirectory(ProcessRole role, String application) {
-		return DataDirectoryChoice.forServerList(this.name, role, this.properties, application);
-	}
-
-	@Override
 	public boolean canInheritSelf(String self) {
 		return this.servers.contains(ServerAddresses.parse(ClusterName.SUBMARINE.property("self"), self));
 	}
@@ -66,11 +54,7 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	@Override
 	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
 		List<ServerAddress> seeds = role.embedded() ? List.of(ServerAddresses.EMBEDDED) : this.servers;
-		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds), Duration.ZERO);
-	}
-
-	@Override
-	public void configure(ServerSettings.Builder server) {
+		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds));
 	}
 
 	@Override
@@ -78,18 +62,13 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 		if (role.embedded()) {
 			return;
 		}
-		List<String> ignored = Stream.of("server-count", "zone", "database.lease", "database.initialize-schema")
-			.map(this.name::property)
-			.filter(this.environment::containsProperty)
-			.toList();
-		if (!ignored.isEmpty() && !ModeSetup.anyClusterUsesDatabase(this.environment)) {
-			log.warn(
-					"Ignoring {} because {} is a server list, in which all listed servers vote. Such settings only "
-							+ "apply to database mode, which you enable with a value such as 'database:shop'.",
-					String.join(" and ", ignored), this.name.addressProperty());
+		String schema = this.name.property("database.initialize-schema");
+		if (this.environment.containsProperty(schema) && !ModeSetup.anyClusterUsesDatabase(this.environment)) {
+			log.warn("Ignoring {} because {} is a server list. That property only applies to database mode, which you "
+					+ "enable with a value such as 'database:shop'.", schema, this.name.addressProperty());
 		}
 		if (data != null && new Platform(this.environment).isKubernetes()) {
-			deployment.checkSignal("interrupt writes until the other servers have elected a new Raft leader");
+			deployment.checkSignal();
 			deployment.checkVolume(this.name, data);
 		}
 	}

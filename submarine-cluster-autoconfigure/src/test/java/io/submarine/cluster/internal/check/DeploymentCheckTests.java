@@ -92,30 +92,11 @@ class DeploymentCheckTests {
 		assertThat(log.getOut().contains("The health group '%s' includes".formatted(group))).isEqualTo(reported);
 	}
 
-	@Test
-	void webApplicationWithoutActuatorIsReadyWhenItHasStarted() {
-		Platform platform = new Platform(this.environment);
-		assertThat(platform.isReadyWhenStarted((type) -> type.endsWith(".WebServer"))).isTrue();
-		assertThat(platform.isReadyWhenStarted((type) -> true)).as("with Actuator").isFalse();
-		assertThat(platform.isReadyWhenStarted((type) -> false)).as("without a web server").isFalse();
-	}
-
 	@ParameterizedTest
 	@CsvSource({ "0.0.0.0:6060, 0.0.0.0", "[::]:6060, ::", "::1, ::1" })
 	void workbenchClusterInheritsTheBindAddressWithoutItsPort(String configured, String inherited) {
 		this.environment.setProperty("submarine.cluster.bind-address", configured);
 		assertThat(PropertyBinder.bind(ClusterName.WORKBENCH, this.environment).bindAddress()).isEqualTo(inherited);
-	}
-
-	@Test
-	void databaseModeReportsUnforwardedSigtermButNotAMissingVolume(CapturedOutput log) throws IOException {
-		this.environment.setProperty("submarine.server.addr", "database:shop");
-		write("proc/self/status", "PPid:\t1\n");
-		write("proc/1/status", "PPid:\t0\nSigCgt:\t0000000000010002\n");
-		write("proc/1/cmdline", "/bin/sh\0-c\0/opt/run.sh\0");
-		check("/no-volume");
-		assertThat(log).contains("will not receive SIGTERM", "lose the most recent writes")
-			.doesNotContain("not on a volume", "all data");
 	}
 
 	private void check(String data) {

@@ -215,8 +215,8 @@ class PropertyCheckTests {
 		variables(Map.of("SUBMARINE_CLUSTER_REGION", "east", "SHOP_REGION", "${SUBMARINE_CLUSTER_REGION}"));
 		this.environment.setProperty("shop.homeZone", "${SHOP_REGION}-1");
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
-		this.environment.setProperty("submarine.cluster.zone", "${shop.homeZone}");
-		assertThat(bind().zone()).isEqualTo("east-1");
+		this.environment.setProperty("submarine.cluster.environment", "${shop.homeZone}");
+		assertThat(bind().environment()).isEqualTo("east-1");
 	}
 
 	@ParameterizedTest

@@ -18,12 +18,12 @@ class ClusterPropertiesTests {
 
 	@Test
 	void propertiesAreBoundAgainOnlyIfAValueHasChanged() {
-		MockEnvironment changing = new MockEnvironment().withProperty("submarine.cluster.zone", "${rack}")
+		MockEnvironment changing = new MockEnvironment().withProperty("submarine.cluster.environment", "${rack}")
 			.withProperty("rack", "a");
 		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing))
 			.isSameAs(PropertyBinder.bind(ClusterName.SUBMARINE, changing));
 		changing.setProperty("rack", "b");
-		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing).zone()).isEqualTo("b");
+		assertThat(PropertyBinder.bind(ClusterName.SUBMARINE, changing).environment()).isEqualTo("b");
 		changing.getPropertySources().addFirst(new PropertySource<>("not enumerable") {
 
 			@Override
@@ -49,7 +49,6 @@ class ClusterPropertiesTests {
 		this.environment.withProperty("submarine.cluster.enabled", "false")
 			.withProperty("submarine.cluster.role", "server")
 			.withProperty("submarine.cluster.data-dir", "data")
-			.withProperty("submarine.cluster.zone", "a")
 			.withProperty("submarine.cluster.environment", "staging")
 			.withProperty("submarine.cluster.stall-timeout", "11s");
 		assertThat(workbench()).isEqualTo(submarine());

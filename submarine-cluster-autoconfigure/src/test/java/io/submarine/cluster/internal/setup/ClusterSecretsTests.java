@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -95,17 +93,6 @@ class ClusterSecretsTests {
 					UUID.nameUUIDFromBytes(bytes).toString()))
 				.allMatch((secret) -> SecretFormat.problem(secret) == null);
 		}
-	}
-
-	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void weakSecretFromTheDatabaseIsNeverUsed(CapturedOutput log) {
-		AtomicReference<List<String>> stored = new AtomicReference<>(List.of("anonymized"));
-		Supplier<List<String>> secrets = ClusterSecrets.fromDatabase("shop", PROPERTY, stored::get);
-		assertThat(secrets.get()).hasSize(1).doesNotContain("anonymized").isEqualTo(secrets.get());
-		assertThat(log.getAll()).containsOnlyOnce("has fewer than 32 characters");
-		stored.set(List.of(NEW));
-		assertThat(secrets.get()).containsExactly(NEW);
 	}
 
 	@Test

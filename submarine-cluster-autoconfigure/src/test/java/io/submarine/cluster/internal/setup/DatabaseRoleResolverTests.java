@@ -42,13 +42,6 @@ class DatabaseRoleResolverTests {
 	}
 
 	@Test
-	void detectionAfterAnAddressChangeAlsoPrefersTheRouteToTheDatabase() {
-		Machine machine = new Machine(List.of("10.0.0.1"), List.of("198.51.100.2", "10.0.0.2"));
-		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).hostDetector("shop").get())
-			.isEqualTo("10.0.0.2");
-	}
-
-	@Test
 	void addressDetectionIgnoresTheDockerBridgeToALocalDatabase() {
 		Machine machine = new Machine(List.of("172.17.0.5"), List.of("10.0.0.2", "172.17.0.1"));
 		assertThat(new DatabaseRoleResolver(ClusterName.SUBMARINE, machine).detectHost("shop")).isEqualTo("10.0.0.2");
@@ -71,13 +64,6 @@ class DatabaseRoleResolverTests {
 	void databaseHostIsReadFromTheUrl(String url, @Nullable String host) {
 		assertThat(DatabaseSetup.databaseHost(new MockEnvironment().withProperty("spring.datasource.url", url)))
 			.isEqualTo(host);
-	}
-
-	@Test
-	void advertisedAddressChangesOnlyIfTheMachineNoLongerHasTheOldAddress() {
-		assertThat(new MachineRoutes(ServerAddress.parse("127.0.0.1:7000"), () -> "10.0.0.2").movedTo()).isNull();
-		assertThat(new MachineRoutes(ServerAddress.parse("203.0.113.7:7000"), () -> "10.0.0.2").movedTo())
-			.isEqualTo(ServerAddress.parse("10.0.0.2:7000"));
 	}
 
 	private static ProcessRole resolve(@Nullable String self, List<String> named, String... local) {

@@ -14,7 +14,7 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
  * @param memberName the name under which this instance appears in its own view of the
  * cluster
  * @param servers the seed servers to contact first; the client learns the current servers
- * from their responses. Empty for an instance without a server in database mode
+ * from their responses
  * @param operationTimeout how long a scan waits for its first page
  * @param sessionTtl how long the cluster keeps the client's session if the client stops
  * renewing it

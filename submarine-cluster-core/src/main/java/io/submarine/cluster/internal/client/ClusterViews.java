@@ -33,8 +33,6 @@ final class ClusterViews {
 
 	private final ClientSettings settings;
 
-	private final ClientMode mode;
-
 	private final @Nullable LocalServer local;
 
 	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
@@ -47,11 +45,9 @@ final class ClusterViews {
 
 	private ClusterView last;
 
-	ClusterViews(ClientSettings settings, ClientMode mode, @Nullable LocalServer local, Clock clock,
-			Executor callbacks) {
+	ClusterViews(ClientSettings settings, @Nullable LocalServer local, Clock clock, Executor callbacks) {
 		this.clock = clock;
 		this.settings = settings;
-		this.mode = mode;
 		this.local = local;
 		this.executor = new SerialExecutor(callbacks);
 		this.last = stopped();
@@ -99,7 +95,7 @@ final class ClusterViews {
 		if (isImpaired(now)) {
 			return Level.WARN;
 		}
-		// The local server already logs the startup and the shutdown of a standby.
+		// The local server already logs the startup and the shutdown of this instance.
 		return (this.local == null || isImpaired(before)) ? Level.INFO : Level.DEBUG;
 	}
 
@@ -179,26 +175,15 @@ final class ClusterViews {
 							+ "connections to the leader")
 						.formatted(unreachable, answer.reply().getSelf()));
 		}
-		ReportedStatus pause = router.pause();
-		if (pause != null) {
-			ClusterStatus status = this.settings.readsWithoutQuorum() ? ClusterStatus.valueOf(pause.reply().getStatus())
-					: ClusterStatus.UNAVAILABLE;
-			return view(status, answer, router, pause.reply().getPause());
-		}
 		ServerRoute leader = router.leader();
-		// If the last response shows a pause at this point, the leader has overruled it.
-		if (leader != null && (leader != router.readServer() || answer.isPaused())
+		if (leader != null && leader != router.readServer()
 				&& !(leader.isDisconnected() && answer.reply().getLeader().isEmpty())) {
 			return view(ClusterStatus.AVAILABLE, answer, router, null);
 		}
 		return asReported(answer, router, leader != null && leader == router.readServer());
 	}
 
-	private String noServer(Router router, String otherwise) {
-		String problem = (this.local == null) ? this.mode.searchProblem() : null;
-		if (problem != null) {
-			return otherwise + ", and " + problem;
-		}
+	private static String noServer(Router router, String otherwise) {
 		String skipReason = router.skipReason();
 		return (skipReason != null) ? "no usable server was found: " + skipReason : otherwise;
 	}

@@ -35,7 +35,7 @@ final class LeaderSearch {
 
 	/**
 	 * How often the loss of the same leader is logged. A leader that rejects requests,
-	 * for example during a database outage, is lost and found again on every retry.
+	 * for example because its disk is full, is lost and found again on every retry.
 	 */
 	private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 

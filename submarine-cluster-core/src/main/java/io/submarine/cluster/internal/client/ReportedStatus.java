@@ -42,13 +42,6 @@ record ReportedStatus(StatusReply reply, long receivedAt) {
 		return is(ClusterStatus.UNAVAILABLE) || is(ClusterStatus.READ_ONLY);
 	}
 
-	/**
-	 * Returns whether the server or its leader has lost its database lease.
-	 */
-	boolean isPaused() {
-		return isDegraded() && !this.reply.getPause().isEmpty();
-	}
-
 	boolean knowsLeader() {
 		return !leader().isEmpty();
 	}

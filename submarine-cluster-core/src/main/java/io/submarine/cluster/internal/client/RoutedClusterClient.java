@@ -22,7 +22,6 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.lease.HeldLeases;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
@@ -68,8 +67,6 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final ClientSettings settings;
 
-	private final ClientMode mode;
-
 	private final Connector connector;
 
 	private final @Nullable LocalServer local;
@@ -94,7 +91,7 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private volatile boolean stopped;
 
-	private volatile Supplier<StartupWait> startupWait = () -> StartupWait.NONE;
+	private volatile StartupWait startupWait = StartupWait.NONE;
 
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
 
@@ -109,7 +106,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	private boolean started;
 
 	/**
-	 * Creates a client for a server list without starting it.
+	 * Creates a client without starting it.
 	 * @param settings the server addresses, timeouts and limits
 	 * @param connector the connector that opens connections to remote servers
 	 * @param local the server in this process, or {@code null} if there is none
@@ -119,28 +116,16 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Creates a client for a server list that uses the clock and the threads of the given
-	 * scheduler, without starting the client.
+	 * Creates a client that uses the clock and the threads of the given scheduler,
+	 * without starting the client.
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
-		this(settings, new ServerListClientMode(settings), connector, local, scheduler);
-	}
-
-	/**
-	 * Creates a client for database mode without starting it. The client starts the
-	 * poller if necessary, but does not stop it.
-	 */
-	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
-			RegistryPoller poller) {
-		this(settings, new DatabaseClientMode(poller), new DatabaseConnector(connector, poller::addresses), local,
-				Scheduler.SYSTEM);
-	}
-
-	private RoutedClusterClient(ClientSettings settings, ClientMode mode, Connector connector,
-			@Nullable LocalServer local, Scheduler scheduler) {
+		if (settings.servers().isEmpty()) {
+			throw new IllegalArgumentException(
+					"No server addresses are configured for cluster '%s'".formatted(settings.cluster()));
+		}
 		this.settings = settings;
-		this.mode = mode;
 		this.connector = connector;
 		this.local = local;
 		this.scheduler = scheduler;
@@ -151,8 +136,8 @@ public final class RoutedClusterClient implements ClusterClient {
 		}
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
-		this.views = new ClusterViews(settings, mode, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
-		this.dataSets = mode.newDataSetChoice();
+		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
+		this.dataSets = new DataSetChoice(settings.cluster(), settings.servers().size());
 	}
 
 	@Override
@@ -219,19 +204,15 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	private @Nullable RunningClient begun() {
 		RunningClient running = this.run;
-		if (running == null && !this.stopped) {
-			this.mode.beforeStart();
-			running = begin();
-		}
-		return running;
+		return (running == null && !this.stopped) ? begin() : running;
 	}
 
 	@Override
 	public StartupWait startupWait() {
-		return this.startupWait.get();
+		return this.startupWait;
 	}
 
-	public void setStartupWait(Supplier<StartupWait> startupWait) {
+	public void setStartupWait(StartupWait startupWait) {
 		this.startupWait = startupWait;
 	}
 
@@ -248,8 +229,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	private synchronized void run() {
 		this.stopped = false;
 		if (this.run == null) {
-			RunningClient created = new RunningClient(this.settings, this.mode, this.connector, this.local,
-					this.scheduler, this.views, this.dataSets, this.topics);
+			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.scheduler,
+					this.views, this.dataSets, this.topics);
 			this.views.update(created.router);
 			created.start();
 			this.run = created;
@@ -267,7 +248,6 @@ public final class RoutedClusterClient implements ClusterClient {
 	 * description
 	 */
 	public Map<String, CompletableFuture<?>> startAndOpen() {
-		this.mode.beforeStart();
 		run();
 		Map<String, Supplier<CompletableFuture<?>>> tasks;
 		synchronized (this.startTasks) {
@@ -323,10 +303,6 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
-		String rejection = startupWait().rejection();
-		if (rejection != null) {
-			return CompletableFuture.failedFuture(ExceptionTranslator.noQuorum(what, rejection));
-		}
 		RunningClient running = begun();
 		return (running != null) ? running.called(running.retryQueue.direct(what, command, timeout))
 				: CompletableFuture.failedFuture(notApplied(what));
@@ -368,11 +344,6 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	private CompletableFuture<QueryReply> read(String what, Query query, boolean leaderFirst, Duration timeout) {
-		String rejection = startupWait().rejection();
-		if (rejection != null) {
-			return CompletableFuture
-				.failedFuture(new ReadFailedException("%s failed: %s".formatted(what, rejection), null));
-		}
 		RunningClient running = begun();
 		return (running != null) ? running.called(running.reads.submit(what, query, leaderFirst, timeout))
 				: CompletableFuture

@@ -58,10 +58,6 @@ final class Router implements StatusRequests.Listener {
 
 	private final SearchRounds rounds;
 
-	private final ClientMode.AddressSearch addresses;
-
-	private final ClientMode mode;
-
 	private final Listener listener;
 
 	private final long statusInterval;
@@ -70,17 +66,13 @@ final class Router implements StatusRequests.Listener {
 
 	private volatile long verifiedAt;
 
-	private volatile @Nullable ReportedStatus pause;
-
 	/**
 	 * The time at which the read server last included its status in a keep-alive reply.
 	 */
 	private long statusAt;
 
-	Router(ClientSettings settings, ClientMode mode, ClientThread thread, ServerRoutes routes,
-			ClientMode.AddressSearch addresses, DataSetChoice dataSets, BackOff backOff, Listener listener) {
-		this.addresses = addresses;
-		this.mode = mode;
+	Router(ClientSettings settings, ClientThread thread, ServerRoutes routes, DataSetChoice dataSets, BackOff backOff,
+			Listener listener) {
 		this.thread = thread;
 		this.routes = routes;
 		this.dataSets = dataSets;
@@ -126,10 +118,9 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	/**
-	 * Returns the next server in round-robin order, for retrying a read, or {@code null}
-	 * if no server is known.
+	 * Returns the next server in round-robin order, for retrying a read.
 	 */
-	@Nullable ServerRoute other() {
+	ServerRoute other() {
 		// Until a data set is selected, use only the local server. A request without a
 		// data set ID would be accepted even by a server of a different cluster.
 		ServerRoute local = this.routes.local();
@@ -157,14 +148,6 @@ final class Router implements StatusRequests.Listener {
 	 */
 	@Nullable ReportedStatus lastStatus() {
 		return this.servers.lastStatus();
-	}
-
-	/**
-	 * Returns the status that shows that the cluster is paused, or {@code null} if the
-	 * cluster is not known to be paused.
-	 */
-	@Nullable ReportedStatus pause() {
-		return this.pause;
 	}
 
 	/**
@@ -223,14 +206,10 @@ final class Router implements StatusRequests.Listener {
 
 	/**
 	 * Stops using a server on which streams keep failing, and starts looking for another
-	 * server. A paused leader is kept, because no other server can serve the streams.
+	 * server.
 	 */
 	void abandon(ServerRoute route) {
-		this.thread.execute(() -> {
-			if (this.pause == null || route != leader()) {
-				lose(route);
-			}
-		});
+		this.thread.execute(() -> lose(route));
 	}
 
 	/**
@@ -328,7 +307,6 @@ final class Router implements StatusRequests.Listener {
 			return;
 		}
 		this.rounds.planNext(isSearchNeeded());
-		this.addresses.findNew().forEach((address) -> this.statusRequests.ask(this.routes.to(address)));
 		askServers(true);
 	}
 
@@ -368,12 +346,6 @@ final class Router implements StatusRequests.Listener {
 	@Override
 	public void answered(StatusRequests.StatusRequest request, @Nullable ReportedStatus status) {
 		ServerRoute route = request.server;
-		String foreign = (status != null) ? this.mode.objection(status.reply()) : null;
-		if (foreign != null) {
-			request.end(false);
-			unanswered(route, LinkException.refused(foreign, null), false);
-			return;
-		}
 		this.rejections.notRejectedBy(route);
 		if (status == null) {
 			request.end(false);
@@ -387,17 +359,13 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	private void chooseDataSet(ServerRoute route, ReportedStatus status) {
-		long history = this.dataSets.history();
 		if (this.servers.chooseDataSet(route, status)) {
 			this.servers.leave(readServer());
 			this.leaders.reset();
-			this.pause = null;
 			// Close the other connections, because responses that are still in flight on
 			// them would refer to the old data set.
 			this.routes.dropAllBut(route);
-			if (this.dataSets.history() != history) {
-				this.listener.dataReplaced();
-			}
+			this.listener.dataReplaced();
 		}
 	}
 
@@ -411,12 +379,7 @@ final class Router implements StatusRequests.Listener {
 			this.routes.add(peers);
 		}
 		if (this.servers.answered(route, status, leader())) {
-			// Finding a leader updates the view, which must already show the pause.
-			notePause(route, status);
 			this.leaders.answered(route, status, route == readServer(), hints);
-			if (this.pause != null && route != leader()) {
-				this.statusRequests.ask(leader(), 0);
-			}
 			if (!route.serves() || !status.isLeader()) {
 				this.servers.leaveIfIsolated(route, status, leader());
 			}
@@ -430,19 +393,6 @@ final class Router implements StatusRequests.Listener {
 		}
 		searchIfIncomplete();
 		this.listener.statusChanged();
-	}
-
-	/**
-	 * Records whether the cluster is paused. A follower learns of its leader's pause with
-	 * a delay, so it cannot overrule the leader's own status.
-	 */
-	private void notePause(ServerRoute route, ReportedStatus status) {
-		ReportedStatus known = this.pause;
-		boolean fromLeader = status.isLeader() && (status.term() >= term() || route == readServer());
-		boolean overruled = known != null && known.reply().getSelf().equals(status.leader());
-		if (fromLeader || (route == readServer() && !overruled)) {
-			this.pause = status.isPaused() ? status : null;
-		}
 	}
 
 	/**
@@ -503,7 +453,7 @@ final class Router implements StatusRequests.Listener {
 		void serverFound();
 
 		/**
-		 * Called when the client has switched to a data set with a different history.
+		 * Called when the client has switched to a different data set.
 		 */
 		void dataReplaced();
 

@@ -69,8 +69,6 @@ final class RunningClient implements Router.Listener, TopicTransport {
 
 	private final List<TopicTransport.Observer> topics;
 
-	private final ClientMode mode;
-
 	/**
 	 * Whether a leader is known. The {@code since} field holds the time at which this
 	 * last changed. Both fields are accessed only on the client thread.
@@ -97,22 +95,20 @@ final class RunningClient implements Router.Listener, TopicTransport {
 
 	final RetryQueue retryQueue;
 
-	RunningClient(ClientSettings settings, ClientMode mode, Connector connector, @Nullable LocalServer local,
-			Scheduler scheduler, ClusterViews views, DataSetChoice dataSets, List<TopicTransport.Observer> topics) {
+	RunningClient(ClientSettings settings, Connector connector, @Nullable LocalServer local, Scheduler scheduler,
+			ClusterViews views, DataSetChoice dataSets, List<TopicTransport.Observer> topics) {
 		this.topics = topics;
-		this.mode = mode;
 		RandomGenerator random = scheduler.newRandom();
 		Supplier<BackOff> backOff = () -> new BackOff(settings.maxBackOff(), random);
 		this.views = views;
 		this.thread = new ClientThread(scheduler.newLoop("cluster-client-" + settings.cluster()));
 		this.since = this.thread.nanoTime();
 		this.commitThread = scheduler.newPool("cluster-commit-" + settings.cluster(), 1);
-		this.routes = new ServerRoutes(connector, local, settings.servers(),
-				random.nextInt(Math.max(1, settings.servers().size())), dataSets::chosen, scheduler.clock());
+		this.routes = new ServerRoutes(connector, local, settings.servers(), random.nextInt(settings.servers().size()),
+				dataSets::chosen, scheduler.clock());
 		this.maxPending = settings.maxPending();
 		this.queue = new WriteQueue(this.maxPending);
-		this.router = new Router(settings, mode, this.thread, this.routes,
-				mode.newSearch(this.thread, this.routes, random), dataSets, backOff.get(), this);
+		this.router = new Router(settings, this.thread, this.routes, dataSets, backOff.get(), this);
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());
 		this.writes = new WriteDispatcher(this.queue, this.thread, this.router, backOff.get(),
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
@@ -144,7 +140,7 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		// Even a server of another cluster would accept a request without a data set ID.
 		if (this.router.dataSet() != 0) {
 			this.routes.add(reported.stream().map(ServerAddress::parse).toList());
-			this.mode.possibleVoters(this.routes).forEach((server) -> servers.add(this.routes.to(server)));
+			this.routes.servers().forEach((server) -> servers.add(this.routes.to(server)));
 		}
 		else if (local != null) {
 			servers.add(local);

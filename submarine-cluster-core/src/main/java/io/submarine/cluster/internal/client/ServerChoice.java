@@ -82,7 +82,7 @@ final class ServerChoice {
 	 */
 	boolean chooseDataSet(ServerRoute route, ReportedStatus status) {
 		if (route.isLocal()) {
-			this.localDataSet = this.dataSets.requiredBy(status);
+			this.localDataSet = status.isClient() ? null : status.dataSet();
 		}
 		if (status.isClient() || (this.localDataSet != null && this.localDataSet != status.dataSet())) {
 			return false;

@@ -154,10 +154,6 @@ final class ServerRoute implements TopicTransport.Server {
 		}
 		Connection present = this.connection;
 		if (present == null) {
-			String objection = this.connector.objection(this.address);
-			if (objection != null) {
-				return new ClosedService(objection);
-			}
 			present = this.connector.connect(this.address);
 			this.connection = present;
 		}

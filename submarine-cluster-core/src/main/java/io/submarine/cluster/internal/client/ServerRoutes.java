@@ -43,11 +43,7 @@ final class ServerRoutes {
 
 	private final @Nullable ServerRoute local;
 
-	/**
-	 * The configured server addresses. In database mode, this is a sample of the running
-	 * instances.
-	 */
-	private List<ServerAddress> configured;
+	private final List<ServerAddress> configured;
 
 	private final List<ServerRoute> open = new CopyOnWriteArrayList<>();
 
@@ -115,14 +111,10 @@ final class ServerRoutes {
 	}
 
 	/**
-	 * Returns the route to the next server in round-robin order, or {@code null} if no
-	 * server is known yet.
+	 * Returns the route to the next server in round-robin order.
 	 */
-	@Nullable ServerRoute next() {
+	ServerRoute next() {
 		List<ServerAddress> servers = servers();
-		if (servers.isEmpty()) {
-			return null;
-		}
 		this.position = (this.position + 1) % servers.size();
 		return to(servers.get(this.position));
 	}
@@ -134,13 +126,6 @@ final class ServerRoutes {
 	void add(List<ServerAddress> named) {
 		List<ServerAddress> all = Stream.concat(this.peers.stream(), named.stream()).distinct().toList();
 		this.peers = all.subList(Math.max(0, all.size() - Math.max(MAX_PEERS, named.size())), all.size());
-	}
-
-	/**
-	 * Replaces the configured addresses with a new sample of the running instances.
-	 */
-	void configure(List<ServerAddress> instances) {
-		this.configured = instances;
 	}
 
 	void learn(List<ServerAddress> present) {
@@ -204,11 +189,6 @@ final class ServerRoutes {
 			route.bypass();
 			drop(route);
 		});
-	}
-
-	/** Returns the server addresses that the servers have reported. */
-	List<ServerAddress> peers() {
-		return this.peers;
 	}
 
 	void closeAll() {

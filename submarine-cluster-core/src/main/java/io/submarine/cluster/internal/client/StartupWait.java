@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * Gives the calls that an application makes during its startup more time than the
  * operation timeout, because the cluster may still be forming. Each entry point of the
@@ -37,15 +35,6 @@ public interface StartupWait {
 	 */
 	default Duration remaining() {
 		return Duration.ZERO;
-	}
-
-	/**
-	 * Returns why the call must fail immediately, or {@code null} if it may be sent.
-	 * Calls fail immediately while an application runs ahead of a takeover.
-	 * @return the reason, which can be appended to the message of an exception
-	 */
-	default @Nullable String rejection() {
-		return null;
 	}
 
 	/**

@@ -26,8 +26,6 @@
  * {@code Window} assigns their request numbers, and {@code SessionKeeper} maintains the
  * session. The complete protocol is described in
  * {@link io.submarine.cluster.internal.protocol}.
- * <h2>Finding the servers</h2> {@code ClientMode} contains everything that differs
- * between a server list and database mode. The constructor of the client selects it.
  * <h2>Switching to another data set</h2> A data set is the data of one bootstrapped,
  * restored or recovered cluster. Each request carries the ID of the data set that
  * {@code DataSetChoice} has selected, and servers with a different data set reject the

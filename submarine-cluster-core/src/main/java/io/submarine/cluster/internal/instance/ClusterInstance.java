@@ -77,8 +77,6 @@ public final class ClusterInstance implements EventSource {
 
 	private final StartupTimeout startupTimeout;
 
-	private final EarlyStart earlyStart;
-
 	private final @Nullable JRaftClusterServer server;
 
 	private final GrpcConnector connector;
@@ -123,12 +121,6 @@ public final class ClusterInstance implements EventSource {
 	private volatile boolean ready;
 
 	/**
-	 * Whether a check of the readiness has found this instance joined. A copy of the data
-	 * that starts later must not delay the readiness beyond the wait for a promotion.
-	 */
-	private volatile boolean joinedSinceReady;
-
-	/**
 	 * Whether the application has started and is not shutting down. Guarded by the
 	 * monitor of the {@code locks} field.
 	 */
@@ -145,7 +137,6 @@ public final class ClusterInstance implements EventSource {
 		this.application = application;
 		this.role = settings.role();
 		this.mode = mode;
-		closeLater.accept(mode::afterStop);
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
 		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport()) : null;
 		if (this.server != null) {
@@ -154,21 +145,18 @@ public final class ClusterInstance implements EventSource {
 		String cluster = this.role.cluster();
 		this.connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
 		closeLater.accept(this.connector);
-		this.client = mode.newClient(settings.client(), this.connector,
+		this.client = new RoutedClusterClient(settings.client(), this.connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
 		this.client.addTopics(this.topics);
 		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
 				() -> !this.client.isRefused() && QuorumWait.pause(), this::abortOnShutdown);
-		this.earlyStart = new EarlyStart(this.client, this.startupTimeout, () -> mode.areServersGone(raftServer()),
-				() -> areWatchesOpen() && application.listenersPositioned().isDone(), Clock.SYSTEM, QuorumWait::pause);
-		this.client.setStartupWait(this.earlyStart::forCaller);
+		this.client.setStartupWait(this.startupTimeout);
 		// The registration and the readiness also depend on status changes, and must not
 		// wait for a listener of the application.
 		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
 		publishViews(this.server, this.client, (before, now) -> {
-			this.earlyStart.update();
 			if (this.applicationReady) {
 				// Check now, because the quorum may be lost again before the next probe.
 				checkReadiness();
@@ -190,7 +178,6 @@ public final class ClusterInstance implements EventSource {
 		closeLater.accept(this.locks::stop);
 		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
 				settings.longRunThreshold(), settings.maxConcurrentRuns());
-		mode.configure(this.jobs);
 		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
 		this.jobControl = new JobControl(this.jobs, application.name());
 		this.events = application.events(this.client, self::id);
@@ -385,7 +372,6 @@ public final class ClusterInstance implements EventSource {
 		this.locks.start();
 		this.watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
-		this.mode.awaitJoin(this.role, this::hasJoined, this.earlyStart::begin, this.connector, this::view);
 		awaitWatches();
 		this.members.start();
 		if (!this.publishing) {
@@ -399,7 +385,7 @@ public final class ClusterInstance implements EventSource {
 	 * list.
 	 */
 	@Nullable Supplier<DatabaseView> databaseView() {
-		return this.mode.databaseView(this.server);
+		return this.mode.databaseView();
 	}
 
 	/**
@@ -409,7 +395,7 @@ public final class ClusterInstance implements EventSource {
 	 */
 	private void awaitWatches() {
 		long begun = Clock.SYSTEM.nanoTime();
-		while (!areWatchesOpen() && !this.earlyStart.begin()) {
+		while (!areWatchesOpen()) {
 			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
 				log.warn("The watches {} are not open yet, because no server responded within {} s. The "
 						+ "application continues to start without them. The watches will open as soon as a server "
@@ -452,31 +438,24 @@ public final class ClusterInstance implements EventSource {
 			if (this.server != null) {
 				this.server.stop();
 			}
-			this.mode.afterStop();
 		}
 	}
 
 	/**
-	 * Signals that the application has finished starting. In database mode, this makes
-	 * the instance eligible for promotion to server.
+	 * Signals that the application has finished starting.
 	 */
 	public void applicationReady() {
-		this.earlyStart.applicationReady();
-		// The server must know first, because only then does it await its promotion.
-		if (this.server != null) {
-			this.server.applicationReady();
-		}
+		this.startupTimeout.end();
 		this.applicationReady = true;
 		checkReadiness();
 	}
 
 	/**
-	 * Returns whether the cluster allows this instance to report readiness. A server or
-	 * standby must first join the cluster, because a rolling update stops the next server
-	 * as soon as this instance is ready. From then on, the result is always {@code true},
-	 * so that a lost quorum does not take the whole application offline. Clients and
-	 * single-instance clusters are always ready. If no server is left to protect, an
-	 * {@link EarlyStart} makes the instance ready before it has joined.
+	 * Returns whether the cluster allows this instance to report readiness. A server must
+	 * first join the cluster, because a rolling update stops the next server as soon as
+	 * this instance is ready. From then on, the result is always {@code true}, so that a
+	 * lost quorum does not take the whole application offline. Clients and
+	 * single-instance clusters are always ready.
 	 * <p>
 	 * Do not call this method before the application itself is ready. An instance that
 	 * joined early during a long startup may have lost contact again in the meantime.
@@ -487,28 +466,9 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	private void checkReadiness() {
-		if (!this.ready && (this.server == null || this.role.embedded() || mayReplaceServer())) {
+		if (!this.ready && (this.server == null || this.role.embedded() || isServing())) {
 			this.ready = true;
 		}
-		if (!this.ready && this.earlyStart.begin()) {
-			this.ready = true;
-		}
-	}
-
-	/**
-	 * Returns whether a rolling update may stop an old server in favor of this instance.
-	 * The startup must wait only for {@link #hasJoined}, because an instance is promoted
-	 * after its application has started.
-	 */
-	private boolean mayReplaceServer() {
-		if (hasJoined()) {
-			this.joinedSinceReady = true;
-		}
-		return this.joinedSinceReady && isServing() && (this.server == null || !this.server.awaitsPromotion());
-	}
-
-	private boolean hasJoined() {
-		return isServing() && (this.server == null || !this.server.isStandbyDuringCopy());
 	}
 
 	/**
@@ -539,18 +499,11 @@ public final class ClusterInstance implements EventSource {
 
 	/**
 	 * Reverses {@link #join} by resigning from all leader elections and ending the member
-	 * registration. In database mode, a server also starts to hand over its voter role to
-	 * another instance.
+	 * registration.
 	 * @return a future that completes when this instance has resigned
 	 */
 	public CompletableFuture<?> leave() {
 		this.startupTimeout.end();
-		if (this.server != null) {
-			this.server.applicationStopping();
-		}
-		else {
-			this.mode.clientStopping(this.client);
-		}
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {
 			this.joined = false;

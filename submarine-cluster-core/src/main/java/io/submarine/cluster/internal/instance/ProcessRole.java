@@ -27,11 +27,6 @@ public record ProcessRole(String cluster, List<ServerAddress> servers, @Nullable
 		servers = List.copyOf(servers);
 	}
 
-	public ProcessRole withSelf(ServerAddress address) {
-		return new ProcessRole(this.cluster, this.servers, address, this.bindAddress, this.server, this.reason,
-				this.suspicious);
-	}
-
 	/**
 	 * Returns whether this instance forms a single-instance cluster because no server
 	 * addresses are configured.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterStartException;
@@ -59,28 +58,6 @@ public final class QuorumWait {
 			}
 			log.waited(waited);
 			LockSupport.parkNanos(PERIOD);
-		}
-	}
-
-	/**
-	 * Waits up to the given time for this instance to join the cluster, and then returns
-	 * normally even if it has not joined. In database mode, the time starts again for as
-	 * long as the instances are waiting for the lease of crashed servers to expire.
-	 * <p>
-	 * This wait takes place before the web server starts. Any readiness probe, even one
-	 * that only opens a TCP connection, therefore fails until the wait is over.
-	 */
-	static void awaitJoin(BooleanSupplier joined, Duration limit, BooleanSupplier takeoverPending, WaitLog log) {
-		long begun = Clock.SYSTEM.nanoTime();
-		Duration waited = Duration.ZERO;
-		Duration exempt = Duration.ZERO;
-		while (waited.minus(exempt).compareTo(limit) < 0 && !joined.getAsBoolean()) {
-			pauseStartup("to join its cluster");
-			if (takeoverPending.getAsBoolean()) {
-				exempt = waited;
-			}
-			waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
-			log.waited(waited);
 		}
 	}
 

@@ -1,16 +1,9 @@
 package io.submarine.cluster.internal.instance;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.client.ClientSettings;
-import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.job.Jobs;
-import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
@@ -26,15 +19,6 @@ public final class ServerListInstanceMode implements InstanceMode {
 	@Override
 	public JRaftClusterServer newServer(ServerSettings settings, TransportSettings transport) {
 		return new JRaftClusterServer(settings, transport);
-	}
-
-	@Override
-	public RoutedClusterClient newClient(ClientSettings settings, Connector connector, @Nullable LocalServer local) {
-		return new RoutedClusterClient(settings, connector, local);
-	}
-
-	@Override
-	public void configure(Jobs jobs) {
 	}
 
 	@Override
@@ -54,28 +38,8 @@ public final class ServerListInstanceMode implements InstanceMode {
 	}
 
 	@Override
-	public void awaitJoin(ProcessRole role, BooleanSupplier joined, BooleanSupplier startsEarly, Connector connector,
-			Supplier<ClusterView> view) {
-		// The other servers may be started only after this one has finished starting.
-	}
-
-	@Override
-	public boolean areServersGone(@Nullable JRaftClusterServer server) {
-		return false;
-	}
-
-	@Override
-	public @Nullable Supplier<DatabaseView> databaseView(@Nullable JRaftClusterServer server) {
+	public @Nullable Supplier<DatabaseView> databaseView() {
 		return null;
-	}
-
-	@Override
-	public void clientStopping(RoutedClusterClient client) {
-		// Listed servers do not wait for other instances.
-	}
-
-	@Override
-	public void afterStop() {
 	}
 
 }

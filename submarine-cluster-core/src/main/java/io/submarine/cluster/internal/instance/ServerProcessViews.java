@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the view changes of the local server and the local client into a single sequence
  * for the application. The server's views are normally forwarded. While the server is
- * acting as a client, for example as a standby, the client's views are forwarded instead.
+ * acting as a client, for example after it has been removed from the server list, the
+ * client's views are forwarded instead.
  */
 final class ServerProcessViews {
 

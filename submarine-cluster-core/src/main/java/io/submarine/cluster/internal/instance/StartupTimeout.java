@@ -63,10 +63,6 @@ final class StartupTimeout implements StartupWait {
 		this.over.set(true);
 	}
 
-	boolean isOver() {
-		return this.over.get();
-	}
-
 	@Override
 	public void await(boolean localRead) {
 		if (this.over.get()) {

@@ -14,38 +14,30 @@
  * application's calls wait for the cluster.</li>
  * <li>{@code start} is called before the application's own lifecycle beans start. It
  * starts the server and then the client, unless they are running. {@code QuorumWait}
- * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. In database
- * mode, it also waits for this instance to join without that property. Watches that beans
- * have already requested are given ten seconds to open. The member directory then starts
- * to read the members. If a takeover is pending and no server is left, {@code EarlyStart}
- * ends the waits for the join and for the watches, and allows readiness.</li>
+ * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. Watches that
+ * beans have already requested are given ten seconds to open. The member directory then
+ * starts to read the members.</li>
  * <li>The cluster event listeners start (see {@code internal.event}), followed by the web
  * server.</li>
  * <li>{@code join} makes the instance a candidate in its leader elections and registers
  * it as a member. The registration waits until the event listeners have their starting
  * positions and the local server has been accepted by its cluster.</li>
- * <li>{@code applicationReady} is called after the application runners. In database mode,
- * the instance is now eligible for promotion to server. The instance reports readiness as
- * soon as {@code isReady} allows it.</li>
+ * <li>{@code applicationReady} is called after the application runners. The instance
+ * reports readiness as soon as {@code isReady} allows it.</li>
  * </ol>
  * <p>
  * <b>Shutdown</b>
  * <ol>
  * <li>{@code leave} is called before the web server stops. The instance resigns from its
  * leader elections and ends its registration, so that other members stop sending requests
- * to it. Spring waits for the listeners of those elections and for any running jobs. In
- * database mode, the instance also tells the Raft leader that it is shutting down, and it
- * remains a voter until it has been replaced. A client uses a
- * {@code ShutdownAnnouncement} for that purpose.</li>
+ * to it. Spring waits for the listeners of those elections and for any running jobs.</li>
  * <li>The web server stops, followed by the cluster event listeners.</li>
  * <li>{@code prepareToClose} fails all calls that are waiting for a lock and stops
  * publishing member events. Reads and writes keep working while Spring destroys the
  * beans.</li>
  * <li>After all beans have been destroyed, the components are closed in reverse order of
  * creation: the locks, the member directory, the client (which needs the server to close
- * its session), the client's connections, and the server. In database mode, the server
- * first waits until the Raft leader allows it to exit. The last server waits for the
- * other instances that are shutting down.</li>
+ * its session), the client's connections, and the server.</li>
  * </ol>
  * If the application context is stopped but not closed, {@code stop} replaces the last
  * two steps. It stops the member directory, the locks, the client and the server, all of

@@ -230,18 +230,11 @@ public final class Attempt {
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
-		return this.jobs.checksDataLoss
-				? this.store.readDataLoss()
-					.thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop)
-				: storeStart(stored, LostRuns.NONE, lock);
-	}
-
-	private CompletableFuture<Stored> storeStart(Stored stored, LostRuns dataLoss, ClusterLock lock) {
 		if (stored.record() == null || !this.planner.isLeader()) {
 			return CompletableFuture.completedFuture(stored);
 		}
 		Instant now = this.planner.now();
-		JobRecord next = this.planner.plan(stored, now, dataLoss, this.jobs.self.get(), lock.token());
+		JobRecord next = this.planner.plan(stored, now, this.jobs.self.get(), lock.token());
 		if (next.equals(stored.record())) {
 			return CompletableFuture.completedFuture(stored);
 		}

@@ -38,14 +38,11 @@ final class JobPlanner {
 	 */
 	private static final Duration PUNCTUAL = Duration.ofSeconds(2);
 
-	private static final String MAY_HAVE_RUN = "The cluster may have lost recent writes in a takeover, so the job may "
-			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
-
 	private static final String INTERRUPTED = "Job '{}' was interrupted during its run scheduled for {}. Instance {} "
 			+ "terminated or lost the job's lock before it recorded the end of the run. {}";
 
 	private static final String END_UNKNOWN = "Job '{}' has no recorded end for its run scheduled for {} on instance "
-			+ "{}. The run was either interrupted, or its end was among the writes that a takeover has lost. {}";
+			+ "{}. The run was either interrupted, or its end was among the writes that a restore or a recovery has lost. {}";
 
 	private static final String AGREE = "A run can be repeated or skipped whenever the job moves between these "
 			+ "instances. Unless a deployment is in progress, give the job the same schedule and time zone on every "
@@ -282,29 +279,22 @@ final class JobPlanner {
 	/**
 	 * Computes the record that should replace the one that was read while holding the
 	 * job's lock, and reports any runs that were missed or interrupted.
-	 * @param lost the runs that a takeover may have removed from the record
 	 * @return the new record, which is {@linkplain JobRecord#isRunning() marked as
 	 * running} if the job is due
 	 */
-	JobRecord plan(Stored stored, Instant now, LostRuns lost, String instance, long token) {
+	JobRecord plan(Stored stored, Instant now, String instance, long token) {
 		know(stored);
 		currentLeadership().followClock(now);
 		JobRecord found = Objects.requireNonNull(stored.record());
-		JobRecord record = planRun(found, now, lost, instance, token);
+		JobRecord record = planRun(found, now, instance, token);
 		if (found.isRunning()) {
-			record = repeatOrReport(stored, record, now, lost, instance, token);
+			record = repeatOrReport(stored, record, now, instance, token);
 		}
 		return record.isRunning() ? record.inHistory((this.job.maxAttempts() > 1) ? stored.history() : 0) : record;
 	}
 
-	private JobRecord planRun(JobRecord found, Instant now, LostRuns lost, String instance, long token) {
+	private JobRecord planRun(JobRecord found, Instant now, String instance, long token) {
 		JobRecord record = settle(found, now).withElection(this.group.electionName());
-		// A time far in the future comes from a wrong clock, and would stop the job.
-		Instant limit = now.plus(MAX_CLOCK_SKEW);
-		if (lost.takeover().isBefore(limit)) {
-			record = missUnrecorded(dropRequest(record, Collections.max(List.of(lost.takeover(), lost.until()))),
-					found.control(), lost, limit, token);
-		}
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
 			if (record.control().requested() != null) {
@@ -340,13 +330,10 @@ final class JobPlanner {
 	 * missed.
 	 * @param record the planned record, in which the run is marked as interrupted
 	 */
-	private JobRecord repeatOrReport(Stored stored, JobRecord record, Instant now, LostRuns lost, String instance,
-			long token) {
+	private JobRecord repeatOrReport(Stored stored, JobRecord record, Instant now, String instance, long token) {
 		JobRecord found = Objects.requireNonNull(stored.record());
 		JobRun run = Objects.requireNonNull(found.run());
-		// Every takeover in database mode starts a new history, even if nothing was lost.
-		boolean rolledBack = this.jobs.checksDataLoss ? lost.follows(run)
-				: (found.history() != 0 && found.history() != stored.history());
+		boolean rolledBack = found.history() != 0 && found.history() != stored.history();
 		Instant disabled = found.control().disabled();
 		boolean off = (disabled != null && disabled.isBefore(currentLeadership().candidateSince))
 				|| (found.control().paused() && !run.manual());
@@ -447,60 +434,6 @@ final class JobPlanner {
 			}
 		}
 		return elected;
-	}
-
-	private static JobRecord dropRequest(JobRecord record, Instant dataLoss) {
-		Instant requested = record.control().requested();
-		if (requested == null || !requested.isBefore(dataLoss)) {
-			return record;
-		}
-		logger.warn("Job '{}' does not start the manual run that was requested at {}. {}", record.name(), requested,
-				MAY_HAVE_RUN);
-		return record.with(record.control().withoutRequest());
-	}
-
-	/**
-	 * Counts the runs that were due while the previous cluster may have been active as
-	 * missed. They may have started although the restored record does not show them.
-	 * @param control the stored instructions, before they were settled
-	 * @param limit the latest time that the record may cover
-	 */
-	private JobRecord missUnrecorded(JobRecord record, Control control, LostRuns lost, Instant limit, long token) {
-		Instant dataLoss = Collections.min(List.of(lost.until(), limit));
-		Schedule schedule = this.job.schedule();
-		Instant due = schedule.next(record);
-		if (due == null || due.isAfter(dataLoss)) {
-			return record;
-		}
-		if (schedule instanceof Cron cron) {
-			return reportUnrecorded(record, due, dataLoss, cron.count(record.coveredUntil(), dataLoss))
-				.covering(dataLoss);
-		}
-		Duration overdue = Duration.between(due, dataLoss);
-		JobRun previous = record.scheduledRun();
-		if (control.isOff() || (previous != null && !lost.follows(previous))
-				|| overdue.compareTo((previous != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
-			return record;
-		}
-		// An interval is measured from the last run, so record the latest run that may
-		// have started. Its outcome is unknown, as after a crash.
-		Instant last = dataLoss;
-		if (schedule instanceof Schedule.FixedRate rate && !rate.interval().isZero()) {
-			last = due.plus(rate.interval().multipliedBy(overdue.dividedBy(rate.interval())));
-		}
-		return reportUnrecorded(record, due, dataLoss, 1)
-			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", token, false, 1))
-			.with(record.control());
-	}
-
-	private JobRecord reportUnrecorded(JobRecord record, Instant due, Instant dataLoss, int count) {
-		if (dataLoss.isAfter(this.reportedUntil)) {
-			this.reportedUntil = dataLoss;
-			this.jobs.missed(record.name(), Cause.LATE, count);
-			logger.warn("Job '{}' does not catch up the runs that were due from {} to {}. {}", record.name(), due,
-					dataLoss, MAY_HAVE_RUN);
-		}
-		return record.plusMissed(count);
 	}
 
 	/**

@@ -79,15 +79,6 @@ final class JobStore {
 	}
 
 	/**
-	 * Reads the record of the last takeover that may have lost writes.
-	 */
-	CompletableFuture<LostRuns> readDataLoss() {
-		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(Keys.POSSIBLE_DATA_LOSS)).build();
-		return this.client.query("get '" + Keys.POSSIBLE_DATA_LOSS + "'", query, this.timeout)
-			.thenApplyAsync((reply) -> LostRuns.of(reply.getGet().getEntry()), this.loop);
-	}
-
-	/**
 	 * Replaces the job record with a compare-and-set operation. The write can be retried
 	 * as a new request, without resubmitting the original request ID. If an earlier
 	 * attempt was applied, the retry reads back the value that it tried to write. A

@@ -56,12 +56,6 @@ public final class Jobs {
 	 */
 	final JobGroup annotated;
 
-	/**
-	 * Whether attempts check for a takeover that may have lost the records of recent
-	 * runs.
-	 */
-	volatile boolean checksDataLoss;
-
 	private final Duration longRunThreshold;
 
 	private final JobGroup registered;
@@ -122,14 +116,6 @@ public final class Jobs {
 		this.spareThreads = scheduler.newPool("cluster-spare-scheduling", MAX_SPARE_THREADS);
 		this.annotated = new JobGroup(this, JobGroup.Kind.ANNOTATED, Integer.MAX_VALUE);
 		this.registered = new JobGroup(this, JobGroup.Kind.REGISTERED, maxConcurrentRuns);
-	}
-
-	/**
-	 * Prevents runs from starting if they were due before a takeover that may have lost
-	 * writes. The check costs one read for each run, and is needed only in database mode.
-	 */
-	public void checkDataLoss() {
-		this.checksDataLoss = true;
 	}
 
 	public Duration longRunThreshold() {

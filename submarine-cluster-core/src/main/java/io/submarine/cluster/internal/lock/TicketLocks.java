@@ -277,10 +277,6 @@ public final class TicketLocks implements ClusterLocks {
 	 * the requests for a lock are sent by another thread.
 	 */
 	private static void checkNotRejected(Waiter waiter, StartupWait startup) {
-		String rejection = startup.rejection();
-		if (rejection != null) {
-			throw notAcquired(waiter, new NotAppliedException(Reason.NO_QUORUM, rejection, null));
-		}
 	}
 
 	private Waiter newWaiter(String name, long waitNanos, String purpose) {

@@ -388,12 +388,6 @@ public final class FeedClusterMembers implements ClusterMembers {
 	}
 
 	private void awaitLoaded() {
-		String rejection = this.client.startupWait().rejection();
-		if (rejection != null) {
-			throw new ReadFailedException(
-					"The members of cluster %s could not be read: %s".formatted(this.client.displayName(), rejection),
-					null);
-		}
 		try {
 			if (this.loaded.await(this.timeout.toMillis(), TimeUnit.MILLISECONDS)) {
 				return;

@@ -17,7 +17,7 @@ class ClientSettingsTests {
 	@Test
 	void emptyServerListIsRejectedWithTheClustersName() {
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> new ServerListClientMode(ClientSettings.of("flock", "m", List.of())))
+			.isThrownBy(() -> new RoutedClusterClient(ClientSettings.of("flock", "m", List.of()), null, null))
 			.withMessage("No server addresses are configured for cluster 'flock'");
 	}
 

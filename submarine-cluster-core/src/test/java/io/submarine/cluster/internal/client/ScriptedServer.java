@@ -50,9 +50,6 @@ final class ScriptedServer {
 	/** Whether the server reports that there is no leader. */
 	volatile boolean lonely;
 
-	/** Whether the server reports that it has no database lease. */
-	volatile boolean paused;
-
 	/** Whether the server is no longer a voter and reports the client role. */
 	volatile boolean removed;
 
@@ -246,9 +243,6 @@ final class ScriptedServer {
 		}
 		else if (this.starting) {
 			status.setStatus("STARTING");
-		}
-		else if (this.paused) {
-			status.setStatus("READ_ONLY").setPause(this.address + " is paused");
 		}
 		Objects.requireNonNullElse(this.peers, this.servers.addresses())
 			.forEach((peer) -> status.addPeers(peer.toString()));

@@ -74,7 +74,7 @@ class ServerListChangeTests {
 		TestCluster.eventually()
 			.untilAsserted(() -> assertThat(this.cluster.server('d').voters().servers()).hasSize(4)
 				.contains(new VotersView.Server(this.cluster.address('a'),
-						IdentityFile.read(this.cluster.directory('a')).id(), true, true, 0L, false, null)));
+						IdentityFile.read(this.cluster.directory('a')).id(), true, true, 0L)));
 	}
 
 	@Test

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -61,7 +60,7 @@ class TopicServersTests {
 	void messagesAreDeliveredWithoutAQuorum() {
 		this.cluster.bootstrap("abc");
 		NumberListener remote = new NumberListener().subscribe(client("abc"), "t");
-		Topics server = connect("abc", this.cluster.server('c').local(), null);
+		Topics server = connect("abc", this.cluster.server('c').local());
 		NumberListener local = new NumberListener().subscribe(server, "t");
 		int count = publishDuring(client("abc"), () -> {
 			this.cluster.stop("ab");
@@ -82,7 +81,7 @@ class TopicServersTests {
 		this.clients.get(client).write("put", TestClient.put("key", "v"), Duration.ofSeconds(30)).join();
 		this.cluster.stop("abc");
 		this.cluster.start("c", "abc");
-		Topics server = connect("abc", this.cluster.server('c').local(), null);
+		Topics server = connect("abc", this.cluster.server('c').local());
 		NumberListener local = new NumberListener().subscribe(server, "up");
 		NumberListener remote = new NumberListener().subscribe(client, "down");
 		client.publish("up", 1);
@@ -119,28 +118,6 @@ class TopicServersTests {
 	}
 
 	@Test
-	void promotedStandbyAndDemotedServerMissNoMessages() {
-		this.cluster.startInstances("abc");
-		this.cluster.awaitVoters("abc");
-		this.cluster.startInstances("d");
-		this.cluster.awaitClients("d");
-		Topics standby = instance('d');
-		NumberListener promoted = new NumberListener().subscribe(standby, "t");
-		NumberListener demoted = new NumberListener().subscribe(instance('a'), "t");
-		Topics publisher = instance('b');
-		standby.publish("t", 1);
-		assertReceivesAll(demoted, 1);
-		int count = publishDuring(publisher, 1, () -> {
-			this.cluster.server('a').applicationStopping();
-			this.cluster.awaitVoters("bcd");
-			this.cluster.awaitClients("a");
-			TestCluster.eventually().until(() -> this.clients.get(standby).localServer() != null);
-		});
-		assertReceivesAll(promoted, count);
-		assertReceivesAll(demoted, count);
-	}
-
-	@Test
 	void shutdownSendsTheLastMessagesAndARestartKeepsSubscriptions() {
 		this.cluster.bootstrap("a");
 		Topics first = client("a");
@@ -160,7 +137,7 @@ class TopicServersTests {
 	@Test
 	void concurrentMessagesArriveInTheSameOrderOnAllInstances() {
 		this.cluster.bootstrap("a");
-		Topics server = connect("a", this.cluster.server('a').local(), null);
+		Topics server = connect("a", this.cluster.server('a').local());
 		NumberListener local = new NumberListener().subscribe(server, "t");
 		NumberListener remote = new NumberListener().subscribe(client("a"), "t");
 		server.publish("t", 1);
@@ -171,11 +148,7 @@ class TopicServersTests {
 	}
 
 	private static int publishDuring(Topics publisher, Runnable change) {
-		return publishDuring(publisher, 0, change);
-	}
-
-	private static int publishDuring(Topics publisher, int last, Runnable change) {
-		AtomicInteger count = new AtomicInteger(last);
+		AtomicInteger count = new AtomicInteger();
 		Loop loop = Scheduler.SYSTEM.newLoop("publisher");
 		try {
 			loop.repeat(() -> publisher.publish("t", count.incrementAndGet()), Duration.ofMillis(10).toNanos());
@@ -195,19 +168,14 @@ class TopicServersTests {
 	}
 
 	private Topics client(String servers) {
-		return connect(servers, null, null);
+		return connect(servers, null);
 	}
 
-	private Topics instance(char name) {
-		return connect(String.valueOf(name), this.cluster.server(name).local(), this.cluster.poller(name));
-	}
-
-	private Topics connect(String servers, LocalServer local, RegistryPoller poller) {
+	private Topics connect(String servers, LocalServer local) {
 		ClientSettings settings = ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses(servers));
 		GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 		this.open.push(connector);
-		RoutedClusterClient client = (poller != null) ? new RoutedClusterClient(settings, connector, local, poller)
-				: new RoutedClusterClient(settings, connector, local);
+		RoutedClusterClient client = new RoutedClusterClient(settings, connector, local);
 		this.open.push(client);
 		Topics topics = new Topics(TopicLog.DEFAULT_BYTES, new JsonMetadataSerializer(), Scheduler.SYSTEM,
 				client.watchers());

@@ -124,12 +124,11 @@ final class ClusterDescriptors {
 	}
 
 	/**
-	 * Describes a server or standby. A client does not know the state of the servers, so
-	 * it only fills in {@code address}, {@code self}, {@code leader} and the location.
+	 * Describes a server. A client does not know the state of the servers, so it only
+	 * fills in {@code address}, {@code self}, {@code leader} and the location.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
-			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone,
-			@Nullable String httpAddress, @Nullable String hostName) {
+			@Nullable Boolean reachable, @Nullable Long lag, @Nullable String httpAddress, @Nullable String hostName) {
 
 		static Peer of(ClusterParts parts, ClusterView view, ServerAddress address,
 				VotersView.@Nullable Server server) {
@@ -140,10 +139,9 @@ final class ClusterDescriptors {
 					: MemberLocation.UNKNOWN;
 			return (server != null)
 					? new Peer(address.toString(), self, leader, server.id(), server.voter(), server.reachable(),
-							server.lag(), server.standby() ? Boolean.TRUE : null, server.zone(), location.httpAddress(),
-							location.hostName())
-					: new Peer(address.toString(), self, leader, null, null, null, null, null, null,
-							location.httpAddress(), location.hostName());
+							server.lag(), location.httpAddress(), location.hostName())
+					: new Peer(address.toString(), self, leader, null, null, null, null, location.httpAddress(),
+							location.hostName());
 		}
 
 	}
@@ -284,7 +282,7 @@ final class ClusterDescriptors {
 	}
 
 	/**
-	 * The crashes and takeovers of the last hour, newest first.
+	 * The crashes of the last hour, newest first.
 	 */
 	record Incidents(List<RecentIncident> incidents) implements OperationResponseBody {
 
@@ -293,7 +291,9 @@ final class ClusterDescriptors {
 		static Incidents of(ReplicaView replica, Instant now) {
 			List<RecentIncident> recent = new ArrayList<>();
 			for (Incident incident : replica.incidents()) {
-				if (incident.getWallMillis() >= now.minus(PERIOD).toEpochMilli()) {
+				// Data from earlier releases can contain other kinds of incidents.
+				if (incident.getKind() == Incident.Kind.MEMBER_LOST
+						&& incident.getWallMillis() >= now.minus(PERIOD).toEpochMilli()) {
 					recent.add(0, RecentIncident.of(incident));
 				}
 			}
@@ -302,14 +302,14 @@ final class ClusterDescriptors {
 
 	}
 
-	record RecentIncident(Instant time, String kind, @Nullable String member, @Nullable String httpAddress,
+	record RecentIncident(Instant time, String kind, String member, @Nullable String httpAddress,
 			@Nullable String hostName) {
 
 		static RecentIncident of(Incident incident) {
 			String key = incident.getMemberKey();
 			MemberLocation location = MemberLocation.of(key, incident.getMemberRecord());
 			return new RecentIncident(Instant.ofEpochMilli(incident.getWallMillis()), incident.getKind().name(),
-					key.isEmpty() ? null : MemberRecord.id(key), location.httpAddress(), location.hostName());
+					MemberRecord.id(key), location.httpAddress(), location.hostName());
 		}
 
 	}

@@ -178,7 +178,8 @@ public class ClusterEndpoint {
 	private static ReplicaView data(ClusterParts cluster) {
 		ReplicaView replica = replica(cluster);
 		ClusterView view = server(cluster).view();
-		// A standby or a server that is still starting may have no data. Reject the
+		// A server that is still starting or has been removed may have no data. Reject
+		// the
 		// request, because an empty response would suggest that the cluster is empty.
 		if (view.status() == ClusterStatus.STARTING || view.role() == RaftRole.CLIENT) {
 			throw new EndpointProblemException(503,

@@ -59,14 +59,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			builder.withDetail("server", describe(view, server.stats()))
 				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
 			if (view.leader() != null) {
-				builder.withDetail("failuresTolerated", voters.failuresTolerated(database != null));
-			}
-			String zone = voters.criticalZone();
-			if (zone != null) {
-				builder.withDetail("warning",
-						("Losing the zone %s would stop all writes, because the servers in other zones do not "
-								+ "form a quorum. Spread the instances across more zones.")
-							.formatted(zone));
+				builder.withDetail("failuresTolerated", voters.failuresTolerated());
 			}
 			String failure = server.failure();
 			if (failure != null) {
@@ -87,13 +80,6 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 	private static void addDetails(Health.Builder builder, DatabaseView database) {
 		if (database.problem() != null) {
 			builder.withDetail("databaseProblem", database.problem());
-		}
-		DatabaseView.DataLoss loss = database.dataLoss();
-		if (loss != null) {
-			builder.withDetail("possibleDataLoss", (loss.restoredState() != null)
-					? "The takeover at %s restored the state of %s. Writes between those times and the HTTP sessions in the cluster may have been lost."
-						.formatted(loss.takeover(), loss.restoredState())
-					: "The takeover at %s found no data. All earlier writes were lost.".formatted(loss.takeover()));
 		}
 	}
 
@@ -129,12 +115,6 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			details.put("id", server.id());
 		}
 		details.put("voter", server.voter());
-		if (server.standby()) {
-			details.put("standby", true);
-		}
-		if (server.zone() != null) {
-			details.put("zone", server.zone());
-		}
 		details.put("reachable", server.reachable());
 		if (server.lag() != null) {
 			details.put("lag", server.lag());

@@ -104,9 +104,6 @@ public final class ClusterMetrics implements MeterBinder {
 			if (database != null) {
 				meters.gauge("database.available", "Whether the last poll of the database succeeded (1) or not (0)",
 						() -> (database.get().problem() == null) ? 1 : 0);
-				meters.time("database.idle",
-						"Time for which instances have waited without any server renewing its lease",
-						() -> database.get().idle());
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {
@@ -135,7 +132,7 @@ public final class ClusterMetrics implements MeterBinder {
 				() -> this.leaderChanges.getOrDefault(cluster.name(), 0));
 		meters.time("leader.contact", "Time since this instance last had contact with a Raft leader",
 				() -> cluster.view().staleness());
-		meters.gauge("term", "Current Raft term, which can decrease after a takeover", () -> cluster.view().term());
+		meters.gauge("term", "Current Raft term, which can decrease after a restore", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
 		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().servers().size());
 	}

@@ -92,10 +92,6 @@ final class ServerMeters implements ServerObserver {
 		meters.count("server.restarts",
 				"Number of times that this server restarted within the running application after a failure",
 				server::restarts);
-		meters.count("server.data.discarded",
-				"Number of times that this instance discarded its local data to join a cluster with "
-						+ "different data",
-				server::dataDiscarded);
 		meters.count("server.data.losses",
 				"Number of times that this instance reported that data was lost or is about to be lost",
 				server::dataLossReports);

@@ -63,10 +63,10 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 
 	@Override
 	public void onGap() {
-		this.log
-			.warn("This instance may have missed session events, because it was disconnected, its listeners are too slow, "
-					+ "or the cluster has continued after a takeover, a restore or a recovery. If the application has "
-					+ "session listeners, they may not have released the resources of deleted sessions.");
+		this.log.warn(
+				"This instance may have missed session events, because it was disconnected, its listeners are too slow, "
+						+ "or the cluster has continued after a restore or a recovery. If the application has "
+						+ "session listeners, they may not have released the resources of deleted sessions.");
 	}
 
 	@Override

@@ -3,18 +3,14 @@ package io.submarine.cluster.internal.integration.shedlock;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.stats.DatabaseView.DataLoss;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -60,8 +56,6 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 
 	private final ClusterMetadataOperations metadata;
 
-	private final Map<String, Instant> reportedSkips = new ConcurrentHashMap<>();
-
 	ClusterLockProvider(ClusterLocks locks, ClusterMetadataOperations metadata) {
 		this.locks = locks;
 		this.metadata = metadata;
@@ -99,36 +93,7 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 
 	private boolean isDue(LockConfiguration configuration) {
 		long end = this.metadata.get(name(configuration), Long.class).orElse(0L);
-		return end <= ClockProvider.now().toEpochMilli() && !mayHaveRunRecently(configuration, end);
-	}
-
-	/**
-	 * Returns whether a takeover may have lost the entry of a run whose
-	 * {@code lockAtLeastFor} has not elapsed. Backups in database mode can lack these
-	 * entries for a long time, because every run rewrites them.
-	 */
-	private boolean mayHaveRunRecently(LockConfiguration configuration, long storedEnd) {
-		if (configuration.getLockAtLeastFor().isZero()) {
-			return false;
-		}
-		DataLoss loss = this.metadata.get(Keys.POSSIBLE_DATA_LOSS, byte[].class)
-			.map((json) -> DataLoss.parse(new String(json, StandardCharsets.UTF_8)))
-			.orElse(null);
-		if (loss == null || storedEnd > loss.activeUntil().toEpochMilli()) {
-			return false;
-		}
-		Instant end = loss.activeUntil().plus(configuration.getLockAtLeastFor());
-		Instant now = ClockProvider.now();
-		// A takeover far in the future comes from a wrong clock, and would stop the task.
-		if (!now.isBefore(end) || loss.takeover().isAfter(now.plus(CLOCK_MARGIN))) {
-			return false;
-		}
-		if (!end.equals(this.reportedSkips.put(configuration.getName(), end))) {
-			logger.warn("Task '{}' is skipped until {}. The cluster may have lost recent writes in a takeover, so the "
-					+ "task may already have run within its lockAtLeastFor of {}. Check whether its work was completed.",
-					configuration.getName(), end, configuration.getLockAtLeastFor());
-		}
-		return true;
+		return end <= ClockProvider.now().toEpochMilli();
 	}
 
 	private void storeEnd(ClusterLock lock, LockConfiguration configuration) {

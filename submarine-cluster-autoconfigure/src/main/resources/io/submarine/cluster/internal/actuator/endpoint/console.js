@@ -339,7 +339,7 @@ function verdict(status, jobs, quotas, localState, incidents) {
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.`
-				: status.databaseMode && quorum.voters === 2 ? '. If one of them fails, the other server continues alone with all data and locks.' : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
+				: '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
 	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : incidents ? 'a failure occurred recently'
 		: localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
@@ -561,30 +561,19 @@ function quotasSection(app) {
 	], quotas.map((quota) => ({ ...quota, usage: quota })), ({ name }) => name));
 }
 
-const INCIDENTS = {
-	MEMBER_LOST: ['Instance lost', 'bad', 'The instance crashed, or lost contact with the cluster.'],
-	RESTART: ['Restart', 'plain', 'All servers were shut down, and the cluster continued from the final backup.'],
-	TAKEOVER_BY_SURVIVOR: ['Server lost', 'warn', 'One of two servers stopped or did not respond. The other server continued with all data and locks.'],
-	TAKEOVER: ['Takeover', 'warn', 'An instance took over with all acknowledged writes after the cluster had lost its quorum. All locks were lost.'],
-	TAKEOVER_WITH_POSSIBLE_LOSS: ['Takeover', 'bad', 'An instance took over after the database lease had expired. The most recent writes may be lost.'],
-};
-
 const readIncidents = async (app) => (hasData(app.status) ? (await app.read('incidents')).incidents : []);
 
-/** Returns the banner's line about recent failures. A restart after a final backup is part of an ordinary deployment. */
+/** Returns the banner's line about recent failures. */
 function incidentReport(app, incidents) {
-	const failures = incidents.filter(({ kind }) => kind !== 'RESTART');
-	const lost = failures.filter(({ kind }) => kind === 'MEMBER_LOST').length;
-	const parts = [lost > 0 && count(lost, 'lost instance'), failures.length > lost && count(failures.length - lost, 'takeover')].filter(Boolean);
-	return failures.length > 0 && [h('b', {}, 'Last hour: '), h('a', { href: app.link({ view: 'overview' }) }, parts.join(' and ')), ', most recently ', time(failures[0].time), '.'];
+	return incidents.length > 0 && [h('b', {}, 'Last hour: '), h('a', { href: app.link({ view: 'overview' }) }, count(incidents.length, 'lost instance')), ', most recently ', time(incidents[0].time), '.'];
 }
 
 function incidentsSection(app) {
-	return optionalSection(app, 'Crashes and takeovers of the last hour', () => readIncidents(app), (incidents) => table([
-		{ title: 'Event', cell: ({ kind }) => badge(INCIDENTS[kind]?.[0] ?? kind, INCIDENTS[kind]?.[1]) },
+	return optionalSection(app, 'Crashes of the last hour', () => readIncidents(app), (incidents) => table([
+		{ title: 'Event', cell: () => badge('Instance lost', 'bad') },
 		{ title: 'Time', cell: (incident) => [time(incident.time), h('small', {}, new Date(incident.time).toLocaleTimeString())] },
-		{ title: 'Instance', cell: ({ member, httpAddress, hostName }) => (member ? [text(httpAddress ?? member), hostName ? h('small', {}, text(hostName)) : null] : '–') },
-		{ title: 'Details', kind: 'widest', cell: ({ kind }) => INCIDENTS[kind]?.[2] },
+		{ title: 'Instance', cell: ({ member, httpAddress, hostName }) => [text(httpAddress ?? member), hostName ? h('small', {}, text(hostName)) : null] },
+		{ title: 'Details', kind: 'widest', cell: () => 'The instance crashed, or lost contact with the cluster.' },
 	], incidents, (incident) => `${incident.time} ${incident.member}`));
 }
 
@@ -606,25 +595,25 @@ function localStateSection(app) {
 function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
-	const role = ({ leader, standby, voter }) => (leader ? badge('Raft leader', 'accent') : standby ? 'Standby' : voter === false ? 'Not joined' : 'Server');
+	const role = ({ leader, voter }) => (leader ? badge('Raft leader', 'accent') : voter === false ? 'Not joined' : 'Server');
 	panel(app, body, () => app.read('servers'), ({ servers }) => {
 		const { status } = app;
 		app.unreachable = servers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
 		const leads = servers.some(({ self, leader }) => self && leader);
-		const lost = servers.filter(({ self, voter, reachable, standby }) => !self && !standby && !(voter && reachable));
+		const lost = servers.filter(({ self, voter, reachable }) => !self && !(voter && reachable));
 		show(actions, app.writable && status && [
 			status.quorum?.reachable < status.quorum?.needed && button('Recover', () => recover(app, lost)),
 			status.server && button('Snapshot', () => snapshot(app)),
 			status.drained ? button('Undrain', () => undrain(app), { 'data-key': 'drain' }) : button('Drain', () => drain(app), { 'data-key': 'drain' })]);
 		return table([
-			{ title: 'Instance', kind: 'wide', cell: ({ address, self, zone }) => [instance(app, address), self && badge('This instance'), zone && h('small', {}, 'zone ', text(zone))] },
+			{ title: 'Instance', kind: 'wide', cell: ({ address, self }) => [instance(app, address), self && badge('This instance')] },
 			{ title: 'Role', cell: role },
 			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
 			{ title: 'Host name', cell: ({ address }) => text(app.locations.get(address)?.hostName || '–') },
 			{ title: 'Cluster address', cell: ({ address }) => text(address) },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
-		], servers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
+		], servers, ({ address }) => address);
 	});
 	return h('section', { 'aria-label': 'Servers' }, h('div', { class: 'row' }, h('h2', {}, 'Servers'), actions), body);
 }
@@ -638,7 +627,7 @@ function raftSection(app) {
 			table([
 				{ title: 'Server', kind: 'wide', cell: ({ address, leader }) => [instance(app, address), leader && badge('Raft leader', 'accent')] },
 				{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
-			], servers.filter(({ standby }) => !standby), ({ address }) => address),
+			], servers, ({ address }) => address),
 			note('The term increases with each election, and the revision increases with each change. In database mode and after a restore, revisions start at a large number that is derived from the time.')];
 	});
 	return h('section', { 'aria-label': 'Raft' }, h('h2', {}, 'Raft'), body);
@@ -919,7 +908,7 @@ class ClusterConsole extends HTMLElement {
 	/** The addresses of the servers that the overview shows as unreachable. */
 	unreachable = [];
 
-	/** The HTTP addresses and host names of the servers and standbys, by cluster address. */
+	/** The HTTP addresses and host names of the servers, by cluster address. */
 	locations = new Map();
 
 	/** The current view, cluster, search text and key, as stored in the URL fragment. */

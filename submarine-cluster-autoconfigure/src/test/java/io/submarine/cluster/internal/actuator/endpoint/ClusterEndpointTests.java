@@ -144,9 +144,8 @@ class ClusterEndpointTests {
 
 	@Test
 	void serverShowsPeerReachabilityLagAndWhatTheClusterWaitsFor() {
-		given(this.server.voters())
-			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null, false, null),
-					new VotersView.Server(PEER, 12, false, false, 5L, false, null)), "start b:2"));
+		given(this.server.voters()).willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null),
+				new VotersView.Server(PEER, 12, false, false, 5L)), "start b:2"));
 		assertShown("servers", """
 				{"leader":"a:1","waitingFor":"start b:2","servers":[\
 				{"address":"a:1","self":true,"leader":true,"id":11,"voter":true,"reachable":true},\
@@ -200,9 +199,8 @@ class ClusterEndpointTests {
 
 	@Test
 	void quorumSizeStillIncludesAServerThatLostItsDisk() {
-		given(this.server.voters())
-			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, 0L, false, null),
-					new VotersView.Server(PEER, 12, false, true, null, false, null)), null));
+		given(this.server.voters()).willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, 0L),
+				new VotersView.Server(PEER, 12, false, true, null)), null));
 		assertThat(look("status").getBody()).extracting("quorum")
 			.isEqualTo(Map.of("voters", 2, "reachable", 1, "needed", 2));
 	}
@@ -360,9 +358,9 @@ class ClusterEndpointTests {
 
 	@Test
 	void incidentsOfTheLastHourAreShownNewestFirst() {
-		Incident.Builder takeover = Incident.newBuilder().setKind(Incident.Kind.TAKEOVER);
-		given(this.replica.incidents()).willReturn(List.of(takeover.setWallMillis(TIME.toEpochMilli() - 1).build(),
-				takeover.setWallMillis(TIME.toEpochMilli()).build(),
+		Incident.Builder lost = Incident.newBuilder().setMemberKey(MemberKeys.SERVERS + "a:1");
+		given(this.replica.incidents()).willReturn(List.of(lost.setWallMillis(TIME.toEpochMilli() - 1).build(),
+				lost.setWallMillis(TIME.toEpochMilli()).build(), lost.setKind(Incident.Kind.RESTART).build(),
 				Incident.newBuilder()
 					.setWallMillis(TIME.plusSeconds(60).toEpochMilli())
 					.setMemberKey(MemberKeys.SERVERS + "b:2")
@@ -370,7 +368,7 @@ class ClusterEndpointTests {
 					.build()));
 		assertThat(ClusterDescriptors.Incidents.of(this.replica, TIME.plusSeconds(3600)).incidents()).containsExactly(
 				new ClusterDescriptors.RecentIncident(TIME.plusSeconds(60), "MEMBER_LOST", "b:2", null, "shop-1"),
-				new ClusterDescriptors.RecentIncident(TIME, "TAKEOVER", null, null, null));
+				new ClusterDescriptors.RecentIncident(TIME, "MEMBER_LOST", "a:1", null, null));
 	}
 
 }

@@ -65,10 +65,11 @@ class ClusterHealthIndicatorTests {
 		given(server.stats()).willReturn(new ServerStats(12, 10, 7, 0, Map.of(), new ServerStats.Writes(4, 400),
 				new ServerStats.Feed(0, 0), new ServerStats.Store(0, 0, 0, 0, 0, 0), new ServerStats.Members(0, 0),
 				new ServerStats.Disk(5000, 1, 1, Instant.EPOCH), new ServerStats.Port(0, Map.of(), 0, 0)));
-		given(server.voters()).willReturn(new VotersView(
-				List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L, false, null),
-						new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null, false, null)),
-				"start b:2"));
+		given(server.voters()).willReturn(
+				new VotersView(
+						List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
+								new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
+						"start b:2"));
 		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
 		assertThat(health.getStatus()).isEqualTo(Status.UP);
@@ -82,31 +83,17 @@ class ClusterHealthIndicatorTests {
 	}
 
 	@Test
-	void detailsShowToleratedFailuresAndWarnWhenOneZoneHoldsTheMajority() {
+	void detailsShowToleratedFailures() {
 		MonitoredServer server = mock(MonitoredServer.class);
 		given(server.stats()).willReturn(ServerStats.NONE);
 		given(server.voters())
-			.willReturn(new VotersView(
-					List.of(new VotersView.Server(ServerAddress.parse("a:1"), 1, true, true, 0L, false, "east"),
-							new VotersView.Server(ServerAddress.parse("b:1"), 2, true, true, 0L, false, "east"),
-							new VotersView.Server(ServerAddress.parse("c:1"), 3, true, true, 0L, false, "west"),
-							new VotersView.Server(ServerAddress.parse("d:1"), 4, false, true, null, true, "west")),
-					null));
+			.willReturn(new VotersView(List.of(new VotersView.Server(ServerAddress.parse("a:1"), 1, true, true, 0L),
+					new VotersView.Server(ServerAddress.parse("b:1"), 2, true, true, 0L),
+					new VotersView.Server(ServerAddress.parse("c:1"), 3, true, true, 0L),
+					new VotersView.Server(ServerAddress.parse("d:1"), 4, false, true, null)), null));
 		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
 		Map<String, Object> details = health(ClusterStatus.AVAILABLE, ServerAddress.parse("a:1"), null).getDetails();
 		assertThat(details).containsEntry("failuresTolerated", 1);
-		assertThat(details.get("warning")).asString().contains("Losing the zone east would stop all writes");
-		assertThat(details.get("servers")).asString().containsOnlyOnce("standby=true");
-	}
-
-	@Test
-	void twoServersTolerateAFailureOnlyInDatabaseMode() {
-		VotersView voters = new VotersView(
-				List.of(new VotersView.Server(ServerAddress.parse("a:1"), 1, true, true, 0L, false, null),
-						new VotersView.Server(ServerAddress.parse("b:1"), 2, true, true, 0L, false, null)),
-				null);
-		assertThat(voters.failuresTolerated(true)).isOne();
-		assertThat(voters.failuresTolerated(false)).isZero();
 	}
 
 	@Test

@@ -60,13 +60,12 @@ class MetricsDocumentationTests {
 
 	@Test
 	void documentationListsExactlyTheMetersRegisteredInDatabaseMode() throws IOException {
-		this.database = () -> new DatabaseView("The database is read-only", Duration.ofSeconds(7), null);
+		this.database = () -> new DatabaseView("The database is read-only");
 		bind(Optional.empty());
 		Map<String, String> documented = documented("All instances");
 		documented.putAll(documented("Database mode"));
 		assertThat(registered()).isEqualTo(documented);
 		assertThat(this.registry.get("submarine.cluster.database.available").gauge().value()).isZero();
-		assertThat(this.registry.get("submarine.cluster.database.idle").gauge().value()).isEqualTo(7);
 	}
 
 	@Test

@@ -155,8 +155,7 @@ final class Overviews {
 	private static VotersView.Server toView(ServerSummary server) {
 		return new VotersView.Server(ServerAddress.parse(server.getAddress()),
 				(server.getId() != 0) ? server.getId() : null, server.getVoter(), server.getReachable(),
-				server.hasLag() ? server.getLag() : null, server.getStandby(),
-				server.getZone().isEmpty() ? null : server.getZone());
+				server.hasLag() ? server.getLag() : null);
 	}
 
 }

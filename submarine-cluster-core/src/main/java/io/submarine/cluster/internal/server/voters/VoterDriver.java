@@ -658,9 +658,8 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	public VotersView view() {
 		VoterStep<?> rules = rules();
 		if (rules.isAlone()) {
-			return new VotersView(List
-				.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L, false, null)),
-					null);
+			return new VotersView(
+					List.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L)), null);
 		}
 		ServerAddress leader = this.server.status().leader();
 		Overview ofLeader = (leader != null && rules.hearsFromLeader()) ? this.reports.overviewOf(leader) : null;

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ServerListDataSetChoiceTests {
+class DataSetChoiceTests {
 
-	private final DataSetChoice choice = new ServerListDataSetChoice("flock", 3);
+	private final DataSetChoice choice = new DataSetChoice("flock", 3);
 
 	private long now;
 
