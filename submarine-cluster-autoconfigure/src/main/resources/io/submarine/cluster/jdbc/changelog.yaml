@@ -1,7 +1,8 @@
 # Creates the tables for the database mode of Submarine Cluster. Include this file in your Liquibase changelog.
+# Liquibase rejects a change set whose file has changed, so every change of a schema file needs new IDs.
 databaseChangeLog:
   - changeSet:
-      id: create-tables-postgresql
+      id: create-log-tables-postgresql
       author: submarine-cluster
       dbms: postgresql
       changes:
@@ -10,7 +11,7 @@ databaseChangeLog:
             relativeToChangelogFile: true
             stripComments: true
   - changeSet:
-      id: create-tables-mysql
+      id: create-log-tables-mysql
       author: submarine-cluster
       dbms: mysql,mariadb
       changes:
@@ -19,7 +20,7 @@ databaseChangeLog:
             relativeToChangelogFile: true
             stripComments: true
   - changeSet:
-      id: create-tables-h2
+      id: create-log-tables-h2
       author: submarine-cluster
       dbms: h2
       changes:

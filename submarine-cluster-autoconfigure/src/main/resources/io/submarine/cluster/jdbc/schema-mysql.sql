@@ -1,43 +1,38 @@
 -- The tables for the database mode of Submarine Cluster on MySQL and MariaDB.
 -- With Flyway, copy this file into a migration. With Liquibase, include changelog.yaml from this directory.
 
-CREATE TABLE IF NOT EXISTS submarine_cluster (
+CREATE TABLE IF NOT EXISTS submarine_head (
 	name VARCHAR(255) NOT NULL,
-	data_set BIGINT NOT NULL,
-	version BIGINT NOT NULL,
-	lease_ms BIGINT NOT NULL,
-	lock_ms BIGINT NOT NULL,
-	idle_ms BIGINT NOT NULL,
-	released_at VARCHAR(57),
-	revision BIGINT NOT NULL,
-	secret VARCHAR(255) NOT NULL,
-	renewed_ms BIGINT NOT NULL,
-	recent_id BIGINT NOT NULL,
-	recent_lease_ms BIGINT NOT NULL,
-	recent_lock_ms BIGINT NOT NULL,
-	sessions_at VARCHAR(57),
-	origin VARCHAR(100),
 	PRIMARY KEY (name)
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS submarine_instance (
+CREATE TABLE IF NOT EXISTS submarine_log (
 	name VARCHAR(255) NOT NULL,
-	process_id BIGINT NOT NULL,
-	address VARCHAR(300) NOT NULL,
-	host_name VARCHAR(255) NOT NULL,
-	heartbeat BIGINT NOT NULL,
-	log_position VARCHAR(57) NOT NULL,
-	server_id INTEGER,
-	expired_renewal BIGINT,
-	moved_to VARCHAR(300),
-	PRIMARY KEY (name, process_id)
+	idx BIGINT NOT NULL,
+	tag BIGINT NOT NULL,
+	writer BIGINT NOT NULL,
+	time_ms BIGINT NOT NULL,
+	content LONGBLOB NOT NULL,
+	PRIMARY KEY (name, idx)
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS submarine_backup (
+CREATE TABLE IF NOT EXISTS submarine_snapshot (
 	name VARCHAR(255) NOT NULL,
-	log_position VARCHAR(57) NOT NULL,
+	idx BIGINT NOT NULL,
+	tag BIGINT NOT NULL,
 	chunk INTEGER NOT NULL,
-	last_chunk BOOLEAN NOT NULL,
-	content MEDIUMBLOB NOT NULL,
-	PRIMARY KEY (name, log_position, chunk)
+	content LONGBLOB NOT NULL,
+	PRIMARY KEY (name, idx, tag, chunk)
+) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+
+-- With a server list, the cluster uses only this table.
+CREATE TABLE IF NOT EXISTS submarine_outbox (
+	id BIGINT NOT NULL,
+	name VARCHAR(255) NOT NULL,
+	kind VARCHAR(32) NOT NULL,
+	seq BIGINT NOT NULL AUTO_INCREMENT,
+	content LONGBLOB NOT NULL,
+	PRIMARY KEY (id),
+	KEY (seq),
+	KEY (name, kind, seq)
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;

@@ -39,7 +39,7 @@ public final class MySqlServer implements DatabaseServer {
 						GRANT ALL ON *.* TO test WITH GRANT OPTION;
 						END
 						exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
-							--skip-name-resolve --log-bin=binlog --server-id=1 --sync-binlog=0 --max-allowed-packet=1M --loose-mysqlx=OFF
+							--skip-name-resolve --log-bin=binlog --server-id=1 --sync-binlog=0 --max-allowed-packet=16M --loose-mysqlx=OFF
 						"""
 					.formatted(product.program().orElseThrow(),
 							(product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure"

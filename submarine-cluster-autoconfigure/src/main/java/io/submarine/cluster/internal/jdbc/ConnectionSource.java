@@ -14,6 +14,21 @@ interface ConnectionSource {
 	Connection get() throws SQLException;
 
 	/**
+	 * Returns whether the caller may keep the last connection for its next statement.
+	 */
+	default boolean mayKeep() {
+		return true;
+	}
+
+	/**
+	 * Returns whether the application will never use the last connection, so that the
+	 * caller may change its session for good.
+	 */
+	default boolean isPrivate() {
+		return false;
+	}
+
+	/**
 	 * Closes any connection that this source keeps open.
 	 */
 	default void reset() {

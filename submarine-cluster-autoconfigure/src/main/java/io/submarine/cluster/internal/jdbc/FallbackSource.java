@@ -47,7 +47,7 @@ final class FallbackSource implements ConnectionSource {
 
 	@Override
 	public Connection get() throws SQLException {
-		if (this.limitedNanos == null || this.clock.nanoTime() - this.limitedNanos >= RETRY_INTERVAL.toNanos()) {
+		if (isPrivateAttemptDue()) {
 			this.limitedNanos = null;
 			try {
 				return this.pool.get();
@@ -60,11 +60,29 @@ final class FallbackSource implements ConnectionSource {
 			}
 		}
 		Connection borrowed = borrow();
-		this.log.warn("The cluster borrows connections from the application's pool, because the database has reached "
-				+ "a connection limit. If the application uses all connections of its pool for longer than "
-				+ "submarine.cluster.database.lease, the cluster pauses and all locks are lost. "
-				+ SqlFailure.CONNECTION_LIMIT.remedy(Schema.FILES, true));
+		this.log.warn("The cluster takes connections from the application's pool, because the database has reached a "
+				+ "connection limit. " + SqlFailure.CONNECTION_LIMIT.remedy(Schema.FILES, true));
 		return borrowed;
+	}
+
+	private boolean isPrivateAttemptDue() {
+		return this.limitedNanos == null || this.clock.nanoTime() - this.limitedNanos >= RETRY_INTERVAL.toNanos();
+	}
+
+	/**
+	 * A borrowed connection is kept, because transactions that wait for the cluster could
+	 * otherwise occupy the whole pool. It is given up for another attempt to connect only
+	 * while the pool has a replacement.
+	 */
+	@Override
+	public boolean mayKeep() {
+		return isPrivate() ? this.pool.mayKeep() : this.pool.applicationCanSpareConnections()
+				&& !(isPrivateAttemptDue() && this.pool.applicationIsIdle());
+	}
+
+	@Override
+	public boolean isPrivate() {
+		return this.limitedNanos == null;
 	}
 
 	private Connection borrow() throws SQLException {
@@ -72,7 +90,7 @@ final class FallbackSource implements ConnectionSource {
 			return this.pool.borrowFromApplication();
 		}
 		catch (SQLException ex) {
-			// A private connection may have become possible, and the lease cannot wait
+			// A private connection may have become possible, and the leases cannot wait
 			// for the next regular attempt.
 			this.limitedNanos = null;
 			// A pool whose connections are all in use reports no SQL state.

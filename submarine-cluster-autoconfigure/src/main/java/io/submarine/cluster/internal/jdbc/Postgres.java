@@ -1,11 +1,15 @@
 package io.submarine.cluster.internal.jdbc;
 
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statements that only PostgreSQL needs.
@@ -15,7 +19,7 @@ final class Postgres {
 	/**
 	 * A suffix for writes that overrides two settings until the commit. Applications turn
 	 * off {@code synchronous_commit} for speed, which lets a crash or a failover lose a
-	 * renewal. A higher {@code client_min_messages} would hide a canceled wait for the
+	 * write. A higher {@code client_min_messages} would hide a canceled wait for the
 	 * standby. Session settings cannot be used, because PgBouncer does not preserve them.
 	 */
 	static final String DURABLE_COMMIT = " RETURNING set_config('client_min_messages', 'warning', true),"
@@ -29,7 +33,66 @@ final class Postgres {
 	static final String NO_EXTENSION = " AND TABLE_NAME NOT IN (SELECT relname FROM pg_class c JOIN pg_depend ON objid = c.oid"
 			+ " WHERE classid = 'pg_class'::regclass AND deptype = 'e')";
 
+	/**
+	 * Ends the appends that hold their lock while they wait for a frozen or unreachable
+	 * client. The commit needs the client's last message, and the server has no timeout
+	 * for that wait. A user sees only the queries of roles that it belongs to.
+	 */
+	static final String TERMINATE_STALLED_APPENDS = """
+			SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+			WHERE datname = current_database() AND usename = session_user AND state = 'active'
+				AND wait_event = 'ClientRead' AND backend_xid IS NOT NULL AND query LIKE 'INSERT INTO submarine_log %'
+				AND query_start < clock_timestamp() - INTERVAL '2 seconds'""";
+
+	private static final String DRIVER_CONNECTION = "org.postgresql.PGConnection";
+
 	private Postgres() {
+	}
+
+	/**
+	 * Returns whether the connection has a session of its own. A pooler such as PgBouncer
+	 * reports an invented process ID to the driver.
+	 */
+	static boolean isDirect(Connection connection) throws SQLException {
+		try (Statement statement = connection.createStatement();
+				ResultSet result = statement.executeQuery("SELECT pg_backend_pid()")) {
+			Class<?> type = Class.forName(DRIVER_CONNECTION);
+			return result.next() && connection.isWrapperFor(type)
+					&& type.getMethod("getBackendPID").invoke(connection.unwrap(type)).equals(result.getInt(1));
+		}
+		catch (ReflectiveOperationException ex) {
+			return false;
+		}
+	}
+
+	/**
+	 * Makes a direct session reuse its plans. A plan that was made for a nearly empty log
+	 * would scan the whole table after the log has grown, unless such scans are disabled.
+	 * A stricter isolation level would fail every append that has waited for its turn.
+	 */
+	static void tune(Connection connection) throws SQLException {
+		try (Statement statement = connection.createStatement()) {
+			statement.execute("SET enable_seqscan = off; SET jit = off; SET plan_cache_mode = force_generic_plan;"
+					+ " SET default_transaction_isolation = 'read committed'");
+		}
+		callDriver(connection, "setPrepareThreshold", 1);
+	}
+
+	/**
+	 * Waits on a direct connection, and returns whether a notification has arrived.
+	 */
+	static boolean awaitNotification(Connection connection, int millis) throws SQLException {
+		return callDriver(connection, "getNotifications", millis) instanceof Object[] received && received.length > 0;
+	}
+
+	private static @Nullable Object callDriver(Connection connection, String method, int argument) throws SQLException {
+		try {
+			Class<?> type = Class.forName(DRIVER_CONNECTION);
+			return type.getMethod(method, int.class).invoke(connection.unwrap(type), argument);
+		}
+		catch (ReflectiveOperationException ex) {
+			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex);
+		}
 	}
 
 	/**
@@ -71,17 +134,21 @@ final class Postgres {
 		}
 	}
 
+	static boolean isBeingRestored(Statements statements) throws SQLException {
+		return hasSession(statements, "application_name = 'pg_restore'");
+	}
+
 	/**
 	 * Returns whether a restore is running or another session is changing tables.
 	 */
 	static boolean isBeingChanged(Statements statements) throws SQLException {
-		return !statements
-			.query("""
-					SELECT 1 FROM pg_stat_activity
-					WHERE datname = current_database() AND (application_name = 'pg_restore'
-						OR pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'))""",
-					ResultSet::getRow)
-			.isEmpty();
+		return isBeingRestored(statements) || hasSession(statements,
+				"pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock')");
+	}
+
+	private static boolean hasSession(Statements statements, String condition) throws SQLException {
+		String sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND " + condition;
+		return !statements.query(sql, ResultSet::getRow).isEmpty();
 	}
 
 	/**
@@ -94,13 +161,13 @@ final class Postgres {
 	 */
 	static List<String> competingSchemas(Statements statements, String cluster, boolean creating) throws SQLException {
 		String own = creating ? "SELECT oid FROM pg_namespace WHERE nspname = current_schema()"
-				: "SELECT relnamespace FROM pg_class WHERE oid = to_regclass('submarine_cluster')";
+				: "SELECT relnamespace FROM pg_class WHERE oid = to_regclass('submarine_head')";
 		List<Other> others = statements.query("""
-				SELECT quote_ident(nspname), nspname = ANY (path), bool_or(relname = 'submarine_cluster'
+				SELECT quote_ident(nspname), nspname = ANY (path), bool_or(relname = 'submarine_head'
 					AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))
 				FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
 					regexp_split_to_array(replace(current_setting('search_path'), '"', ''), ' *, *') path
-				WHERE relname IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')
+				WHERE relname IN ('submarine_head', 'submarine_log', 'submarine_snapshot')
 					AND (nspname = ANY (path) OR '$user' = ANY (path)
 						OR (SELECT source FROM pg_settings WHERE name = 'search_path') IN ('user', 'database user'))
 					AND n.oid NOT IN (%s)
@@ -118,7 +185,7 @@ final class Postgres {
 	private record Other(String name, boolean inSearchPath, boolean readable) {
 
 		boolean contains(Statements statements, String cluster) throws SQLException {
-			String sql = "SELECT 1 FROM %s.submarine_cluster WHERE name = ?".formatted(this.name);
+			String sql = "SELECT 1 FROM %s.submarine_head WHERE name = ?".formatted(this.name);
 			return !statements.query(sql, ResultSet::getRow, cluster).isEmpty();
 		}
 

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 
 /**
  * A pool of one connection with the configuration of the application's Hikari pool. The
- * lease can therefore be renewed while the application's pool is exhausted. The
+ * cluster therefore keeps working while the application's pool is exhausted. The
  * configuration is copied again after a failure, and after the maximum lifetime of the
  * application's connections, so that the cluster follows the application to a database
  * that has moved.
@@ -80,6 +80,8 @@ final class PrivatePool implements ConnectionSource {
 	 */
 	private CompletableFuture<HikariPool> next = new CompletableFuture<>();
 
+	private @Nullable HikariDataSource lender;
+
 	private boolean hasConnected;
 
 	private long connectedNanos;
@@ -119,12 +121,37 @@ final class PrivatePool implements ConnectionSource {
 
 	/**
 	 * Returns a connection of the application's own pool. If that pool is running, the
-	 * wait is shorter than its timeout, which can be as long as the lease.
+	 * wait is shorter than its timeout, which is usually longer than a lease.
 	 */
 	Connection borrowFromApplication() throws SQLException {
 		HikariDataSource source = this.application.unwrap(HikariDataSource.class);
+		this.lender = source;
 		return (source.getHikariPoolMXBean() instanceof HikariPool running) ? running.getConnection(VALIDATION_MILLIS)
 				: source.getConnection();
+	}
+
+	/**
+	 * Returns whether the pool that has lent a connection still has one for the
+	 * application if the cluster keeps two.
+	 */
+	boolean applicationCanSpareConnections() {
+		return this.lender != null && this.lender.getMaximumPoolSize() > 2;
+	}
+
+	boolean applicationIsIdle() {
+		return this.lender != null && this.lender.getHikariPoolMXBean() instanceof HikariPool running
+				&& running.getIdleConnections() > 0;
+	}
+
+	@Override
+	public boolean mayKeep() {
+		boolean expired = this.lifetimeNanos != 0 && this.clock.nanoTime() - this.connectedNanos >= this.lifetimeNanos;
+		return !expired && !this.next.isDone();
+	}
+
+	@Override
+	public boolean isPrivate() {
+		return true;
 	}
 
 	/**
@@ -133,8 +160,7 @@ final class PrivatePool implements ConnectionSource {
 	 */
 	private void replaceIfOld() {
 		HikariPool old = this.pool;
-		boolean expired = this.lifetimeNanos != 0 && this.clock.nanoTime() - this.connectedNanos >= this.lifetimeNanos;
-		if (old == null || !(expired || this.next.isDone())) {
+		if (old == null || mayKeep()) {
 			return;
 		}
 		try {
@@ -356,6 +382,9 @@ final class PrivatePool implements ConnectionSource {
 			if (String.valueOf(getJdbcUrl()).contains(":postgresql:")
 					|| String.valueOf(getDataSourceClassName()).startsWith("org.postgresql.")) {
 				properties.setProperty("prepareThreshold", "0");
+				// A statement that has timed out waits for the response to its
+				// cancellation, which a frozen server never sends.
+				properties.setProperty("cancelSignalTimeout", "1");
 				// The driver ignores the JVM-wide login timeout, and would wait forever.
 				properties.setProperty("socketTimeout",
 						Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));

@@ -22,27 +22,15 @@ import io.submarine.cluster.ClusterStartException;
  */
 record Schema(String file, boolean inMemory) {
 
-	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, "
-			+ "renewed_ms, recent_id, recent_lease_ms, recent_lock_ms, sessions_at, origin, name";
-
-	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, server_id, expired_renewal, moved_to, name, process_id";
-
-	static final String BACKUP_COLUMNS = "content, last_chunk, name, log_position, chunk";
-
-	static final String CLUSTER_KEY = "name";
-
-	static final String INSTANCE_KEY = "name, process_id";
-
-	static final String BACKUP_KEY = "name, log_position, chunk";
-
 	static final String FILES = "io/submarine/cluster/jdbc/schema-*.sql";
 
 	/**
 	 * The tables in the order of their statements in the DDL files.
 	 */
-	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS, CLUSTER_KEY),
-			new Table("submarine_instance", INSTANCE_COLUMNS, INSTANCE_KEY),
-			new Table("submarine_backup", BACKUP_COLUMNS, BACKUP_KEY));
+	private static final List<Table> TABLES = List.of(new Table("submarine_head", "name", "name"),
+			new Table("submarine_log", "name, idx, tag, writer, time_ms, content", "name, idx"),
+			new Table("submarine_snapshot", "name, idx, tag, chunk, content", "name, idx, tag, chunk"),
+			new Table("submarine_outbox", "id, name, kind, seq, content", "id"));
 
 	static Schema of(Connection connection) throws SQLException {
 		String product = connection.getMetaData().getDatabaseProductName();
@@ -82,14 +70,14 @@ record Schema(String file, boolean inMemory) {
 	int otherTables(Statements statements) throws SQLException {
 		String sql = """
 				SELECT COUNT(*) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_TYPE = 'BASE TABLE'
-				AND LOWER(TABLE_NAME) NOT IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')""";
+				AND LOWER(TABLE_NAME) NOT LIKE 'submarine%'""";
 		return statements
 			.query(isPostgres() ? sql + Postgres.NO_EXTENSION : sql, (row) -> row.getInt(1),
 					statements.withConnection(Schema::name))
 			.get(0);
 	}
 
-	boolean exists(Statements statements) throws SQLException {
+	private boolean exists(Statements statements) throws SQLException {
 		for (Table table : TABLES) {
 			// MySQL reports a missing table as a missing privilege to some users, and
 			// MariaDB's driver would log a warning for the query of a missing table.
@@ -97,7 +85,12 @@ record Schema(String file, boolean inMemory) {
 				return false;
 			}
 		}
-		return true;
+		return !isPostgres() || hasFunction(statements);
+	}
+
+	private static boolean hasFunction(Statements statements) throws SQLException {
+		String sql = "SELECT to_regprocedure('submarine_next(varchar, bigint, bigint, bigint)') IS NOT NULL";
+		return statements.query(sql, (row) -> row.getBoolean(1)).get(0);
 	}
 
 	/**
@@ -126,15 +119,18 @@ record Schema(String file, boolean inMemory) {
 		if (!competing.isEmpty()) {
 			throw SqlFailure.competingTables(competing);
 		}
+		if (isPostgres() && Postgres.isBeingRestored(statements)) {
+			throw SqlFailure.restoring();
+		}
 		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", -1);
-		for (int i = 0; i < TABLES.size(); i++) {
+		for (int i = 0; i < TABLES.size() + (isPostgres() ? 1 : 0); i++) {
 			try {
-				statements.define(ddl[i].strip());
+				statements.execute(ddl[i].strip());
 			}
 			catch (SQLException ex) {
 				// Even with IF NOT EXISTS, the statement can fail if another instance
-				// creates the table at the same time.
-				if (!TABLES.get(i).exists(statements)) {
+				// creates the same object at the same time.
+				if (!((i < TABLES.size()) ? TABLES.get(i).exists(statements) : hasFunction(statements))) {
 					throw ex;
 				}
 			}
@@ -152,24 +148,30 @@ record Schema(String file, boolean inMemory) {
 
 	/**
 	 * Tries each kind of change without affecting any row. Otherwise, a missing privilege
-	 * could remain unnoticed until the final backup fails.
+	 * could remain unnoticed until the first compaction fails.
 	 */
 	void checkWritable(Statements statements) throws SQLException {
-		if (statements.withConnection(Connection::isReadOnly)) {
-			throw new SQLException("the connection is in read-only mode", "25006");
-		}
 		for (Table table : TABLES) {
-			statements.insert("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(),
-					table.columns()), table.key());
+			String insert = "INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(),
+					table.columns());
+			statements.insert(insert + onConflict(table.key()));
 			// On PostgreSQL, the insert has already checked the key.
 			if (!isPostgres() && !statements.withConnection(table::hasPrimaryKey)) {
 				throw SqlFailure.noPrimaryKey(table.name());
 			}
 		}
-		statements.update("UPDATE submarine_cluster SET version = 0 WHERE name = ''");
-		statements.update("UPDATE submarine_instance SET heartbeat = 0 WHERE name = ''");
-		statements.update("DELETE FROM submarine_instance WHERE name = ''");
-		statements.update("DELETE FROM submarine_backup WHERE name = ''");
+		for (Table table : TABLES.subList(1, TABLES.size())) {
+			statements.update("DELETE FROM %s WHERE 1 = 0".formatted(table.name()));
+		}
+	}
+
+	/**
+	 * Returns the suffix of an insert. On PostgreSQL, it makes the statement fail while
+	 * the table has no primary key. A restore adds the keys last, and would fail if the
+	 * table contained our row as well as the restored row.
+	 */
+	String onConflict(String key) {
+		return isPostgres() ? " ON CONFLICT (%s) DO NOTHING".formatted(key) : "";
 	}
 
 	private record Table(String name, String columns, String key) {

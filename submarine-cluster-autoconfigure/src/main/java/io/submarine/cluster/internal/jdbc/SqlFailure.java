@@ -1,9 +1,10 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.List;
 
-import javax.sql.DataSource;
+import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 
 /**
  * The kinds of failure that need different handling or advice.
@@ -11,7 +12,7 @@ import javax.sql.DataSource;
 enum SqlFailure {
 
 	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
-	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, OTHER;
+	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, DISK_FULL, PACKET_LIMIT, OTHER;
 
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
@@ -23,6 +24,18 @@ enum SqlFailure {
 
 	static SQLException connectionLimit(String detail, SQLException cause) {
 		return new SQLException(detail, "53300", cause);
+	}
+
+	static SQLException readOnly(String detail) {
+		return new SQLException(detail, "25006");
+	}
+
+	static SQLException noTable(String detail) {
+		return new SQLException(detail, "42P01");
+	}
+
+	static SQLException restoring() {
+		return new SQLException("pg_restore is connected", "55006");
 	}
 
 	static SQLException noPrimaryKey(String detail) {
@@ -39,7 +52,13 @@ enum SqlFailure {
 	 * to H2.
 	 */
 	static SqlFailure of(SQLException ex) {
+		// The drivers of MySQL and MariaDB check this limit themselves, without a code.
+		if (String.valueOf(ex.getMessage()).contains("max_allowed_packet")) {
+			return PACKET_LIMIT;
+		}
 		return switch (ex.getErrorCode()) {
+			case 1021, 1114 -> DISK_FULL;
+			case 1205, 1969 -> TIMEOUT;
 			case 1062 -> DUPLICATE_KEY;
 			case 1020 -> ROLLED_BACK;
 			case 1046, 1049 -> NO_SCHEMA;
@@ -48,8 +67,11 @@ enum SqlFailure {
 			case 1290, 1792, 1836, 3989 -> READ_ONLY;
 			default -> switch (String.valueOf(ex.getSQLState())) {
 				case "23505" -> DUPLICATE_KEY;
-				case "40001", "40P01" -> ROLLED_BACK;
-				case "42P01", "42S02", "42S03", "42S04" -> NO_TABLE;
+				case "40001", "40P01", "90131" -> ROLLED_BACK;
+				case "53100" -> DISK_FULL;
+				case "55006" -> RESTORING;
+				case "57014", "55P03", "HYT00" -> TIMEOUT;
+				case "42P01", "42883", "42S02", "42S03", "42S04" -> NO_TABLE;
 				case "40003" -> UNCONFIRMED;
 				case "42P09" -> COMPETING_TABLES;
 				case "42P10" -> NO_PRIMARY_KEY;
@@ -64,14 +86,40 @@ enum SqlFailure {
 					.matches("(?s).*(no more connections allowed|connections exceeded).*") ? CONNECTION_LIMIT
 							: UNREACHABLE;
 				case "57P01", "57P02", "57P03", "90067" -> UNREACHABLE;
-				default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE : OTHER;
+				default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE
+						: (ex instanceof SQLTimeoutException) ? TIMEOUT : OTHER;
 			};
+		};
+	}
+
+	Problem problem() {
+		return switch (this) {
+			case NO_TABLE -> Problem.MISSING_TABLES;
+			case READ_ONLY -> Problem.READ_ONLY;
+			case NO_COLUMN, NO_PRIVILEGE, LOGIN, NO_SCHEMA, COMPETING_TABLES, PACKET_LIMIT -> Problem.MISCONFIGURED;
+			default -> Problem.UNAVAILABLE;
+		};
+	}
+
+	/**
+	 * Returns whether the database has refused the statement, which proves that the
+	 * statement has changed nothing and that the connection is intact. A timeout or a
+	 * full disk can also strike during the commit.
+	 */
+	boolean isRefusal() {
+		return switch (this) {
+			case DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, NO_PRIMARY_KEY -> true;
+			default -> false;
 		};
 	}
 
 	String describe(SQLException ex) {
 		String summary = switch (this) {
-			case NO_TABLE -> "A table of the cluster does not exist";
+			case NO_TABLE -> "A table or function of the cluster does not exist, or has been emptied";
+			case RESTORING -> "The database is being restored";
+			case TIMEOUT -> "The database did not complete a statement in time";
+			case DISK_FULL -> "The disk of the database is full";
+			case PACKET_LIMIT -> "A statement is larger than the database allows";
 			case NO_COLUMN -> "A table of the cluster does not have the expected columns";
 			case NO_PRIVILEGE -> "The database user lacks a privilege";
 			case READ_ONLY -> "The database is read-only";
@@ -85,40 +133,42 @@ enum SqlFailure {
 					+ "and instances that use different tables form separate clusters";
 			default -> "The database failed to execute a statement";
 		};
-		// Further lines can contain the values of a row, including the secret.
+		// Further lines can contain the values of a row, including session data.
 		return "%s (%s).".formatted(summary, String.valueOf(ex.getMessage()).lines().findFirst().orElse(""));
 	}
 
 	/**
 	 * Returns the advice for this failure.
-	 * @param serverRunning whether a server or standby has already used the tables. A new
-	 * server or another schema would then replace its cluster with an empty one
+	 * @param running whether this instance has already used the tables, so that selecting
+	 * another schema would not help
 	 */
-	String remedy(String schemaFile, boolean serverRunning) {
+	String remedy(String schemaFile, boolean running) {
 		String create = "Create the tables with the file %s from the jar submarine-cluster-autoconfigure"
 			.formatted(schemaFile);
 		return switch (this) {
-			case NO_TABLE -> create + (serverRunning
-					? ", unless a restore or a migration is running. The running instances then continue with their "
-							+ "data. Do not start or restart an instance before that, because it could start an empty cluster."
-					: ", or start a server with submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
+			case NO_TABLE -> create + (running
+					? ", unless a restore or a migration is running. Do not start or restart an instance during a "
+							+ "restore, because it could create an empty cluster."
+					: ", or set submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
-					+ "submarine_cluster, submarine_instance and submarine_backup. A client needs only SELECT."
-					+ (serverRunning ? "" : " " + SELECT_SCHEMA);
+					+ "submarine_head, submarine_log, submarine_snapshot and submarine_outbox. On PostgreSQL, also "
+					+ "grant EXECUTE on the function submarine_next." + (running ? "" : " " + SELECT_SCHEMA);
+			case RESTORING -> "Wait until the restore has finished.";
+			case DISK_FULL -> "Free or add disk space on the database server.";
+			case PACKET_LIMIT -> "Set max_allowed_packet to at least 16M on the database server.";
 			case READ_ONLY -> "Connect to the writable primary database, for example with a DataSource bean that is "
 					+ "annotated with @ClusterDataSource.";
 			case LOGIN -> "Check the user name and the password of the DataSource.";
 			case NO_SCHEMA -> "Check that the database and the schema exist, and that the user may use them."
-					+ (serverRunning ? "" : " " + SELECT_SCHEMA);
+					+ (running ? "" : " " + SELECT_SCHEMA);
 			case CONNECTION_LIMIT ->
-				"The cluster needs two connections per instance in addition to the application's pool. "
+				"The cluster needs up to four connections per instance in addition to the application's pool. "
 						+ "Lower spring.datasource.hikari.maximum-pool-size, or raise the limit of the database or its user.";
 			case UNREACHABLE ->
 				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
 			case NO_PRIMARY_KEY ->
-				("If the database is being restored, wait until the restore has finished. Otherwise, "
-						+ "delete the duplicate rows (in submarine_cluster, keep the row with the highest data_set), and add "
+				("If the database is being restored, wait until the restore has finished. Otherwise, " + "add "
 						+ "the primary keys from the file %s in the jar submarine-cluster-autoconfigure.")
 					.formatted(schemaFile);
 			case UNCONFIRMED -> "Check whether the database is overloaded or cannot reach its synchronous standby. "

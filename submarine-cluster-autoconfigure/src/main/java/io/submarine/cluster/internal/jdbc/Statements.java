@@ -1,56 +1,104 @@
 package io.submarine.cluster.internal.jdbc;
 
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes statements one at a time, in auto-commit mode and with timeouts. This class is
- * thread-safe.
+ * Executes statements one at a time on one connection, in auto-commit mode and with
+ * timeouts. The connection is replaced after a failure. This class is thread-safe.
  */
 final class Statements {
 
-	/**
-	 * The time that the database has to confirm a query timeout before the connection is
-	 * closed.
-	 */
-	private static final int NETWORK_MARGIN_SECONDS = 1;
-
 	private static final int MAX_ATTEMPTS = 5;
+
+	private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
 	private final ConnectionSource connections;
 
 	private final int timeoutSeconds;
 
+	private final boolean permanent;
+
 	private final Clock clock;
 
-	private volatile boolean postgres;
+	private volatile @Nullable Session session;
+
+	private volatile @Nullable LogSql sql;
+
+	private volatile boolean direct;
+
+	private volatile boolean busy;
+
+	/** When {@link #supervise} has to act, or {@code null} if it has nothing to do. */
+	private volatile @Nullable Long dueNanos;
 
 	private boolean closed;
 
-	Statements(ConnectionSource connections, int timeoutSeconds, Clock clock) {
+	/**
+	 * Creates an instance without connecting.
+	 * @param permanent whether the connection is used all the time, and is therefore kept
+	 * between statements
+	 */
+	Statements(ConnectionSource connections, int timeoutSeconds, boolean permanent, Clock clock) {
 		this.connections = connections;
 		this.timeoutSeconds = timeoutSeconds;
+		this.permanent = permanent;
 		this.clock = clock;
 	}
 
 	/**
-	 * Selects the SQL dialect. Must be called before the first write.
+	 * Obtains the connection for the next statement, and returns the SQL for its
+	 * database.
 	 */
-	void adaptTo(Schema schema) {
-		this.postgres = schema.isPostgres();
+	synchronized LogSql connect() throws SQLException {
+		if (this.closed) {
+			throw new SQLException("The cluster has closed its database connections", "08003");
+		}
+		if (this.session == null) {
+			Session opened = new Session(this.connections.get(), this.timeoutSeconds);
+			try {
+				Schema schema = opened.configure();
+				if (this.sql == null || !this.sql.schema.equals(schema)) {
+					this.sql = new LogSql(schema);
+				}
+				this.direct = this.permanent && schema.isPostgres() && this.connections.isPrivate()
+						&& Postgres.isDirect(opened.connection);
+				if (this.direct) {
+					Postgres.tune(opened.connection);
+				}
+			}
+			catch (SQLException | RuntimeException ex) {
+				opened.close();
+				throw ex;
+			}
+			this.session = opened;
+		}
+		return Objects.requireNonNull(this.sql);
 	}
 
-	void define(String ddl) throws SQLException {
-		execute(ddl, PreparedStatement::executeUpdate);
+	/**
+	 * Returns whether the last connection was a private session of PostgreSQL.
+	 */
+	boolean isDirect() {
+		return this.direct;
+	}
+
+	boolean mayBePostgres() {
+		LogSql known = this.sql;
+		return known == null || known.schema.isPostgres();
+	}
+
+	void execute(String statement) throws SQLException {
+		run(statement, false, 1, PreparedStatement::executeUpdate);
 	}
 
 	/**
@@ -62,26 +110,16 @@ final class Statements {
 	 * Our own timeout must still cancel statements, because each abandoned statement
 	 * would otherwise occupy a connection of the database.
 	 */
-	int update(String sql, @Nullable Object... parameters) throws SQLException {
-		return execute(this.postgres ? sql + Postgres.DURABLE_COMMIT : sql, (statement) -> {
-			long sent = this.clock.nanoTime();
-			int rows = this.postgres ? Postgres.executeWrite(statement) : statement.executeUpdate();
-			if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
-				throw SqlFailure.unconfirmed("it took longer than %s s".formatted(this.timeoutSeconds));
-			}
-			return rows;
-		}, parameters);
+	int update(String statement, Object... parameters) throws SQLException {
+		return write(statement, MAX_ATTEMPTS, parameters);
 	}
 
 	/**
-	 * Inserts a row, and returns {@code false} if its key already exists. On PostgreSQL,
-	 * the statement fails while the table has no primary key. A restore adds the keys
-	 * last, and would fail if the table contained our row as well as the restored row.
-	 * @param key the columns of the primary key
+	 * Returns whether a row was inserted, which is not the case if its key exists.
 	 */
-	boolean insert(String sql, String key, @Nullable Object... parameters) throws SQLException {
+	boolean insert(String statement, Object... parameters) throws SQLException {
 		try {
-			return update(this.postgres ? "%s ON CONFLICT (%s) DO NOTHING".formatted(sql, key) : sql, parameters) > 0;
+			return update(statement, parameters) > 0;
 		}
 		catch (SQLException ex) {
 			if (SqlFailure.of(ex) == SqlFailure.DUPLICATE_KEY) {
@@ -91,9 +129,36 @@ final class Statements {
 		}
 	}
 
-	<T> List<T> query(String sql, Work<ResultSet, T> mapper, @Nullable Object... parameters) throws SQLException {
-		return execute(sql, (statement) -> {
-			try (ResultSet result = statement.executeQuery()) {
+	/**
+	 * Sends an insert once, and returns {@code false} if it has lost a race.
+	 */
+	boolean tryInsert(String statement, Object... parameters) throws SQLException {
+		try {
+			return write(statement, 1, parameters) > 0;
+		}
+		catch (SQLException ex) {
+			if (SqlFailure.of(ex) == SqlFailure.DUPLICATE_KEY || SqlFailure.of(ex) == SqlFailure.ROLLED_BACK) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	private int write(String statement, int attempts, Object[] parameters) throws SQLException {
+		boolean postgres = connect().schema.isPostgres();
+		return run(statement, postgres, attempts, (prepared) -> {
+			long sent = this.clock.nanoTime();
+			int rows = postgres ? Postgres.executeWrite(prepared) : prepared.executeUpdate();
+			if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
+				throw SqlFailure.unconfirmed("it took longer than %s s".formatted(this.timeoutSeconds));
+			}
+			return rows;
+		}, parameters);
+	}
+
+	<T> List<T> query(String statement, Work<ResultSet, T> mapper, Object... parameters) throws SQLException {
+		return run(statement, false, MAX_ATTEMPTS, (prepared) -> {
+			try (ResultSet result = prepared.executeQuery()) {
 				List<T> rows = new ArrayList<>();
 				while (result.next()) {
 					rows.add(mapper.apply(result));
@@ -103,98 +168,97 @@ final class Statements {
 		}, parameters);
 	}
 
-	private <T> T execute(String sql, Work<PreparedStatement, T> work, @Nullable Object... parameters)
-			throws SQLException {
+	private <T> T run(String statement, boolean durable, int attempts, Work<PreparedStatement, T> work,
+			Object... parameters) throws SQLException {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return withConnection((connection) -> {
-					try (PreparedStatement statement = connection.prepareStatement(sql)) {
-						statement.setQueryTimeout(this.timeoutSeconds);
-						for (int i = 0; i < parameters.length; i++) {
-							statement.setObject(i + 1, parameters[i]);
-						}
-						return work.apply(statement);
+				return withSession(true, (current) -> {
+					PreparedStatement prepared = current.prepare(statement, durable ? Postgres.DURABLE_COMMIT : "");
+					for (int i = 0; i < parameters.length; i++) {
+						prepared.setObject(i + 1, parameters[i]);
 					}
+					return work.apply(prepared);
 				});
 			}
 			catch (SQLException ex) {
-				// Neither failure has changed a row. A new connection may lead to the new
-				// primary.
-				SqlFailure failure = SqlFailure.of(ex);
-				boolean retry = (failure == SqlFailure.ROLLED_BACK && attempt < MAX_ATTEMPTS)
-						|| (failure == SqlFailure.READ_ONLY && attempt == 1);
-				if (!retry) {
+				if (SqlFailure.of(ex) != SqlFailure.ROLLED_BACK || attempt == attempts) {
 					throw ex;
 				}
 			}
 		}
 	}
 
-	synchronized <T> T withConnection(Work<Connection, T> work) throws SQLException {
-		if (this.closed) {
-			throw new SQLException("The cluster has closed its database connections");
-		}
-		try (Connection connection = this.connections.get();
-				Borrowed borrowed = new Borrowed(connection, connection.getAutoCommit(), limitWaits(connection))) {
-			if (!borrowed.autoCommit()) {
-				connection.setAutoCommit(true);
-			}
-			return work.apply(connection);
+	<T extends @Nullable Object> T withConnection(SqlWork<T> work) throws SQLException {
+		return withSession(false, (current) -> work.apply(current.connection));
+	}
+
+	private synchronized <T extends @Nullable Object> T withSession(boolean supervised, Work<Session, T> work)
+			throws SQLException {
+		connect();
+		this.dueNanos = supervised ? this.clock.nanoTime() + TimeUnit.SECONDS.toNanos(this.timeoutSeconds + 1L) : null;
+		this.busy = true;
+		try {
+			return work.apply(Objects.requireNonNull(this.session));
 		}
 		catch (SQLException ex) {
 			// After a failover, an open connection can still lead to the former primary.
 			// After a rotation of the credentials, its user may have lost its privileges.
-			if (SqlFailure.of(ex) == SqlFailure.READ_ONLY || SqlFailure.of(ex) == SqlFailure.NO_PRIVILEGE) {
-				this.connections.reset();
+			SqlFailure failure = SqlFailure.of(ex);
+			if (!failure.isRefusal() || failure == SqlFailure.READ_ONLY || failure == SqlFailure.NO_PRIVILEGE) {
+				disconnect();
 			}
 			throw ex;
+		}
+		finally {
+			this.dueNanos = this.permanent ? null : this.clock.nanoTime() + IDLE_NANOS;
+			this.busy = false;
+			if (!this.permanent || !this.connections.mayKeep()) {
+				release();
+			}
 		}
 	}
 
 	/**
-	 * Sets the network timeout, and returns the previous value or -1 if the connection
-	 * does not support the setting.
+	 * Aborts an overdue statement, and closes an idle connection that is not permanent.
+	 * The network timeout does not end a large statement that a frozen database has
+	 * stopped reading. Another thread must call this method regularly, and never waits.
 	 */
-	private int limitWaits(Connection connection) throws SQLException {
-		try {
-			int before = connection.getNetworkTimeout();
-			connection.setNetworkTimeout(Runnable::run, (this.timeoutSeconds + NETWORK_MARGIN_SECONDS) * 1000);
-			return before;
+	void supervise() {
+		Session current = this.session;
+		Long due = this.dueNanos;
+		if (due != null && this.clock.nanoTime() - due >= 0) {
+			this.dueNanos = null;
+			DaemonThreads
+				.create("submarine-cluster-disconnect",
+						(this.busy && current != null) ? current::abort : this::disconnect)
+				.start();
 		}
-		catch (SQLFeatureNotSupportedException ex) {
-			return -1;
+	}
+
+	private void release() {
+		Session current = this.session;
+		this.session = null;
+		if (current != null) {
+			current.close();
 		}
+	}
+
+	synchronized void disconnect() {
+		release();
+		this.connections.reset();
 	}
 
 	synchronized void close() {
 		this.closed = true;
-		this.connections.reset();
+		disconnect();
 	}
 
 	/**
 	 * A function that uses JDBC.
 	 */
-	interface Work<S, T> {
+	interface Work<S, T extends @Nullable Object> {
 
 		T apply(S source) throws SQLException;
-
-	}
-
-	/**
-	 * Restores the settings of a connection, because not every pool does so before it
-	 * gives the connection to the application.
-	 */
-	private record Borrowed(Connection connection, boolean autoCommit, int networkTimeout) implements AutoCloseable {
-
-		@Override
-		public void close() throws SQLException {
-			if (!this.autoCommit) {
-				this.connection.setAutoCommit(false);
-			}
-			if (this.networkTimeout >= 0) {
-				this.connection.setNetworkTimeout(Runnable::run, this.networkTimeout);
-			}
-		}
 
 	}
 

@@ -1,0 +1,382 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.internal.instance.QuorumWait;
+import io.submarine.cluster.internal.sqllog.LogRow;
+import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.LogStoreException;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The {@link LogStore} for PostgreSQL, MySQL, MariaDB and H2.
+ */
+public final class JdbcLogStore implements LogStore {
+
+	/**
+	 * The length of the columns that contain names.
+	 */
+	public static final int MAX_NAME_LENGTH = 255;
+
+	/**
+	 * The time after which an append or a poll is canceled. If the database does not
+	 * respond, the connection is closed one second later.
+	 */
+	static final int TIMEOUT_SECONDS = 3;
+
+	private static final Logger logger = Loggers.get(JdbcLogStore.class);
+
+	private static final int DELETED_ROWS_PER_STEP = 1000;
+
+	private static final Duration CONNECTION_RETRY_DELAY = Duration.ofMillis(500);
+
+	private final String name;
+
+	private final Supplier<DataSource> dataSource;
+
+	private final Runnable migrations;
+
+	private final Duration startupTimeout;
+
+	private final Clock clock;
+
+	private final TableSetup tables;
+
+	private final LogLimiter announcements = new LogLimiter();
+
+	private volatile @Nullable Connections connections;
+
+	private volatile String schemaFile = Schema.FILES;
+
+	private volatile boolean started;
+
+	private volatile boolean appendFailed;
+
+	/**
+	 * Creates a store without connecting to the database.
+	 * @param name the value of the column {@code name} in all rows of the cluster
+	 * @param createSchema whether missing tables are created
+	 * @param dataSource called each time the store is opened
+	 * @param migrations runs the application's database migrations before the tables are
+	 * checked. A migration may prepare this store again
+	 * @param startupTimeout how long the startup waits while the database has reached a
+	 * connection limit
+	 */
+	public JdbcLogStore(String name, boolean createSchema, Supplier<DataSource> dataSource, Runnable migrations,
+			Duration startupTimeout, Clock clock) {
+		this.name = name;
+		this.dataSource = dataSource;
+		this.migrations = migrations;
+		this.startupTimeout = startupTimeout;
+		this.clock = clock;
+		this.tables = new TableSetup(name, createSchema, clock);
+	}
+
+	/**
+	 * Returns the part of a row's name that the user has configured.
+	 */
+	static String displayName(String rowName) {
+		return rowName.substring(rowName.indexOf('/') + 1);
+	}
+
+	/**
+	 * {@inheritDoc} A call after the startup replaces missing tables only when the schema
+	 * has stopped changing, and fails until then.
+	 * @throws ClusterStartException if the first call after the creation or the closing
+	 * of the store fails
+	 */
+	@Override
+	public void prepare() {
+		if (this.started) {
+			Statements statements = connections().maintenance;
+			call(statements, true, (sql) -> {
+				this.tables.repair(statements, sql);
+				return sql;
+			});
+			return;
+		}
+		long begun = this.clock.nanoTime();
+		for (int attempt = 1;; attempt++) {
+			try {
+				start(connections(attempt > 1));
+				return;
+			}
+			catch (SQLException ex) {
+				SqlFailure failure = SqlFailure.of(ex);
+				if (failure != SqlFailure.CONNECTION_LIMIT
+						|| (attempt > 1 && this.clock.nanoTime() - begun >= this.startupTimeout.toNanos())) {
+					throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s".formatted(
+							displayName(this.name), failure.describe(ex)), failure.remedy(this.schemaFile, false), ex);
+				}
+				if (attempt == 2) {
+					logger.warn(
+							"The startup of cluster '{}' waits for a database connection for up to {} s "
+									+ "(submarine.cluster.startup-timeout). {}",
+							displayName(this.name), this.startupTimeout.toSeconds(), explain(ex));
+				}
+			}
+			finally {
+				if (!this.started) {
+					close();
+				}
+			}
+			QuorumWait.pauseStartup("for a database connection");
+			Scheduler.SYSTEM.park(CONNECTION_RETRY_DELAY);
+		}
+	}
+
+	private void start(Connections opened) throws SQLException {
+		this.schemaFile = opened.maintenance.withConnection(Schema::of).file();
+		// Flyway rejects a schema that already contains other tables. A migration can
+		// also drop our tables or grant the privileges for them.
+		this.migrations.run();
+		LogSql sql = opened.maintenance.connect();
+		this.tables.atStartup(opened.maintenance, sql);
+		// The connections are taken before the application can exhaust its pool.
+		opened.writes.withConnection(Schema::of);
+		opened.reads.withConnection(Schema::of);
+		if (opened.areShared()) {
+			logger.info("Cluster '{}' keeps two connections of the application's DataSource, and borrows a third one "
+					+ "for snapshots, because only a Hikari pool can be copied.", displayName(this.name));
+		}
+		this.started = true;
+	}
+
+	@Override
+	public boolean append(RowId anchor, long tag, long writer, ByteString content) {
+		Statements writes = connections().writes;
+		if (this.appendFailed) {
+			call(writes, false, (sql) -> terminateStalledAppends(writes, sql));
+		}
+		return call(writes, true, (sql) -> {
+			this.appendFailed = true;
+			boolean inserted = writes.tryInsert(sql.append,
+					sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
+			this.appendFailed = false;
+			return inserted;
+		});
+	}
+
+	private boolean terminateStalledAppends(Statements writes, LogSql sql) throws SQLException {
+		// A user who may not terminate sessions must still be able to append.
+		this.appendFailed = false;
+		boolean terminated = sql.schema.isPostgres()
+				&& !writes.query(Postgres.TERMINATE_STALLED_APPENDS, ResultSet::getRow).isEmpty();
+		if (terminated) {
+			logger.warn("Cluster '{}' has terminated the database session of a frozen or unreachable instance, "
+					+ "because its unfinished write blocked all other instances.", displayName(this.name));
+		}
+		return terminated;
+	}
+
+	@Override
+	public List<LogRow> poll(long anchorIndex) {
+		Connections opened = connections();
+		opened.writes.supervise();
+		opened.maintenance.supervise();
+		return call(opened.reads, false, (sql) -> {
+			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow, anchorIndex, this.name, anchorIndex,
+					anchorIndex + POLL_ROWS, this.name);
+			if (rows.isEmpty()) {
+				throw SqlFailure.noTable("submarine_head has no row with the name '%s'".formatted(this.name));
+			}
+			this.tables.found();
+			// Without matching log rows, the outer join returns one row of nulls.
+			rows.removeIf((row) -> row.id().index() == 0);
+			rows.sort(Comparator.comparingLong((row) -> row.id().index()));
+			return rows;
+		});
+	}
+
+	private static LogRow logRow(ResultSet row) throws SQLException {
+		if (row.getBoolean(1)) {
+			throw SqlFailure.readOnly(LogSql.REPLICA_DETAIL);
+		}
+		byte[] content = row.getBytes(6);
+		return new LogRow(new RowId(row.getLong(2), row.getLong(3)), row.getLong(4), row.getLong(5),
+				(content != null) ? UnsafeByteOperations.unsafeWrap(content) : null);
+	}
+
+	@Override
+	public @Nullable ByteString content(RowId row) {
+		return readBytes(connections().reads, LogSql.CONTENT, this.name, row.index(), row.tag());
+	}
+
+	@Override
+	public @Nullable ByteString readChunk(RowId row, int chunk) {
+		return readBytes(connections().maintenance, LogSql.CHUNK, this.name, row.index(), row.tag(), chunk);
+	}
+
+	private @Nullable ByteString readBytes(Statements statements, String query, Object... parameters) {
+		List<byte[]> rows = call(statements, false,
+				(sql) -> statements.query(query, (row) -> row.getBytes(1), parameters));
+		return rows.isEmpty() ? null : UnsafeByteOperations.unsafeWrap(rows.get(0));
+	}
+
+	@Override
+	public long firstIndex() {
+		Statements statements = connections().maintenance;
+		return call(statements, false, (sql) -> firstIndex(statements, "submarine_log"));
+	}
+
+	private long firstIndex(Statements statements, String table) throws SQLException {
+		return statements.query(LogSql.FIRST_INDEX.formatted(table), (row) -> row.getLong(1), this.name).get(0);
+	}
+
+	@Override
+	public List<Seal> seals() {
+		Statements statements = connections().maintenance;
+		return call(statements, false, (sql) -> statements.query(LogSql.SEALS,
+				(row) -> new Seal(new RowId(row.getLong(1), row.getLong(2)), row.getLong(3)), this.name));
+	}
+
+	@Override
+	public void writeChunk(RowId row, int chunk, ByteString content) {
+		Statements statements = connections().maintenance;
+		call(statements, true, (sql) -> statements.insert(sql.insertChunk, this.name, row.index(), row.tag(), chunk,
+				content.toByteArray()));
+	}
+
+	@Override
+	public boolean seal(RowId row, int chunks) {
+		Statements statements = connections().maintenance;
+		return call(statements, true, (sql) -> statements.insert(sql.seal, this.name, row.index(), row.tag(), chunks));
+	}
+
+	@Override
+	public boolean create(long tag, long writer) {
+		Statements statements = connections().maintenance;
+		return call(statements, true, (sql) -> statements.insert(sql.create, writer, this.name, tag, this.name));
+	}
+
+	/**
+	 * {@inheritDoc} The log goes first, which invalidates the seals before their chunks
+	 * disappear. Uploads that were never sealed are deleted like all other snapshots.
+	 */
+	@Override
+	public void deleteBelow(RowId sealed) {
+		Statements statements = connections().maintenance;
+		call(statements, true, (sql) -> deleteBelow(statements, "submarine_log", DELETED_ROWS_PER_STEP, sealed)
+				&& deleteBelow(statements, "submarine_snapshot", 1, sealed));
+	}
+
+	/**
+	 * Returns whether the table has no rows below the seal anymore.
+	 */
+	private boolean deleteBelow(Statements statements, String table, int step, RowId sealed) throws SQLException {
+		for (long previous = 0;;) {
+			long first = firstIndex(statements, table);
+			if (first == 0 || first >= sealed.index() || first == previous) {
+				return first >= sealed.index();
+			}
+			statements.update(LogSql.DELETE.formatted(table), this.name, Math.min(first + step, sealed.index()),
+					this.name, sealed.index(), sealed.tag());
+			previous = first;
+		}
+	}
+
+	@Override
+	public void announce() {
+		Statements writes = connections().writes;
+		if (writes.isDirect() && this.announcements.atMostEvery(Notifications.INTERVAL, this.clock.nanoTime())) {
+			call(writes, false, (sql) -> {
+				writes.execute("NOTIFY " + Notifications.channel(this.name));
+				return sql;
+			});
+		}
+	}
+
+	@Override
+	public void listen(Runnable onAnnounced) {
+		connections().listen(this.name, onAnnounced);
+	}
+
+	/**
+	 * Runs work on the connection for snapshots.
+	 * @throws LogStoreException if the work throws an {@link SQLException}
+	 */
+	<T extends @Nullable Object> T maintain(SqlWork<T> work) {
+		try {
+			return connections().maintenance.withConnection(work);
+		}
+		catch (SQLException ex) {
+			throw translate(ex, true);
+		}
+	}
+
+	private <T> T call(Statements statements, boolean writes, Statements.Work<LogSql, T> work) {
+		boolean sent = false;
+		try {
+			LogSql sql = statements.connect();
+			sent = writes;
+			return work.apply(sql);
+		}
+		catch (SQLException ex) {
+			throw translate(ex, sent);
+		}
+		catch (RuntimeException ex) {
+			statements.disconnect();
+			throw translate(new SQLException(ex), sent);
+		}
+	}
+
+	private LogStoreException translate(SQLException ex, boolean sent) {
+		SqlFailure failure = SqlFailure.of(ex);
+		return new LogStoreException(failure.problem(), explain(ex), sent && !failure.isRefusal(), ex);
+	}
+
+	private String explain(SQLException ex) {
+		SqlFailure failure = SqlFailure.of(ex);
+		return failure.describe(ex) + " " + failure.remedy(this.schemaFile, true);
+	}
+
+	private Connections connections() {
+		return connections(false);
+	}
+
+	private Connections connections(boolean limited) {
+		Connections opened = this.connections;
+		if (opened != null) {
+			return opened;
+		}
+		// The supplier can create beans, so it must not run under our lock.
+		DataSource source = this.dataSource.get();
+		synchronized (this) {
+			if (this.connections == null) {
+				this.connections = new Connections(source, limited, this.clock);
+			}
+			return this.connections;
+		}
+	}
+
+	@Override
+	public void close() {
+		Connections opened;
+		synchronized (this) {
+			opened = this.connections;
+			this.connections = null;
+			this.started = false;
+		}
+		if (opened != null) {
+			opened.close();
+		}
+	}
+
+}

@@ -1,0 +1,124 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Receives PostgreSQL's notifications on a thread and a connection of its own. Behind a
+ * pooler it does nothing, because the notifications would reach the connections of the
+ * application.
+ */
+final class Notifications {
+
+	/**
+	 * The minimum time between two notifications of an instance. Each one holds a
+	 * server-wide lock, and wakes all other instances.
+	 */
+	static final Duration INTERVAL = Duration.ofMillis(10);
+
+	private static final Logger logger = Loggers.get(Notifications.class);
+
+	private static final int KEEPALIVE_MILLIS = 30_000;
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+	private final Thread thread = DaemonThreads.create("submarine-cluster-notifications", this::run);
+
+	private final ConnectionSource connections;
+
+	private final String channel;
+
+	private final Runnable callback;
+
+	private volatile @Nullable Session session;
+
+	private volatile boolean stopped;
+
+	Notifications(ConnectionSource connections, String cluster, Runnable callback) {
+		this.connections = connections;
+		this.channel = channel(cluster);
+		this.callback = callback;
+	}
+
+	/**
+	 * Returns a valid identifier. Clusters that share a channel only poll more often.
+	 */
+	static String channel(String cluster) {
+		return "submarine_" + Integer.toHexString(cluster.hashCode());
+	}
+
+	void start() {
+		this.thread.start();
+	}
+
+	private void run() {
+		while (!this.stopped) {
+			Duration delay = RETRY_DELAY;
+			try {
+				receive();
+				return;
+			}
+			catch (SQLException ex) {
+				logger.debug("Cannot receive notifications, so changes are noticed at the next poll", ex);
+				if (SqlFailure.of(ex) == SqlFailure.CONNECTION_LIMIT) {
+					delay = FallbackSource.RETRY_INTERVAL;
+				}
+			}
+			finally {
+				this.connections.reset();
+			}
+			if (!this.stopped) {
+				Scheduler.SYSTEM.park(delay);
+			}
+		}
+	}
+
+	private void receive() throws SQLException {
+		Session opened = new Session(this.connections.get(), JdbcLogStore.TIMEOUT_SECONDS);
+		this.session = opened;
+		try {
+			Connection connection = opened.connection;
+			if (!opened.configure().isPostgres() || !Postgres.isDirect(connection)) {
+				return;
+			}
+			while (!this.stopped) {
+				// Repeating the statement detects a dead connection.
+				try (Statement statement = connection.createStatement()) {
+					statement.execute("LISTEN " + this.channel);
+				}
+				while (Postgres.awaitNotification(connection, KEEPALIVE_MILLIS)) {
+					// The sender skips the notifications of the next interval, so the
+					// last notification needs a second poll.
+					do {
+						this.callback.run();
+					}
+					while (Postgres.awaitNotification(connection, (int) INTERVAL.toMillis()));
+					this.callback.run();
+				}
+			}
+		}
+		finally {
+			opened.close();
+		}
+	}
+
+	void stop() {
+		this.stopped = true;
+		Session current = this.session;
+		if (current != null) {
+			current.abort();
+		}
+		LockSupport.unpark(this.thread);
+		DaemonThreads.join(this.thread, Duration.ofSeconds(1));
+	}
+
+}

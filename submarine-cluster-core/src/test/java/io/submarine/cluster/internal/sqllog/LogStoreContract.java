@@ -1,0 +1,224 @@
+package io.submarine.cluster.internal.sqllog;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The behavior that every {@link LogStore} must have. */
+public abstract class LogStoreContract {
+
+	protected static final RowId FIRST = new RowId(1, Long.MIN_VALUE);
+
+	protected static final ByteString DATA = ByteString.copyFromUtf8("data");
+
+	protected static final long CREATOR = -1;
+
+	/**
+	 * Returns a new store, which the subclass closes after the test. All stores of one
+	 * test belong to the same cluster, which does not exist when the test begins.
+	 */
+	protected abstract LogStore newStore();
+
+	protected final LogStore prepared() {
+		LogStore store = newStore();
+		store.prepare();
+		return store;
+	}
+
+	/** Creates the cluster with the row {@link #FIRST}. */
+	protected static LogStore created(LogStore store) {
+		snapshot(store, FIRST);
+		assertThat(store.create(FIRST.tag(), CREATOR)).isTrue();
+		return store;
+	}
+
+	protected static void snapshot(LogStore store, RowId row) {
+		store.writeChunk(row, 0, DATA);
+		assertThat(store.seal(row, 1)).isTrue();
+	}
+
+	/** Appends rows whose tags equal their indexes, and returns the last one. */
+	protected static RowId append(LogStore store, RowId last, int rows) {
+		RowId anchor = last;
+		for (int i = 0; i < rows; i++) {
+			long next = anchor.index() + 1;
+			assertThat(store.append(anchor, next, 7, DATA)).isTrue();
+			anchor = new RowId(next, next);
+		}
+		return anchor;
+	}
+
+	protected static List<Long> indexes(List<LogRow> rows) {
+		return rows.stream().map((row) -> row.id().index()).toList();
+	}
+
+	@Test
+	protected void clusterWithoutALogHasNoRowsAndAcceptsNoAppend() {
+		LogStore store = prepared();
+		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
+		assertThat(store.append(new RowId(0, 0), 2, 7, DATA)).isFalse();
+		assertThat(store.poll(0)).isEmpty();
+		assertThat(store.firstIndex()).isZero();
+		assertThat(store.seals()).isEmpty();
+		assertThat(store.content(FIRST)).isNull();
+	}
+
+	@Test
+	protected void clusterIsCreatedOnceAndOnlyFromASealedSnapshot() {
+		LogStore store = prepared();
+		store.writeChunk(FIRST, 0, DATA);
+		snapshot(store, new RowId(1, 5));
+		assertThat(store.create(FIRST.tag(), CREATOR)).isFalse();
+		assertThat(store.seal(FIRST, 1)).isTrue();
+		assertThat(store.seals()).isEmpty();
+		assertThat(store.create(FIRST.tag(), CREATOR)).isTrue();
+		assertThat(prepared().create(5, 8)).isFalse();
+		LogRow row = store.poll(0).get(0);
+		assertThat(store.poll(0)).containsExactly(new LogRow(FIRST, CREATOR, row.timeMillis(), ByteString.EMPTY));
+		assertThat(store.seals()).containsExactly(new Seal(FIRST, row.timeMillis()));
+		assertThat(store.firstIndex()).isOne();
+	}
+
+	@Test
+	protected void lateCreatorCannotInsertRowOneBelowACompactedLog() {
+		LogStore store = created(prepared());
+		RowId last = append(store, FIRST, 2);
+		snapshot(store, last);
+		store.deleteBelow(last);
+		snapshot(store, new RowId(1, 5));
+		assertThat(store.create(5, 8)).isFalse();
+	}
+
+	@Test
+	protected void appendFollowsTheRowsOfOtherWriters() {
+		LogStore store = created(prepared());
+		assertThat(store.append(FIRST, 20, 7, DATA)).isTrue();
+		assertThat(prepared().append(FIRST, 30, Long.MAX_VALUE, ByteString.EMPTY)).isTrue();
+		List<LogRow> rows = store.poll(1);
+		assertThat(rows).extracting(LogRow::id).containsExactly(FIRST, new RowId(2, 20), new RowId(3, 30));
+		assertThat(rows).extracting(LogRow::writer).containsExactly(CREATOR, 7L, Long.MAX_VALUE);
+		assertThat(rows).extracting(LogRow::content).containsExactly(null, DATA, ByteString.EMPTY);
+	}
+
+	@Test
+	protected void appendRequiresTheIndexAndTheTagOfItsAnchor() {
+		LogStore store = created(prepared());
+		append(store, FIRST, 1);
+		assertThat(store.append(new RowId(1, 2), 9, 8, DATA)).isFalse();
+		assertThat(store.append(new RowId(3, 2), 9, 8, DATA)).isFalse();
+		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L);
+	}
+
+	@Test
+	protected void delayedAppendCannotFollowALaterRowOfItsWriter() {
+		LogStore store = created(prepared());
+		assertThat(store.append(FIRST, 21, 7, DATA)).isTrue();
+		assertThat(store.append(FIRST, 30, 8, DATA)).isTrue();
+		assertThat(store.append(FIRST, 20, 7, DATA)).isFalse();
+		assertThat(store.append(new RowId(2, 21), 40, 7, DATA)).isTrue();
+	}
+
+	@Test
+	protected void pollOmitsLargeContentWhichIsReadByIndexAndTag() {
+		LogStore store = created(prepared());
+		ByteString limit = random(LogStore.POLL_CONTENT_BYTES);
+		ByteString large = random(LogStore.POLL_CONTENT_BYTES + 1);
+		ByteString huge = random(3 << 20);
+		store.append(FIRST, 2, 7, limit);
+		store.append(FIRST, 3, 8, large);
+		store.append(FIRST, 4, 9, huge);
+		assertThat(store.poll(1)).extracting(LogRow::content).containsExactly(null, limit, null, null);
+		assertThat(store.content(new RowId(3, 3))).isEqualTo(large);
+		assertThat(store.content(new RowId(4, 4))).isEqualTo(huge);
+		assertThat(store.content(new RowId(3, 4))).isNull();
+	}
+
+	@Test
+	protected void pollReturnsALimitedNumberOfRowsInOrder() {
+		LogStore store = created(prepared());
+		append(store, FIRST, LogStore.POLL_ROWS + 2);
+		assertThat(indexes(store.poll(2)))
+			.isEqualTo(LongStream.rangeClosed(2, 2 + LogStore.POLL_ROWS).boxed().toList());
+	}
+
+	@Test
+	protected void sealRequiresAllChunksOfTheSameUpload() {
+		LogStore store = prepared();
+		ByteString full = random(LogStore.CHUNK_BYTES);
+		store.writeChunk(FIRST, 0, full);
+		store.writeChunk(new RowId(1, 5), 1, DATA);
+		assertThat(store.seal(FIRST, 2)).isFalse();
+		assertThat(store.readChunk(FIRST, 1)).isNull();
+		store.writeChunk(FIRST, 1, DATA);
+		store.writeChunk(FIRST, 1, DATA);
+		assertThat(store.seal(FIRST, 2)).isTrue();
+		assertThat(store.seal(FIRST, 2)).isFalse();
+		assertThat(store.readChunk(FIRST, 0)).isEqualTo(full);
+		assertThat(store.readChunk(FIRST, 1)).isEqualTo(DATA);
+	}
+
+	@Test
+	protected void sealsAreListedNewestFirstAndOnlyWithTheirLogRows() {
+		LogStore store = created(prepared());
+		RowId last = append(store, FIRST, 2);
+		snapshot(store, last);
+		snapshot(store, new RowId(2, 99));
+		snapshot(store, new RowId(4, 4));
+		assertThat(store.seals()).extracting(Seal::row).containsExactly(last, FIRST);
+	}
+
+	@Test
+	protected void deletionRemovesOlderRowsSnapshotsAndAbandonedUploads() {
+		LogStore store = created(prepared());
+		RowId abandoned = append(store, FIRST, 1);
+		RowId sealed = append(store, abandoned, 1);
+		RowId uploading = append(store, sealed, 1);
+		store.writeChunk(abandoned, 0, DATA);
+		store.writeChunk(uploading, 0, DATA);
+		snapshot(store, sealed);
+		store.deleteBelow(sealed);
+		assertThat(indexes(store.poll(1))).containsExactly(3L, 4L);
+		assertThat(store.firstIndex()).isEqualTo(3);
+		assertThat(store.seals()).extracting(Seal::row).containsExactly(sealed);
+		assertThat(store.readChunk(FIRST, 0)).isNull();
+		assertThat(store.readChunk(abandoned, 0)).isNull();
+		assertThat(store.readChunk(sealed, 0)).isEqualTo(DATA);
+		assertThat(store.readChunk(uploading, 0)).isEqualTo(DATA);
+		assertThat(store.append(FIRST, 9, 8, DATA)).isFalse();
+	}
+
+	@Test
+	protected void nothingIsDeletedWithoutTheSealAndItsLogRow() {
+		LogStore store = created(prepared());
+		RowId unsealed = append(store, FIRST, 2);
+		RowId lost = new RowId(3, 99);
+		store.writeChunk(unsealed, 0, DATA);
+		snapshot(store, lost);
+		store.deleteBelow(unsealed);
+		store.deleteBelow(lost);
+		assertThat(store.firstIndex()).isOne();
+		assertThat(store.readChunk(FIRST, 0)).isEqualTo(DATA);
+	}
+
+	@Test
+	protected void storeKeepsItsDataWhenItIsPreparedAgainOrReopened() {
+		LogStore store = created(prepared());
+		store.prepare();
+		store.close();
+		append(store, FIRST, 1);
+		store.announce();
+		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L);
+	}
+
+	private static ByteString random(int size) {
+		byte[] bytes = new byte[size];
+		new Random(size).nextBytes(bytes);
+		return ByteString.copyFrom(bytes);
+	}
+
+}
