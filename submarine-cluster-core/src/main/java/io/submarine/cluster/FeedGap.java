@@ -4,9 +4,11 @@ package io.submarine.cluster;
  * Reports that a watch or an event listener has missed changes. Any data may have changed
  * in the meantime, so you should reload the state that you depend on.
  * <p>
- * With the cause {@link Cause#NOT_RETAINED}, the revisions are the exact range that was
- * missed. With the other causes, the missed changes are unknown, and the gap ranges from
- * revision 1 to the current revision, which is 0 if nothing has been written yet.
+ * With the cause {@link Cause#NOT_RETAINED}, the missed changes are exactly those whose
+ * revisions lie in the range. In database mode, revisions are not consecutive, so the
+ * size of the range is not the number of missed changes. With the other causes, the
+ * missed changes are unknown, and the gap ranges from revision 1 to the current revision,
+ * which is 0 if nothing has been written yet.
  *
  * @param fromRevision the first revision of the gap
  * @param toRevision the last revision of the gap

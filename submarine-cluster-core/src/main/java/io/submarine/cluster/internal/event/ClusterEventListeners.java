@@ -392,9 +392,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 
 		/**
 		 * Called when the listener has missed changes that the cluster no longer retains.
-		 * @param revisions the number of missed revisions
 		 */
-		default void gap(long revisions) {
+		default void gap() {
 		}
 
 	}
@@ -438,7 +437,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		 * Creates the observer for one listener.
 		 * @param cluster the name of the cluster from which the listener receives events
 		 * @param listener the ID of the listener
-		 * @param lag supplies the number of revisions by which the listener is behind the
+		 * @param lag supplies the number of changes by which the listener is behind the
 		 * cluster
 		 * @return the observer
 		 */

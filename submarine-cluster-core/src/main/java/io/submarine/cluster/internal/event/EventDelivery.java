@@ -79,7 +79,7 @@ final class EventDelivery {
 	 * stopped before it has been notified.
 	 */
 	boolean deliver(FeedGap gap, StopSignal stop) {
-		this.observer.get().gap(gap.toRevision() - gap.fromRevision() + 1);
+		this.observer.get().gap();
 		logger.warn("Listener '{}' has missed {}. Events among those changes will not be delivered.", this.listener,
 				gap);
 		return attempt(gap, () -> {

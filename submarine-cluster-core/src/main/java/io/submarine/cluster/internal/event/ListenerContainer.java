@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.Lifecycle;
@@ -82,13 +83,19 @@ final class ListenerContainer implements Lifecycle {
 	}
 
 	/**
-	 * Returns the number of revisions by which the listener is behind the cluster, or 0
-	 * if the listener is idle or its position is not yet known.
+	 * Returns the number of changes by which the listener is behind the cluster, or 0 if
+	 * the listener is idle or its position is not yet known.
 	 */
 	long lag() {
 		ListenerRun present = this.run.get();
 		long next = this.position.next();
-		return (next == 0 || (present != null && present.isIdle())) ? 0
+		if (next == 0 || (present != null && present.isIdle())) {
+			return 0;
+		}
+		// Only an instance with a server list can lack a local server, and its revisions
+		// are consecutive.
+		LocalServer local = this.events.client.localServer();
+		return (local != null) ? local.localChangesAfter(next - 1)
 				: Math.max(0, this.events.client.view().revision() + 1 - next);
 	}
 

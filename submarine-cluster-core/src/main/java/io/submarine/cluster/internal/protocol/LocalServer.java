@@ -55,6 +55,14 @@ public interface LocalServer extends ClusterService {
 	long localRevision();
 
 	/**
+	 * Counts the changes in the server's local state that follow a revision.
+	 * @param revision any revision
+	 * @return the number of changes. In database mode, it includes only the changes that
+	 * the change feed retains.
+	 */
+	long localChangesAfter(long revision);
+
+	/**
 	 * Returns how stale the server's local state may be.
 	 * @return the number of milliseconds since the server last received a message from a
 	 * Raft leader, or 0 if the server is the leader

@@ -151,7 +151,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			this.applyListener.appliedAsLeader(applied.replies());
 			proposed.applied(applied.replies());
 		}
-		return Math.max(batch.getCommandsCount(), applied.state().revision() - before.revision());
+		return Math.max(batch.getCommandsCount(), applied.state().changesAfter(before.revision()));
 	}
 
 	private void published(long entries, long commands, long bytes) {

@@ -171,6 +171,12 @@ class ServerCalls implements ClusterService {
 		}
 
 		@Override
+		public long localChangesAfter(long revision) {
+			ServerRuntime present = runtime();
+			return (present != null) ? present.state().changesAfter(revision) : 0;
+		}
+
+		@Override
 		public long stalenessMillis() {
 			ServerRuntime present = runtime();
 			return (present != null) ? present.status().stalenessMillis() : Long.MAX_VALUE;

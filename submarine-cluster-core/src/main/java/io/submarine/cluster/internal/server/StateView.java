@@ -113,7 +113,7 @@ final class StateView implements ReplicaView {
 	@Override
 	public List<Change> recentChanges(int limit) {
 		List<Change> changes = new ArrayList<>();
-		long from = Math.max(this.state.feedFirstRevision(), this.state.revision() - limit + 1);
+		long from = this.state.feedRevisionOfLast(limit);
 		while (from <= this.state.revision()) {
 			FeedChunk chunk = this.state.feed(ALL, from, limit, CHUNK_BYTES);
 			for (FeedItem item : chunk.getItemsList()) {

@@ -268,11 +268,13 @@ public final class ClusterState {
 
 	/**
 	 * Returns this state without transient entries, so that a backup contains no session
-	 * IDs or tokens.
+	 * IDs or tokens. A change feed that skips revisions is dropped as well, because older
+	 * releases would reject the backup as corrupt, and a restore does not need it.
 	 * @return the state to write to a backup
 	 */
 	public ClusterState forBackup() {
-		return forFinalBackup(0);
+		boolean consecutive = this.feed.size() == this.revision - this.feed.trimmedTo();
+		return (consecutive ? this : withoutFeed()).forFinalBackup(0);
 	}
 
 	/**

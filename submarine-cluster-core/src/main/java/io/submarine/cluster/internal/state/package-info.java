@@ -1,6 +1,6 @@
 /**
- * The replicated state machine, which applies the commands in the Raft log in the same
- * order on every server.
+ * The replicated state machine, which applies the commands in the Raft log, or in the SQL
+ * log of database mode, in the same order on every server.
  * <h2>How a command is applied</h2>
  * <ol>
  * <li>{@link io.submarine.cluster.internal.state.ClusterStateMachine} takes a batch of
@@ -20,7 +20,12 @@
  * revisions, followed by the retained items.</li>
  * </ol>
  * <p>
- * Transient entries, which hold HTTP sessions and rate limits, skip the last step.
+ * Rows of the SQL log also renew leases. Their revisions follow the clock and are not
+ * consecutive, so changes must be counted with
+ * {@link io.submarine.cluster.internal.state.ClusterState#changesAfter} instead of by
+ * subtracting revisions.
+ * <p>
+ * Transient entries, which hold HTTP sessions and rate limits, skip the change feed.
  * {@code TransientOperations} keeps them in a separate {@code TransientStore} and
  * enforces their quotas.
  * <p>

@@ -52,7 +52,7 @@ public record ServerStats(long lastIndex, long committedIndex, long appliedIndex
 	 * directories of all instances that are connected to this server.
 	 *
 	 * @param readers the number of readers
-	 * @param lag the number of revisions that the slowest reader has not read yet
+	 * @param lag the number of changes that the slowest reader has not read yet
 	 */
 	public record Feed(int readers, long lag) {
 

@@ -85,6 +85,11 @@ final class ScriptedLocalServer implements LocalServer {
 	}
 
 	@Override
+	public long localChangesAfter(long revision) {
+		return this.server.state().changesAfter(revision);
+	}
+
+	@Override
 	public long stalenessMillis() {
 		return 0;
 	}

@@ -80,6 +80,11 @@ public final class StateMachineServer implements LocalServer {
 	}
 
 	@Override
+	public long localChangesAfter(long revision) {
+		return this.client.state().changesAfter(revision);
+	}
+
+	@Override
 	public long stalenessMillis() {
 		return this.stalenessMillis;
 	}

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
@@ -113,21 +114,21 @@ class ListenerPositionTests {
 
 	@Test
 	void listenerBehindTheRetainedHistoryIsNotifiedOfTheGapAndContinues() {
-		List<Long> counted = new CopyOnWriteArrayList<>();
+		AtomicInteger counted = new AtomicInteger();
 		ListenerContainer container = restart();
 		container.stop();
 		this.listeners.publish(TestListeners.RETAINED + 100);
 		container.observe(new ListenerObserver() {
 
 			@Override
-			public void gap(long revisions) {
-				counted.add(revisions);
+			public void gap() {
+				counted.incrementAndGet();
 			}
 
 		});
 		container.start();
 		this.handler.awaitEvents(TestListeners.RETAINED);
-		assertThat(counted).containsExactly(100L);
+		assertThat(counted).hasValue(1);
 		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 100));
 		assertThat(this.handler.notes()).startsWith("100");
 	}

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.event;
 
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,6 +10,8 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 @Tag("conditional")
 class SlowListenerTests {
@@ -36,6 +39,19 @@ class SlowListenerTests {
 		assertThat(slow.lag()).isEqualTo(1_000);
 		this.gate.open();
 		TestListeners.await().until(() -> slow.lag() == 0);
+	}
+
+	@Test
+	void lagIsCountedByTheLocalServerBecauseRevisionsMayNotBeConsecutive() {
+		ListenerContainer slow = this.listeners.start("slow", (event) -> {
+			this.gate.pass();
+		});
+		this.listeners.publish(10);
+		this.gate.awaitReached();
+		LocalServer local = mock();
+		given(local.localChangesAfter(0)).willReturn(3L);
+		this.listeners.client.serveLocally(local);
+		assertThat(slow.lag()).isEqualTo(3);
 	}
 
 	@Test

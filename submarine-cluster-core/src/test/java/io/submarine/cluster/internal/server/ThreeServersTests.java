@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
+import io.submarine.cluster.internal.protocol.LeaseMark;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusQuery;
@@ -83,6 +84,9 @@ class ThreeServersTests {
 	void leaderOnlyCommandIsRejectedWhenAClientSendsIt() {
 		Command expire = Command.newBuilder().setLeaseExpire(LeaseExpire.newBuilder().addLeaseIds(1)).build();
 		CallReply reply = TestClient.await(TestClient.of(cluster.leader()).submit(expire));
+		assertThat(reply.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID);
+		Command mark = Command.newBuilder().setLeaseMark(LeaseMark.newBuilder().addLeaseIds(1)).build();
+		reply = TestClient.await(TestClient.of(cluster.leader()).submit(mark));
 		assertThat(reply.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID);
 	}
 

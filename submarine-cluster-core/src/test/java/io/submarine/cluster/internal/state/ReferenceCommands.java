@@ -122,7 +122,7 @@ final class ReferenceCommands {
 					remove(entry.getKey(), Deletion.Cause.EXPIRED);
 					this.feedBatchBegin = this.model.feed.size();
 				});
-			case OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "command");
+			case LEASE_MARK, OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "command");
 		}
 		if (reply.getResultCase() == Reply.ResultCase.RESULT_NOT_SET) {
 			reply.setDone(Done.getDefaultInstance());

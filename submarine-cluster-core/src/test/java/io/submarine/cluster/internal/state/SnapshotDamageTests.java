@@ -111,7 +111,7 @@ class SnapshotDamageTests {
 				end(3));
 		assertDamaged("the status of member 'm' has no corresponding entry", HEAD, member(), end(2));
 		assertDamaged("the status of member 'm' appears more than once", HEAD, entry("m"), member(), member(), end(4));
-		assertDamaged("revision 1 is missing from the change feed", HEAD, item(2), end(2));
+		assertDamaged("revision 2 follows revision 2 in the change feed", HEAD, item(2), item(2), end(3));
 		assertDamaged(
 				"the change feed ends at revision 1, but must end with a complete batch at the snapshot's revision 0",
 				HEAD, item(1), end(2));

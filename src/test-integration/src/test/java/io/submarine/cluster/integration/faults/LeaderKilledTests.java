@@ -38,7 +38,7 @@ class LeaderKilledTests {
 		Set<ReceivedEvent> unexpected = new LinkedHashSet<>(received);
 		unexpected.removeAll(kills.publisher().published());
 		assertThat(unexpected).allMatch((event) -> kills.publisher().unknown().contains(event.id()));
-		assertThat(kills.listener().gaps()).isEmpty();
+		assertThat(kills.listener().gaps()).isZero();
 	}
 
 	/**

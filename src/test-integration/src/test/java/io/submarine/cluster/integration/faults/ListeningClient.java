@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
@@ -26,7 +27,7 @@ final class ListeningClient {
 
 	private final Queue<ReceivedEvent> received = new ConcurrentLinkedQueue<>();
 
-	private final Queue<Long> gaps = new ConcurrentLinkedQueue<>();
+	private final AtomicInteger gaps = new AtomicInteger();
 
 	private final ClusterEventListeners listeners = new ClusterEventListeners(0);
 
@@ -45,8 +46,8 @@ final class ListeningClient {
 						Duration.ofSeconds(10), ObservationRegistry.NOOP));
 		this.listeners.observe((cluster, listener, lag) -> new ListenerObserver() {
 			@Override
-			public void gap(long revisions) {
-				ListeningClient.this.gaps.add(revisions);
+			public void gap() {
+				ListeningClient.this.gaps.incrementAndGet();
 			}
 		});
 		this.listeners.listen(this.events, "all", Numbered.class,
@@ -74,9 +75,9 @@ final class ListeningClient {
 		return List.copyOf(this.received);
 	}
 
-	/** Returns the number of missed revisions for each reported gap. */
-	List<Long> gaps() {
-		return List.copyOf(this.gaps);
+	/** Returns the number of reported gaps. */
+	int gaps() {
+		return this.gaps.get();
 	}
 
 }

@@ -41,7 +41,7 @@ final class ListenerMeters implements ListenerObserver {
 			this.skipped.put(reason, meters.with("reason", reason.name())
 				.counter("listener.skipped", "Number of events that the listener skipped, by reason"));
 		}
-		meters.gauge("listener.lag", "Number of revisions by which the event listener lags behind the cluster",
+		meters.gauge("listener.lag", "Number of changes by which the event listener lags behind the cluster",
 				lag::getAsLong);
 	}
 
@@ -76,7 +76,7 @@ final class ListenerMeters implements ListenerObserver {
 	}
 
 	@Override
-	public void gap(long revisions) {
+	public void gap() {
 		this.gaps.increment();
 	}
 

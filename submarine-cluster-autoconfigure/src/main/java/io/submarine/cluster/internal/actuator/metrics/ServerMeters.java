@@ -165,7 +165,7 @@ final class ServerMeters implements ServerObserver {
 		meters.gauge("feed.readers", "Number of readers that consume the change feed from this server",
 				() -> stats().feed().readers());
 		meters.gauge("feed.lag",
-				"Number of revisions by which the slowest reader of the change feed lags behind this server",
+				"Number of changes by which the slowest reader of the change feed lags behind this server",
 				() -> stats().feed().lag());
 	}
 

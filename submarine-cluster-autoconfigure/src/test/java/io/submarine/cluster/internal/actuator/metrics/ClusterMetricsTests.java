@@ -100,7 +100,7 @@ class ClusterMetricsTests {
 		observer.failed(3_000_000);
 		observer.retried();
 		observer.deadLettered();
-		observer.gap(100);
+		observer.gap();
 		observer.skipped(SkipReason.OWN);
 		observer.skipped(SkipReason.OWN);
 		assertThat(this.registry.get("submarine.cluster.listener.attempts")

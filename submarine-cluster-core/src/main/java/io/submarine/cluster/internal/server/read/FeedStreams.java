@@ -32,10 +32,10 @@ final class FeedStreams {
 	private static final long CHUNK_BYTES = 256 * 1024;
 
 	/**
-	 * The number of revisions without a matching item after which a reader is sent an
-	 * empty chunk, so that the reader learns its current position.
+	 * The number of changes without a matching item after which a reader is sent an empty
+	 * chunk, so that the reader learns its current position.
 	 */
-	private static final long MAX_SILENT_REVISIONS = 1000;
+	private static final long MAX_SILENT_CHANGES = 1000;
 
 	private final Replica replica;
 
@@ -52,7 +52,7 @@ final class FeedStreams {
 
 	private final AtomicLong opened = new AtomicLong();
 
-	private final SharedChunks chunks = new SharedChunks();
+	private volatile SharedChunks chunks = new SharedChunks();
 
 	private final AtomicBoolean waking = new AtomicBoolean();
 
@@ -72,10 +72,9 @@ final class FeedStreams {
 	}
 
 	ServerStats.Feed stats() {
-		long revision = this.replica.state().revision();
+		ClusterState state = this.replica.state();
 		List<FeedStream> all = List.copyOf(this.open);
-		return new ServerStats.Feed(all.size(),
-				all.stream().mapToLong((stream) -> stream.lag(revision)).max().orElse(0));
+		return new ServerStats.Feed(all.size(), all.stream().mapToLong((stream) -> stream.lag(state)).max().orElse(0));
 	}
 
 	/**
@@ -96,9 +95,12 @@ final class FeedStreams {
 	}
 
 	/**
-	 * Fails all open streams, so that their readers reconnect to other servers.
+	 * Fails all open streams, so that their readers reconnect to other servers. Also
+	 * discards the cached chunks, because in database mode the state may have been
+	 * replaced by one that lacks some of their changes.
 	 */
 	void refuseAll(Refusal refusal) {
+		this.chunks = new SharedChunks();
 		List.copyOf(this.open).forEach((stream) -> stream.refuse(refusal));
 	}
 
@@ -120,6 +122,8 @@ final class FeedStreams {
 		private final ByteString filter;
 
 		private final LongSupplier history;
+
+		private final SharedChunks chunks = FeedStreams.this.chunks;
 
 		private volatile boolean begun;
 
@@ -148,13 +152,23 @@ final class FeedStreams {
 		}
 
 		/**
-		 * Returns whether the requested start position belongs to a different history or
-		 * is ahead of the given state.
+		 * Returns whether the requested start position belongs to a different history, is
+		 * ahead of the given state, or was removed by a restore of the database.
+		 * <p>
+		 * A restore keeps the history ID, and later revisions follow the clock, so the
+		 * removed revisions lie between two retained changes. A reader that knows its
+		 * history resumes directly after a change that it has seen, or at a change that
+		 * it has not finished handling. Without a history, the start revision comes from
+		 * the application and can be any number.
 		 */
 		boolean isUnknownTo(ClusterState state) {
-			long from = this.request.getFromHistory();
-			return (from != 0 && from != this.history.getAsLong())
-					|| this.request.getFromRevision() > state.revision() + 1;
+			long fromHistory = this.request.getFromHistory();
+			long from = this.request.getFromRevision();
+			if (from > state.revision() + 1) {
+				return true;
+			}
+			return fromHistory != 0 && (fromHistory != this.history.getAsLong()
+					|| (state.lacksRevision(from - 1) && state.lacksRevision(from)));
 		}
 
 		/**
@@ -179,8 +193,8 @@ final class FeedStreams {
 			FeedStreams.this.parked.remove(this);
 		}
 
-		private long lag(long revision) {
-			return (this.sentTo >= 0) ? Math.max(0, revision - this.position + 1) : 0;
+		private long lag(ClusterState state) {
+			return (this.sentTo >= 0) ? state.changesAfter(this.position - 1) : 0;
 		}
 
 		@Override
@@ -203,11 +217,11 @@ final class FeedStreams {
 				// before this stream was parked did not wake it up.
 				return replica.state().revision() >= this.position;
 			}
-			SharedChunks.Shared shared = FeedStreams.this.chunks.get(this.filter, this.position, () -> read(state));
+			SharedChunks.Shared shared = this.chunks.get(this.filter, this.position, () -> read(state));
 			FeedChunk chunk = shared.chunk;
 			this.position = chunk.getReadTo() + 1;
 			if (chunk.getItemsCount() > 0 || chunk.hasGap()
-					|| chunk.getReadTo() - this.sentTo >= MAX_SILENT_REVISIONS) {
+					|| state.changesAfter(this.sentTo) - state.changesAfter(chunk.getReadTo()) >= MAX_SILENT_CHANGES) {
 				this.sentTo = chunk.getReadTo();
 				send(chunk, shared::encoded);
 			}

@@ -1,0 +1,136 @@
+package io.submarine.cluster.internal.server.read;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FeedChunk;
+import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests the streams with the revisions of database mode, in which a change at time 2 has
+ * revision 2000.
+ */
+class FeedStreamsTests {
+
+	private static final long HISTORY = 7;
+
+	private final Replica replica = new Replica(ClusterState.empty("test", DefaultLimits.limits()));
+
+	private final FeedStreams streams = new FeedStreams(this.replica, Runnable::run);
+
+	// The restore removes revision 2000.
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# History, start revision, whether the data is replaced, first item
+			7, 1,    false, 1000
+			7, 1001, false, 3000
+			7, 2000, true,
+			7, 2001, true,
+			7, 3000, false, 3000
+			7, 3001, false,
+			7, 3002, true,
+			8, 1001, true,
+			0, 500,  false, 1000
+			0, 2001, false, 3000
+			""")
+	void onlyAPositionThatARestoreHasRemovedIsReportedAsReplaced(long history, long from, boolean replaced,
+			Long firstItem) {
+		put(1, "watched");
+		ClusterState dump = this.replica.state();
+		put(2, "watched");
+		this.replica.publish(dump, 1);
+		put(3, "watched");
+		FeedChunk first = open(history, from, 1).get(0);
+		assertThat(first.hasGap()).isEqualTo(replaced);
+		assertThat(first.getGap().getReplaced()).isEqualTo(replaced);
+		assertThat(first.getReadTo()).isEqualTo(3000);
+		assertThat(first.getItemsList().stream().map(FeedItem::getRevision).findFirst().orElse(null))
+			.isEqualTo(firstItem);
+	}
+
+	@Test
+	void cachedChunkWithRemovedChangesIsNotSentAfterAReload() {
+		put(1, "watched");
+		ClusterState dump = this.replica.state();
+		open(HISTORY, 1001, 10);
+		put(2, "watched");
+		this.replica.publish(dump, 1);
+		this.streams.refuseAll(Refusal.getDefaultInstance());
+		List<FeedChunk> chunks = open(HISTORY, 1001, 10);
+		put(3, "watched");
+		assertThat(chunks).flatExtracting(FeedChunk::getItemsList)
+			.extracting(FeedItem::getRevision)
+			.containsExactly(3000L);
+	}
+
+	@Test
+	void readerWithoutMatchingItemsLearnsItsPositionEveryThousandChanges() {
+		List<FeedChunk> chunks = open(0, 0, 10);
+		for (int time = 1; time <= 2500; time++) {
+			put(time, "other");
+		}
+		assertThat(chunks).extracting(FeedChunk::getReadTo).containsExactly(0L, 1_000_000L, 2_000_000L);
+	}
+
+	@Test
+	void lagCountsChanges() {
+		put(1, "watched");
+		open(0, 0, 1);
+		put(20, "watched");
+		put(300, "watched");
+		assertThat(this.streams.stats().lag()).isEqualTo(2);
+	}
+
+	private void put(long timeMillis, String key) {
+		long index = this.replica.appliedIndex() + 1;
+		List<Command> put = List.of(Command.newBuilder().setPut(Put.newBuilder().setKey(key)).build());
+		this.replica.publish(
+				ClusterStateMachine.applyRow(this.replica.state(), index, timeMillis, List.of(), put).state(), index);
+		this.streams.published();
+	}
+
+	private List<FeedChunk> open(long history, long from, int demand) {
+		List<FeedChunk> chunks = new ArrayList<>();
+		FeedRequest request = FeedRequest.newBuilder()
+			.addPrefixes("watched")
+			.setFromHistory(history)
+			.setFromRevision(from)
+			.build();
+		FeedStreams.FeedStream stream = this.streams.open(request, () -> HISTORY, new Collector(chunks));
+		stream.begin();
+		stream.request(demand);
+		return chunks;
+	}
+
+	private record Collector(List<FeedChunk> chunks) implements StreamReceiver<FeedChunk> {
+
+		@Override
+		public void onNext(FeedChunk chunk) {
+			this.chunks.add(chunk);
+		}
+
+		@Override
+		public void onEnd() {
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+		}
+
+	}
+
+}
