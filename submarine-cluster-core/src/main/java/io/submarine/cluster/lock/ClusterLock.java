@@ -8,11 +8,13 @@ import io.submarine.cluster.internal.support.caller.CallingThread;
  * A distributed lock that has been acquired. The lock is held until it is closed or lost.
  * Implementations are thread-safe, and any thread can close the lock.
  * <p>
- * A lock is lost when the cluster has not confirmed a heartbeat from this instance for
- * two thirds of {@code submarine.cluster.heartbeat-timeout}. The cluster grants the lock
- * to the next caller only after the full timeout, so the holder has the remaining third
- * to stop its work. A lock is also lost when the application shuts down, or when the
- * cluster's data is replaced, for example by a restore.
+ * A lock is <em>in doubt</em> when the cluster has not confirmed a heartbeat from this
+ * instance for two thirds of {@code submarine.cluster.heartbeat-timeout}. The cluster
+ * grants the lock to the next caller only after the full timeout, so the holder has the
+ * remaining third to stop its work. If the cluster later confirms that the lock has not
+ * expired, the lock is held again with the same token. Otherwise, the lock is lost. A
+ * lock is also lost when the application shuts down, or when the cluster's data is
+ * replaced, for example by a restore.
  * <p>
  * A process can pause for any length of time between a call to {@link #isHeld()} and its
  * next step, for example during garbage collection. If a delayed write could cause harm,
@@ -51,15 +53,16 @@ public interface ClusterLock extends AutoCloseable {
 	 * server's clock runs at least 1.5 times as fast as the clock of this instance, this
 	 * instance revokes the lease that is attached to the lock's {@link #key()}, or the
 	 * cluster's data is replaced.
-	 * @return {@code true} while the lock is held, and permanently {@code false} once the
-	 * lock has been closed or lost
+	 * @return {@code true} while the lock is held, {@code false} while it is in doubt,
+	 * and permanently {@code false} once it has been closed or lost
 	 */
 	boolean isHeld();
 
 	/**
-	 * Registers a callback that runs once when this lock is lost. If the lock is already
-	 * lost, the callback runs immediately. No callback starts after {@link #close()} has
-	 * been called.
+	 * Registers a callback that runs once when this lock is lost. A lock that has a
+	 * callback is lost as soon as it is in doubt, so that the callback can stop your work
+	 * before another holder starts. If the lock is already in doubt or lost, the callback
+	 * runs immediately. No callback starts after {@link #close()} has been called.
 	 * @param task the callback, which runs on a separate thread and may block. Any
 	 * exception that it throws is logged.
 	 */
@@ -75,8 +78,9 @@ public interface ClusterLock extends AutoCloseable {
 	String key();
 
 	/**
-	 * Releases this lock. You should also close a lock that has been lost, because the
-	 * next caller can then acquire it sooner.
+	 * Releases this lock. Always close a lock, even if {@link #isHeld()} has returned
+	 * {@code false}, because a lock that was only in doubt is otherwise held for as long
+	 * as this instance runs.
 	 * <p>
 	 * This method waits for {@link #onLost} callbacks that are running on other threads,
 	 * and then for the cluster to confirm the release. The total wait is limited by the

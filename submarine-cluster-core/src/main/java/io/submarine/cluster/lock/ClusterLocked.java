@@ -34,8 +34,9 @@ import java.lang.annotation.Target;
  * <b>JPA.</b> Entities that were loaded before the lock was acquired may be stale and
  * cause a warning, as described for {@link ClusterLocks}.
  * <p>
- * <b>Losing the lock.</b> If the lock is lost, the method keeps running, but every
- * transaction on its thread is rolled back with a
+ * <b>Losing the lock.</b> While the lock is {@linkplain ClusterLock in doubt}, a commit
+ * waits for up to two minutes for the cluster to confirm the lock. If the lock is lost,
+ * the method keeps running, but every transaction on its thread is rolled back with a
  * {@link io.submarine.cluster.NotAppliedException} instead of committing. The transaction
  * manager must be a bean. In a reactive method, the check covers the reactive
  * transactions of {@code @Transactional} methods, but not a {@code TransactionalOperator}

@@ -6,8 +6,9 @@ import java.util.Optional;
  * A leader election among the instances that have called {@link ClusterLocks#election}
  * with the same name. The candidate that has waited longest becomes the election leader.
  * It remains the leader until it shuts down, is drained, or {@linkplain ClusterLock loses
- * its lock}. An instance that loses the lock automatically becomes a candidate again. The
- * election leader is independent of the Raft leader.
+ * its lock}. An instance that loses the lock automatically becomes a candidate again. A
+ * leader also steps down while its lock is in doubt, and resumes with the same token if
+ * the lock is confirmed. The election leader is independent of the Raft leader.
  * <p>
  * Implementations are thread-safe. No method blocks, throws an exception, or contacts the
  * cluster.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.internal.lock.LockRequest;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
@@ -161,7 +162,7 @@ final class LockWorkload implements Workload {
 				this.history.check(!caller.seenLost, "a lost lock is held again", caller.lock);
 				caller.hold.check();
 			}
-			else if (caller.lock != null) {
+			else if (caller.lock != null && (caller.hasCallback || ThreadLocks.wasLost(caller.lock))) {
 				caller.noteLoss();
 			}
 		}
@@ -194,6 +195,9 @@ final class LockWorkload implements Workload {
 
 		private @Nullable Hold hold;
 
+		/** Without a callback, a lock can be held again after a lapse. */
+		private boolean hasCallback;
+
 		private boolean seenLost;
 
 		private boolean reportedLost;
@@ -208,7 +212,10 @@ final class LockWorkload implements Workload {
 				LockWorkload.this.process.note("holds " + acquired);
 				this.lock = acquired;
 				this.hold = new Hold(acquired.key(), acquired.token());
-				acquired.onLost(() -> this.reportedLost = true);
+				this.hasCallback = acquired.token() % 2 == 0;
+				if (this.hasCallback) {
+					acquired.onLost(() -> this.reportedLost = true);
+				}
 				LockWorkload.this.history.check(LockWorkload.this.callers.stream()
 					.noneMatch((other) -> other != this && other.isHolder() && other.hold.key.equals(acquired.key())),
 						"two callers share a ticket", acquired);
@@ -229,10 +236,10 @@ final class LockWorkload implements Workload {
 				Loop loop = LockWorkload.this.process.loop;
 				// Use two consecutive timers, because the first timer fires immediately
 				// after a process pause.
-				loop.schedule(
-						() -> loop.schedule(() -> LockWorkload.this.history.check(this.reportedLost || !isActive(),
-								"the loss of a lock is not reported", this.lock), 1_000_000),
-						1_000_000);
+				loop.schedule(() -> loop.schedule(
+						() -> LockWorkload.this.history.check(this.reportedLost || !this.hasCallback || !isActive(),
+								"the loss of a lock is not reported", this.lock),
+						1_000_000), 1_000_000);
 			}
 		}
 

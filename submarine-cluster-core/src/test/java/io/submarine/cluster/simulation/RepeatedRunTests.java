@@ -15,6 +15,8 @@ import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -105,6 +107,20 @@ class RepeatedRunTests {
 		startRun(TASK).network.stall(ofSeconds(15));
 		this.simulation.advance(ofMinutes(2));
 		assertThat(attempts()).containsExactly(1, 2);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "20, false", "28, false", "20, true", "28, true" })
+	void runThatEndsDuringAnOutageOfAMinuteRecordsItsOutcomeAndIsNotRepeated(int secondsUntilOutage, boolean fails) {
+		this.simulation.failure = fails ? new IllegalStateException("no mail server") : null;
+		this.simulation.start(TASK);
+		this.simulation.await("a run", ofSeconds(10), () -> !attempts().isEmpty());
+		this.simulation.advance(ofSeconds(secondsUntilOutage));
+		this.simulation.cluster.crashAll(ofMinutes(1));
+		this.simulation.advance(ofMinutes(2));
+		assertThat(this.simulation.record("job").runs()).extracting(JobRun::attempt, JobRun::outcome)
+			.containsExactly(tuple(1, fails ? Outcome.FAILED : Outcome.SUCCEEDED));
+		assertThat(this.simulation.warnings()).isEmpty();
 	}
 
 	@Test

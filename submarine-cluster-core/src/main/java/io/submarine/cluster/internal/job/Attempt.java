@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.job.JobStore.Stored;
@@ -242,9 +243,20 @@ public final class Attempt {
 			// Compare only the run, because an operator may already have changed the
 			// record again.
 			boolean recorded = next.isRunning() && written.isRunning(Objects.requireNonNull(next.run()));
-			return (recorded && lock.isHeld()) ? runAndStoreEnd(stored, written, next, lock)
+			return recorded
+					? afterDoubt(lock,
+							() -> lock.isHeld() ? runAndStoreEnd(stored, written, next, lock)
+									: CompletableFuture.completedFuture(written))
 					: CompletableFuture.completedFuture(written);
 		}, this.jobs.loop);
+	}
+
+	/**
+	 * Runs a step on the loop as soon as the lock is either held or lost.
+	 */
+	private CompletableFuture<Stored> afterDoubt(ClusterLock lock, Supplier<CompletableFuture<Stored>> step) {
+		return (lock.isHeld() || ThreadLocks.wasLost(lock)) ? step.get()
+				: ThreadLocks.whenSettled(lock).thenComposeAsync((held) -> step.get(), this.jobs.loop);
 	}
 
 	private CompletableFuture<Stored> runAndStoreEnd(Stored before, Stored written, JobRecord record,
@@ -258,30 +270,37 @@ public final class Attempt {
 			if (result.outcome() == Outcome.INTERRUPTED) {
 				return storeShutdown(written, record, lock);
 			}
-			if (result.outcome() == Outcome.FAILED && !lock.isHeld() && this.planner.hasAttemptsLeft(record)) {
+			Instant now = this.planner.now();
+			if (result.outcome() == Outcome.FAILED && this.planner.hasAttemptsLeft(record)) {
 				// The loss of the lock rolls back the run's transaction. Without a
 				// recorded end, the run is treated as interrupted and is repeated.
-				return CompletableFuture.completedFuture(written);
+				return afterDoubt(lock, () -> ThreadLocks.wasLost(lock) ? CompletableFuture.completedFuture(written)
+						: storeResult(written, record, result, now, lock));
 			}
-			this.planner.completed(run);
-			Instant now = this.planner.now();
-			JobRecord last = this.planner.coverRun(record, now)
-				.endRun(now, result.outcome(), result.failure(), result.message())
-				.following(this.job.schedule());
-			return storeEnd(written, run, last, now, lock).whenComplete((stored, failure) -> {
-				JobRun found = (failure == null) ? stored.run() : null;
-				if (found == null || found.token() != run.token() || found.outcome() != result.outcome()) {
-					logger.warn(
-							"Job '{}' finished its run scheduled for {}, but the result could not be recorded, so "
-									+ "the run may be reported as interrupted. Cause: {}",
-							record.name(), run.planned(), (failure != null) ? Callbacks.unwrap(failure).getMessage()
-									: "another instance has taken over the job in the meantime");
-				}
-			})
-				.thenCompose((stored) -> last.failsOnOneInstance()
-						? this.group.yieldAfterFailure(record.name()).thenApply((yielded) -> stored)
-						: CompletableFuture.completedFuture(stored));
+			return storeResult(written, record, result, now, lock);
 		}, this.jobs.loop);
+	}
+
+	private CompletableFuture<Stored> storeResult(Stored written, JobRecord record, Result result, Instant now,
+			ClusterLock lock) {
+		JobRun run = Objects.requireNonNull(record.run());
+		this.planner.completed(run);
+		JobRecord last = this.planner.coverRun(record, now)
+			.endRun(now, result.outcome(), result.failure(), result.message())
+			.following(this.job.schedule());
+		return storeEnd(written, run, last, now, lock).whenComplete((stored, failure) -> {
+			JobRun found = (failure == null) ? stored.run() : null;
+			if (found == null || found.token() != run.token() || found.outcome() != result.outcome()) {
+				logger.warn(
+						"Job '{}' finished its run scheduled for {}, but the result could not be recorded, so "
+								+ "the run may be reported as interrupted. Cause: {}",
+						record.name(), run.planned(), (failure != null) ? Callbacks.unwrap(failure).getMessage()
+								: "another instance has taken over the job in the meantime");
+			}
+		})
+			.thenCompose((stored) -> last.failsOnOneInstance()
+					? this.group.yieldAfterFailure(record.name()).thenApply((yielded) -> stored)
+					: CompletableFuture.completedFuture(stored));
 	}
 
 	private CompletableFuture<Stored> storeShutdown(Stored written, JobRecord record, ClusterLock lock) {
@@ -305,7 +324,9 @@ public final class Attempt {
 		if (record == null || !record.isRunning(run) || (last.isRunning() && record.shutdowns() == last.shutdowns())) {
 			return CompletableFuture.completedFuture(current);
 		}
-		return this.store.replace(current, last.with(record.control()), now, null, lock::isHeld)
+		return this.store
+			.replace(current, last.with(record.control()), now, null, () -> !ThreadLocks.wasLost(lock),
+					ThreadLocks.MAX_DOUBT)
 			.thenComposeAsync((stored) -> storeEnd(stored, run, last, now, lock), this.jobs.loop);
 	}
 

@@ -91,7 +91,15 @@ final class JobStore {
 	 */
 	CompletableFuture<Stored> replace(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
 			BooleanSupplier retry) {
-		return write(expected, record, now, lockKey, retry).exceptionallyCompose((failure) -> {
+		return replace(expected, record, now, lockKey, retry, this.timeout.multipliedBy(3));
+	}
+
+	/**
+	 * Replaces the job record, and retries transient failures for up to the given time.
+	 */
+	CompletableFuture<Stored> replace(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
+			BooleanSupplier retry, Duration limit) {
+		return write(expected, record, now, lockKey, retry, limit).exceptionallyCompose((failure) -> {
 			JobRecord smaller = record.withoutHistory();
 			if (!isPermanent(failure) || smaller.equals(record)) {
 				return CompletableFuture.failedFuture(failure);
@@ -101,12 +109,12 @@ final class JobStore {
 						"The history of job '{}' cannot be stored, so older runs and exception messages are discarded. Cause: {}",
 						record.name(), Callbacks.unwrap(failure).getMessage());
 			}
-			return write(expected, smaller, now, lockKey, retry);
+			return write(expected, smaller, now, lockKey, retry, limit);
 		});
 	}
 
 	private CompletableFuture<Stored> write(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
-			BooleanSupplier retry) {
+			BooleanSupplier retry, Duration limit) {
 		ByteString value = ByteString.copyFrom(record.toJson());
 		Compare.Builder unchanged = Compare.newBuilder().setKey(this.key);
 		Transaction.Builder transaction = Transaction.newBuilder()
@@ -126,7 +134,7 @@ final class JobStore {
 					(reply) -> reply.getTransaction().getSucceeded()
 							? CompletableFuture.completedFuture(new Stored(value, record, true, 0)) : read(),
 					this.loop),
-				this.loop.clock().nanoTime() + 3 * this.timeout.toNanos(), retry, result);
+				this.loop.clock().nanoTime() + limit.toNanos(), retry, result);
 		return result;
 	}
 

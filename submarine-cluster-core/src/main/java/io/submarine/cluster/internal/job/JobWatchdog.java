@@ -45,12 +45,16 @@ final class JobWatchdog {
 	 */
 	private volatile @Nullable LeadershipEvent leadership;
 
+	private volatile Loop.Task nextCheck = Loop.Task.DROPPED;
+
 	JobWatchdog(Jobs jobs, Loop loop) {
 		this.jobs = jobs;
 		this.loop = loop;
 	}
 
 	void leadershipChanged(LeadershipEvent event) {
+		// A leadership that resumes after a lapse has an equal event.
+		this.nextCheck.cancel();
 		this.leadership = event.leader() ? event : null;
 		if (event.leader()) {
 			ping(event);
@@ -60,7 +64,7 @@ final class JobWatchdog {
 	private void ping(LeadershipEvent event) {
 		CompletableFuture<Void> response = new CompletableFuture<>();
 		this.jobs.loop.execute(() -> response.complete(null));
-		this.loop.schedule(() -> check(event, response, 1), PERIOD);
+		this.nextCheck = this.loop.schedule(() -> check(event, response, 1), PERIOD);
 	}
 
 	private void check(LeadershipEvent event, CompletableFuture<Void> response, int checks) {
@@ -71,7 +75,7 @@ final class JobWatchdog {
 			ping(event);
 		}
 		else if (checks < MAX_CHECKS) {
-			this.loop.schedule(() -> check(event, response, checks + 1), PERIOD);
+			this.nextCheck = this.loop.schedule(() -> check(event, response, checks + 1), PERIOD);
 		}
 		else {
 			this.jobs.locks.suspendElection(event.election(), response);

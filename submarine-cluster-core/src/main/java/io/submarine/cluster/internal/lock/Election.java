@@ -166,18 +166,34 @@ final class Election implements LeaderElection {
 			}
 			this.leadership = lock;
 		}
-		lock.onLost(() -> {
-			if (this.waiter == waiting) {
-				stepDown();
-				campaign();
+		lock.observe(() -> {
+			if (this.leadership == lock) {
+				// A listener that still handles the election delays the event about the
+				// loss.
+				Loop.Task warning = scheduleListenerWarning();
+				this.steps.execute(warning::cancel);
+				this.steps.execute(() -> follow(lock));
 			}
-		}, (step) -> {
-			// A listener that still handles the election delays the event about the loss.
-			Loop.Task warning = scheduleListenerWarning();
-			this.steps.execute(warning::cancel);
-			this.steps.execute(step);
 		});
-		if (lock.isHeld()) {
+		follow(lock);
+	}
+
+	/**
+	 * Publishes the state of the lock after a change. The listener is told to stop even
+	 * if a lapse is already over, because work that has seen {@link #isLeader} return
+	 * false needs a new event to start again.
+	 */
+	private void follow(HeldLock lock) {
+		if (this.leadership != lock) {
+			return;
+		}
+		if (lock.wasLost()) {
+			stepDown();
+			campaign();
+			return;
+		}
+		publishStepDown();
+		if (this.leadership == lock && lock.isHeld()) {
 			logger.atLevel(logLevel())
 				.log("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
 						lock.token(),
@@ -198,12 +214,16 @@ final class Election implements LeaderElection {
 		Waiter waiting = this.waiter;
 		this.waiter = null;
 		this.leadership = null;
+		publishStepDown();
+		if (waiting != null) {
+			this.released = this.locks.cancel(waiting);
+		}
+	}
+
+	private void publishStepDown() {
 		if (this.published != null && this.published.leader()) {
 			logger.atLevel(logLevel()).log("This instance is no longer the leader of election '{}'", this.name);
 			publish(0);
-		}
-		if (waiting != null) {
-			this.released = this.locks.cancel(waiting);
 		}
 	}
 

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.CallbackPool;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,10 @@ import org.slf4j.Logger;
 
 /**
  * The {@link ClusterLock} that a caller receives after acquiring a lock.
+ * <p>
+ * When the lease lapses, the lock is <em>in doubt</em> until it is either confirmed or
+ * lost. A lock that has an {@code onLost} callback is lost at once, because the callback
+ * must stop the holder's work before another holder can start.
  */
 final class HeldLock implements ClusterLock {
 
@@ -36,6 +43,13 @@ final class HeldLock implements ClusterLock {
 	private final long token;
 
 	private final Supplier<CompletableFuture<?>> release;
+
+	private final Consumer<String> onGivenUp;
+
+	/**
+	 * Tasks that run when the lock may have changed its state. They must not block.
+	 */
+	private final List<Runnable> observers = new CopyOnWriteArrayList<>();
 
 	private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
@@ -55,17 +69,35 @@ final class HeldLock implements ClusterLock {
 
 	private volatile boolean revoked;
 
+	private volatile boolean givenUp;
+
+	private volatile boolean hasCallbacks;
+
 	/**
-	 * Completes when the lock is released, with whether it had been lost by then.
+	 * The {@linkplain LockLease#trustedPeriod() period} in which the ticket was last
+	 * known to exist.
+	 */
+	private volatile long confirmedPeriod;
+
+	/**
+	 * Whether the current doubt has been logged. Accessed only on the locks' loop.
+	 */
+	private boolean doubtReported;
+
+	/**
+	 * Completes when the lock is released, with whether it was lost or in doubt.
 	 */
 	private final CompletableFuture<Boolean> lostAtRelease = new CompletableFuture<>();
 
-	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, Supplier<CompletableFuture<?>> release) {
+	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, long period,
+			Supplier<CompletableFuture<?>> release, Consumer<String> onGivenUp) {
 		this.lockCalls = lockCalls;
 		this.lease = lease;
 		this.key = key;
 		this.token = token;
+		this.confirmedPeriod = period;
 		this.release = release;
+		this.onGivenUp = onGivenUp;
 	}
 
 	@Override
@@ -80,16 +112,95 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public boolean isHeld() {
-		return !this.closed && !this.revoked && this.lease.isHeld();
+		return !this.closed && !this.revoked && isConfirmed();
+	}
+
+	private boolean isConfirmed() {
+		return !this.givenUp && this.lease.trustedPeriod() == this.confirmedPeriod;
 	}
 
 	@Override
-	public void onLost(Runnable task) {
-		onLost(task, this.lockCalls.client.callbacks(CallbackPool.LOSS));
+	public synchronized void onLost(Runnable task) {
+		this.hasCallbacks = true;
+		var unused = this.lost.thenRunAsync(() -> run(task), this.lockCalls.client.callbacks(CallbackPool.LOSS));
+		if (!isConfirmed()) {
+			giveUp(this.lease.describe(Loss.UNCONFIRMED));
+		}
 	}
 
-	void onLost(Runnable task, Executor executor) {
-		var unused = this.lost.thenRunAsync(() -> run(task), executor);
+	/**
+	 * Registers a task that runs when the lock comes into doubt, is confirmed or is lost.
+	 * Unlike {@link #onLost}, this method does not make a lapse final.
+	 */
+	void observe(Runnable task) {
+		this.observers.add(task);
+	}
+
+	private void changed() {
+		this.observers.forEach(Runnable::run);
+	}
+
+	void reportLapse() {
+		if (isConfirmed() || this.doubtReported || this.givenUp) {
+			return;
+		}
+		String why = this.lease.describe(Loss.UNCONFIRMED);
+		if (this.hasCallbacks) {
+			giveUp(why);
+			return;
+		}
+		this.doubtReported = true;
+		logger.warn(
+				"Lock '{}' is in doubt because {}. Another caller may acquire the lock. This instance keeps "
+						+ "sending heartbeats, and holds the lock again if it has not expired.",
+				Ticket.nameOf(this.key), why);
+		changed();
+	}
+
+	/**
+	 * Records that a read which started in the given period has found the ticket.
+	 */
+	synchronized void confirm(long period) {
+		if (period == this.confirmedPeriod || period != this.lease.trustedPeriod() || wasLost()) {
+			return;
+		}
+		this.confirmedPeriod = period;
+		this.doubtReported = false;
+		logger.info("Lock '{}' is held again. No other caller has held it in the meantime.", Ticket.nameOf(this.key));
+		changed();
+	}
+
+	/**
+	 * Makes the loss of this lock final, although its ticket may still exist.
+	 */
+	void giveUp(String why) {
+		this.givenUp = true;
+		this.onGivenUp.accept(why);
+		changed();
+	}
+
+	/**
+	 * See {@link ThreadLocks#whenSettled}.
+	 */
+	CompletableFuture<Boolean> whenSettled() {
+		if (isHeld()) {
+			return CompletableFuture.completedFuture(true);
+		}
+		CompletableFuture<Boolean> settled = new CompletableFuture<>();
+		Runnable check = () -> {
+			if (this.lostAtRelease.isDone() || isConfirmed() || wasLost()) {
+				settled.complete(!wasLost());
+			}
+		};
+		Loop.Task limit = this.lockCalls.loop.schedule(() -> giveUp(
+				"the cluster has not confirmed the lock within %s s".formatted(ThreadLocks.MAX_DOUBT.toSeconds())),
+				ThreadLocks.MAX_DOUBT);
+		observe(check);
+		check.run();
+		return settled.whenComplete((held, failure) -> {
+			limit.cancel();
+			this.observers.remove(check);
+		});
 	}
 
 	void onClosed(Runnable task) {
@@ -97,11 +208,13 @@ final class HeldLock implements ClusterLock {
 	}
 
 	boolean wasLost() {
-		return this.lostAtRelease.getNow(!this.lease.isHeld());
+		return this.lostAtRelease
+			.getNow(this.givenUp || !this.lease.isAlive() || (this.hasCallbacks && !isConfirmed()));
 	}
 
 	void lost() {
 		this.lost.complete(null);
+		changed();
 	}
 
 	/**
@@ -142,7 +255,7 @@ final class HeldLock implements ClusterLock {
 			this.begun.remove(Thread.currentThread());
 			tasks = List.copyOf(this.begun.values());
 		}
-		if (CallingThread.isInTransaction() && this.lease.isHeld()) {
+		if (CallingThread.isInTransaction() && !wasLost()) {
 			this.lockCalls.warnOfMisuse(Ticket.nameOf(this.key),
 					"was closed inside a transaction. The next holder can therefore read data before the "
 							+ "transaction commits, and then overwrite the transaction's changes. Acquire and close "
@@ -155,7 +268,7 @@ final class HeldLock implements ClusterLock {
 		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();
 		tasks.forEach((task) -> await(task, deadline));
 		String problem = await(delete(), deadline);
-		if (problem != null && this.lease.isHeld()) {
+		if (problem != null && isConfirmed()) {
 			logger.info("The cluster has not confirmed the release of {}. The release will be retried in the "
 					+ "background. Cause: {}", this, problem);
 		}
@@ -177,8 +290,9 @@ final class HeldLock implements ClusterLock {
 	private synchronized CompletableFuture<?> delete() {
 		this.closed = true;
 		if (this.deletion == null) {
-			this.lostAtRelease.complete(!this.lease.isHeld());
+			this.lostAtRelease.complete(!isConfirmed());
 			this.deletion = this.release.get();
+			changed();
 		}
 		return this.deletion;
 	}

@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -18,11 +20,12 @@ import io.submarine.cluster.internal.support.concurrent.Moment;
 /**
  * The lease to which all tickets of this instance are attached. The lease is considered
  * held for two thirds of its time to live, measured from when the last confirmed grant or
- * renewal request was sent, but never for longer than the cluster allows. The first check
- * that finds this period expired marks the lease as permanently lost, even if a
- * confirmation arrives later.
+ * renewal request was sent, but never for longer than the cluster allows. After that
+ * time, the lease has lapsed. Renewals continue during a lapse, because a successful
+ * renewal proves that the lease has existed without interruption.
  * <p>
- * {@link #isHeld} and {@link #lose} can be called from any thread.
+ * {@link #trustedPeriod}, {@link #isAlive} and {@link #lose} can be called from any
+ * thread.
  */
 final class LockLease {
 
@@ -51,10 +54,18 @@ final class LockLease {
 
 	final long id;
 
+	final Duration ttl;
+
 	/**
 	 * The shared change feed subscription that reports ticket deletions for all locks.
 	 */
 	final TicketFeed feed;
+
+	/**
+	 * The keys of locks that are lost, but whose holders may still be stopping their
+	 * work.
+	 */
+	final Set<String> givenUp = new HashSet<>();
 
 	private final Map<String, TicketFeed> electionFeeds = new LinkedHashMap<>();
 
@@ -71,16 +82,18 @@ final class LockLease {
 	LockLease(LockCalls lockCalls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
 		this.lockCalls = lockCalls;
 		this.id = id;
+		this.ttl = ttl;
 		Duration wanted = LockTrust.of(ttl);
 		this.trusted = () -> lockCalls.client.limitLockTrust(wanted);
 		this.onLost = onLost;
 		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
 		this.keeper = new LeaseKeeper(id, sentAt,
-				new Policy((wallMillis) -> this.trusted.get().toNanos() / RENEWALS, this.trusted, true), lockCalls.loop,
-				this::renew, (loss) -> lost(describe(loss)));
+				new Policy((wallMillis) -> this.trusted.get().toNanos() / RENEWALS, this.trusted, false),
+				lockCalls.loop, this::renew, (loss) -> lost(describe(loss)));
 	}
 
-	void start() {
+	void start(Runnable onTrustChanged) {
+		this.keeper.watchLapses(() -> this.lockCalls.execute(onTrustChanged));
 		this.keeper.revokeAtStop(this.lockCalls.client.heldLeases());
 		// Renew immediately, because waiting for the grant may have used up most of the
 		// period during which the lease is considered held.
@@ -114,8 +127,12 @@ final class LockLease {
 		return Ticket.prefixOf(name) + this.id + "-" + this.tickets;
 	}
 
-	boolean isHeld() {
-		return this.keeper.isHeld();
+	long trustedPeriod() {
+		return this.keeper.trustedPeriod();
+	}
+
+	boolean isAlive() {
+		return this.keeper.isAlive();
 	}
 
 	/**
@@ -130,10 +147,10 @@ final class LockLease {
 
 	/**
 	 * Marks the lease as lost, like {@link #lose}, but lets the client revoke the lease
-	 * when the client stops.
+	 * when the client stops, unless a holder may still be stopping its work.
 	 */
 	void end(String why) {
-		if (this.keeper.stopRenewing()) {
+		if (this.givenUp.isEmpty() ? this.keeper.stopRenewing() : this.keeper.close()) {
 			lost(why);
 		}
 	}
@@ -146,7 +163,7 @@ final class LockLease {
 		});
 	}
 
-	private String describe(Loss loss) {
+	String describe(Loss loss) {
 		return switch (loss) {
 			case UNCONFIRMED -> ("the cluster has not confirmed a heartbeat for %s ms (possible causes: the cluster is "
 					+ "unreachable or has no quorum, this process was paused, the machine was suspended, or "

@@ -90,6 +90,12 @@ final class LockQueue {
 		}
 	}
 
+	void trustChanged() {
+		if (this.turn != null) {
+			this.turn.trustChanged();
+		}
+	}
+
 	/**
 	 * Starts over after a protocol step has thrown and the lease has been given up.
 	 */
@@ -162,7 +168,7 @@ final class LockQueue {
 		this.lockCalls.when(this.locks.lease(), (lease) -> {
 			Waiter first = first();
 			// After a recovery, two preparations can be in progress at the same time.
-			if (this.turn == null && first != null && lease.isHeld()) {
+			if (this.turn == null && first != null && lease.isAlive()) {
 				this.turn = new Turn(lease, first);
 				this.turn.put();
 			}
@@ -295,16 +301,39 @@ final class LockQueue {
 		}
 
 		/**
-		 * Checks that the ticket of a held lock still exists, because the change feed
-		 * subscription may have missed its deletion.
+		 * Handles the start or the end of a lapse.
+		 */
+		void trustChanged() {
+			if (this.state == State.HELD && this.lock != null) {
+				this.lock.reportLapse();
+				checkTicket();
+			}
+			else if (isWaiting()) {
+				lineChanged();
+			}
+		}
+
+		/**
+		 * Checks that the ticket of a held lock still exists, because the lease has
+		 * lapsed or the change feed subscription may have missed the deletion.
 		 */
 		private void checkTicket() {
-			if (this.state != State.HELD || !this.lease.isHeld()) {
+			long period = this.lease.trustedPeriod();
+			HeldLock held = this.lock;
+			if (this.state != State.HELD || held == null || period == 0) {
 				return;
 			}
 			LockQueue.this.lockCalls.when(listTickets(), (listing) -> {
-				if (listing.tickets().stream().noneMatch((ticket) -> ticket.getKey().equals(this.key))) {
+				// Compare the token too, because replaced data can contain the same key.
+				if (listing.tickets()
+					.stream()
+					.noneMatch((ticket) -> ticket.getKey().equals(this.key)
+							&& ticket.getCreateRevision() == held.token())) {
 					deleted(this.key);
+				}
+				else if (this.state == State.HELD && isCurrent()) {
+					held.confirm(period);
+					taken(oldest());
 				}
 				this.unfollowed = listing.cursor();
 			}, (failure) -> LockQueue.this.lockCalls.retry(this::checkTicket, LockQueue.this.backOff));
@@ -322,7 +351,7 @@ final class LockQueue {
 		}
 
 		private void list(Supplier<CompletableFuture<Listing>> request) {
-			if (first() == null || !this.lease.isHeld()) {
+			if (first() == null || !this.lease.isAlive()) {
 				delete();
 				return;
 			}
@@ -347,7 +376,8 @@ final class LockQueue {
 			LockQueue.this.failureWarning.reset();
 			this.state = State.WAITING;
 			lineChanged();
-			if (isWaiting() && this.expectsShortWait && LockQueue.this.lockCalls.canListAfterDeletion()) {
+			if (isWaiting() && this.line.size() > 1 && this.expectsShortWait
+					&& LockQueue.this.lockCalls.canListAfterDeletion()) {
 				this.expectsShortWait = false;
 				awaitPredecessor(listing.cursor());
 			}
@@ -402,7 +432,7 @@ final class LockQueue {
 		@Override
 		public void deleted(String ticket) {
 			if (this.state == State.HELD) {
-				if (ticket.equals(this.key) && this.lease.isHeld()) {
+				if (ticket.equals(this.key)) {
 					this.lease.lose(LockLease.TICKET_DELETED);
 				}
 			}
@@ -427,16 +457,17 @@ final class LockQueue {
 		/**
 		 * Decides how to proceed with a waiting ticket. Deletes the ticket if it is no
 		 * longer usable, grants the lock to the first waiter if no older ticket remains,
-		 * and otherwise keeps waiting.
+		 * and otherwise keeps waiting. No lock is granted during a lapse.
 		 */
 		void decide() {
 			while (isWaiting()) {
 				Waiter first = first();
-				if (first == null || !first.purpose.equals(this.purpose) || !this.lease.isHeld()) {
+				long period = this.lease.trustedPeriod();
+				if (first == null || !first.purpose.equals(this.purpose) || !this.lease.isAlive()) {
 					delete();
 				}
-				else if (this.line.size() == 1) {
-					offer(first);
+				else if (this.line.size() == 1 && period != 0) {
+					offer(first, period);
 				}
 				else {
 					return;
@@ -444,9 +475,9 @@ final class LockQueue {
 			}
 		}
 
-		private void offer(Waiter waiter) {
+		private void offer(Waiter waiter, long period) {
 			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
-					oldest().getCreateRevision(), this::release);
+					oldest().getCreateRevision(), period, this::release, this::giveUp);
 			LockQueue.this.locks.countAcquired();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
@@ -474,6 +505,26 @@ final class LockQueue {
 		}
 
 		/**
+		 * Handles the loss of a lock whose lease is still being renewed for other locks.
+		 * If the holder never closes the lock, the ticket is deleted as if the lease had
+		 * expired. Can be called from any thread.
+		 */
+		private void giveUp(String why) {
+			LockQueue.this.lockCalls.execute(() -> {
+				if (this.state == State.HELD && isCurrent()) {
+					this.lease.givenUp.add(this.key);
+					lose(why);
+					end();
+					LockQueue.this.locks.schedule(() -> LockQueue.this.lockCalls.execute(() -> {
+						if (this.state == State.HELD) {
+							delete();
+						}
+					}), this.lease.ttl);
+				}
+			});
+		}
+
+		/**
 		 * Handles the loss of the lease by notifying the lock holder or deleting a
 		 * waiting ticket. If a request is still in flight, the ticket is deleted when the
 		 * response arrives.
@@ -490,6 +541,7 @@ final class LockQueue {
 
 		private void delete() {
 			this.state = State.DELETING;
+			this.lease.givenUp.remove(this.key);
 			this.feed.remove(LockQueue.this.name, this);
 			LockQueue.this.lockCalls.delete(this.key, () -> {
 				this.released.complete(null);
@@ -518,7 +570,7 @@ final class LockQueue {
 		 * unknown.
 		 */
 		@Nullable Entry holder() {
-			return ((isWaiting() || this.state == State.HELD) && this.lease.isHeld()) ? oldest() : null;
+			return ((isWaiting() || this.state == State.HELD) && this.lease.trustedPeriod() != 0) ? oldest() : null;
 		}
 
 		boolean isHeldBy(@Nullable Thread thread) {

@@ -1,10 +1,13 @@
 package io.submarine.cluster.internal.lock;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.lock.ClusterLock;
@@ -19,6 +22,13 @@ import org.jspecify.annotations.Nullable;
  * or passed to another thread, while the acquiring thread has returned to its pool.
  */
 public final class ThreadLocks {
+
+	/**
+	 * How long work waits for a lock that is in doubt. This covers a database outage of a
+	 * minute and the reconnection. The wait needs a limit because a waiting transaction
+	 * keeps its row locks, which can block a new holder on the other side of a partition.
+	 */
+	public static final Duration MAX_DOUBT = Duration.ofMinutes(2);
 
 	// The sets are synchronized because any thread can close a lock.
 
@@ -104,9 +114,48 @@ public final class ThreadLocks {
 	}
 
 	/**
-	 * Returns whether a lock was lost while it was open. The result is false for a lock
-	 * that was closed in time. Other implementations, such as mocks, are treated as lost
-	 * whenever they are not held.
+	 * Returns a future that completes when a lock is no longer in doubt, with whether the
+	 * lock has protected all work so far. A lock that is not confirmed within
+	 * {@link #MAX_DOUBT} is lost. The future may complete on a thread that must not
+	 * block.
+	 */
+	public static CompletableFuture<Boolean> whenSettled(ClusterLock lock) {
+		return (lock instanceof HeldLock held) ? held.whenSettled() : CompletableFuture.completedFuture(lock.isHeld());
+	}
+
+	/**
+	 * Blocking variant of {@link #whenSettled}. An interrupt during the wait makes the
+	 * loss final.
+	 */
+	public static boolean awaitSettled(ClusterLock lock) {
+		if (!(lock instanceof HeldLock held)) {
+			return lock.isHeld();
+		}
+		CompletableFuture<Boolean> settled = held.whenSettled();
+		try {
+			return settled.get();
+		}
+		catch (InterruptedException ex) {
+			held.giveUp("a thread was interrupted while it was waiting for the cluster to confirm the lock");
+			Thread.currentThread().interrupt();
+			return false;
+		}
+		catch (ExecutionException ex) {
+			throw new IllegalStateException("Failed to wait for the confirmation of " + lock, ex);
+		}
+	}
+
+	/**
+	 * Waits while a lock is in doubt, and returns whether it is then held.
+	 */
+	public static boolean awaitHeld(ClusterLock lock) {
+		return awaitSettled(lock) && lock.isHeld();
+	}
+
+	/**
+	 * Returns whether a lock was permanently lost while it was open. The result is false
+	 * for a lock that is in doubt or was closed in time. Other implementations, such as
+	 * mocks, are treated as lost whenever they are not held.
 	 */
 	public static boolean wasLost(ClusterLock lock) {
 		return (lock instanceof HeldLock held) ? held.wasLost() : !lock.isHeld();

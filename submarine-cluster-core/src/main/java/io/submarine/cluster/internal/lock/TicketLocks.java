@@ -88,7 +88,7 @@ public final class TicketLocks implements ClusterLocks {
 
 	/**
 	 * The reading of the monotonic clock at which this instance last joined its elections
-	 * or received a new lease.
+	 * or began to trust its lease.
 	 */
 	private volatile long candidateSince;
 
@@ -452,7 +452,7 @@ public final class TicketLocks implements ClusterLocks {
 	 * current lease is lost.
 	 */
 	CompletableFuture<LockLease> lease() {
-		if (this.lease != null && this.lease.isHeld()) {
+		if (this.lease != null && this.lease.isAlive()) {
 			return CompletableFuture.completedFuture(this.lease);
 		}
 		if (this.granting == null || this.granting.isDone()) {
@@ -462,11 +462,16 @@ public final class TicketLocks implements ClusterLocks {
 						this::leaseLost);
 				this.lease = granted;
 				this.candidateSince = this.lockCalls.nanoTime();
-				granted.start();
+				granted.start(this::trustChanged);
 				return granted;
 			}, this.lockCalls);
 		}
 		return this.granting;
+	}
+
+	private void trustChanged() {
+		this.candidateSince = this.lockCalls.nanoTime();
+		List.copyOf(this.queues.values()).forEach(LockQueue::trustChanged);
 	}
 
 	private void leaseLost(LockLease ended, String why) {
@@ -555,8 +560,8 @@ public final class TicketLocks implements ClusterLocks {
 
 	/**
 	 * Returns for how long this instance has been able to win an election, without being
-	 * drained and without an outage that has ended its lease. The result is meaningful
-	 * only while this instance is the leader of an election.
+	 * drained and without a lapse or loss of its lease. The result is meaningful only
+	 * while this instance is the leader of an election.
 	 */
 	public Duration candidacyAge() {
 		return Duration.ofNanos(this.lockCalls.nanoTime() - this.candidateSince);

@@ -33,14 +33,16 @@
  * owning instance deletes it. The servers do not allow other instances to delete the
  * ticket or to revoke its lease. Only the owner's clocks can prove that a renewal is
  * recent, because a response may have been buffered while the process was paused.</li>
- * <li><b>A lease that may have expired is treated as permanently lost.</b> Lock holders
- * are notified, and waiters rejoin the queue with a new lease.</li>
+ * <li><b>A lock whose lease has lapsed is not held until a renewal and a read of its
+ * ticket have succeeded.</b> Waiters keep their tickets during the lapse. If the lease
+ * has ended, lock holders are notified, and waiters rejoin the queue with a new
+ * lease.</li>
  * <li><b>A ticket is deleted only when the write that stores it can no longer be
  * applied.</b> A write that was applied after the deletion would block the lock for as
  * long as the instance keeps running.</li>
- * <li><b>An instance never deletes the ticket of a lock that has not been closed</b>, and
- * never revokes that ticket's lease. The holder needs the remaining lease time to stop
- * its work.</li>
+ * <li><b>An instance deletes the ticket of a lock that has not been closed only after the
+ * lock has been lost for a whole time to live</b>, and never revokes that ticket's lease.
+ * The holder needs that time to stop its work.</li>
  * </ol>
  * <h2>Threading</h2> All protocol steps run one at a time on the {@code LockCalls} loop,
  * which never runs user code and never blocks. Blocking callers wait on the futures of

@@ -127,19 +127,13 @@ class LockRequestFailureTests {
 	}
 
 	@Test
-	void leaseOfALostLockIsNotRenewedAfterTheClusterRecovers() {
+	void lockIsHeldAgainAfterTheClusterRecovers() {
 		ClusterLock lock = new TicketLocks(this.client, () -> "test", Duration.ofSeconds(3), LONG, (event) -> {
 		}).acquire("x");
-		long lease = this.servers.state().get(lock.key()).getLeaseId();
 		this.servers.script((server, request) -> request.hasKeepAlive() ? Fault.NO_QUORUM : Fault.NONE);
 		await().until(() -> !lock.isHeld());
-		// When this request has timed out, all earlier requests that are past their
-		// timeout have finished too.
-		assertThat(this.client.keepAlive(List.of(1L), Duration.ofMillis(200))).failsWithin(LONG);
-		CompletableFuture<CallRequest> next = once((request) -> request.getKeepAlive().getLeaseIdsList().contains(999L),
-				Fault.NONE);
-		this.client.keepAlive(List.of(999L), LONG).join();
-		assertThat(next.join().getKeepAlive().getLeaseIdsList()).doesNotContain(lease);
+		this.servers.script((server, request) -> Fault.NONE);
+		await().until(lock::isHeld);
 	}
 
 	@Test

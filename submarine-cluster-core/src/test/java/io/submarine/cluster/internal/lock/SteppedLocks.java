@@ -39,9 +39,23 @@ public final class SteppedLocks implements AutoCloseable {
 		return this.loop;
 	}
 
-	/** Lets all locks expire without running a timer, as a pause of the process does. */
-	public void loseLocks() {
+	/**
+	 * Puts all locks in doubt without running a timer, as a pause of the process does.
+	 */
+	public void pause() {
 		this.nanos.addAndGet(TTL.toNanos());
+	}
+
+	/** Ends all leases. The holders are notified later, on another thread. */
+	public void loseLocks() {
+		pause();
+		this.client.heldLeases().dataReplaced();
+	}
+
+	/** Waits until a caller is waiting for the confirmation of a lock. */
+	public void awaitDoubt() {
+		await().until(() -> this.timers.stream()
+			.anyMatch((timer) -> timer.due() - this.nanos.get() == ThreadLocks.MAX_DOUBT.toNanos()));
 	}
 
 	/**

@@ -281,7 +281,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockRenewedTooLateIsPermanentlyLostButBlocksWaitersUntilClosed() {
+	void lockWithACallbackThatIsRenewedTooLateIsLostButBlocksWaitersUntilClosed() {
 		TicketLocks quick = process("quick", Duration.ofSeconds(2));
 		ClusterLock lock = quick.acquire("x");
 		var sameProcess = waiting(quick, "x");
@@ -300,7 +300,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void waiterWhoseLeaseLapsedDuringAPauseRequeuesInsteadOfTakingTheFreedLock() {
+	void waiterWhoseLeaseExpiredDuringAPauseRequeuesInsteadOfTakingTheFreedLock() {
 		TicketLocks paused = process("paused", Duration.ofSeconds(2));
 		ClusterLock witness = paused.acquire("witness");
 		ClusterLock holder = this.a.acquire("x");
@@ -310,6 +310,7 @@ class TicketLocksTests {
 		this.client.ownTasks().execute(resumed::join);
 		this.client.expire(leaseOf(holder.key()));
 		await().until(() -> !witness.isHeld());
+		this.client.expire(leaseOf(witness.key()));
 		resumed.complete(null);
 		assertThat(next).succeedsWithin(LONG);
 		assertThat(waiter).isNotDone();
@@ -318,7 +319,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void lockIsLostWhenTheWallClockJumpsPastItsTtlAsAfterAMachineSuspend() {
+	void lockIsNotHeldWhenTheWallClockJumpsPastItsTtlAsAfterAMachineSuspend() {
 		AtomicLong wall = new AtomicLong();
 		TicketLocks laptop = new TicketLocks(callsWith(System::nanoTime, wall::get), () -> "laptop",
 				Duration.ofHours(1), (event) -> {

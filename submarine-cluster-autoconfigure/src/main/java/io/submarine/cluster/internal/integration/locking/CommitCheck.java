@@ -21,8 +21,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Prevents a transaction from committing if a lock that protects it has been lost. Spring
- * rolls the transaction back when a callback throws an exception before the commit. See
+ * Prevents a transaction from committing if a lock that protects it has been lost. If a
+ * lock is in doubt, the commit waits until the lock is confirmed or lost. Spring rolls
+ * the transaction back when a callback throws an exception before the commit. See
  * {@link ThreadLocks} for the difference between bound and acquired locks. Requires
  * spring-tx on the classpath.
  *
@@ -82,13 +83,17 @@ record CommitCheck(PlatformTransactionManager manager) implements TransactionExe
 		return locks;
 	}
 
-	static void check(ClusterLock lock) {
-		if (ThreadLocks.wasLost(lock)) {
-			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-					"The transaction was not committed because %s has been lost. Another caller may now hold the lock."
-						.formatted(lock),
-					null);
+	private static void check(ClusterLock lock) {
+		if (!ThreadLocks.awaitSettled(lock)) {
+			throw notCommitted(lock);
 		}
+	}
+
+	static NotAppliedException notCommitted(ClusterLock lock) {
+		return new NotAppliedException(Reason.LEASE_NOT_FOUND,
+				"The transaction was not committed because %s has been lost. Another caller may now hold the lock."
+					.formatted(lock),
+				null);
 	}
 
 	/**

@@ -117,7 +117,7 @@ final class LockInterceptor implements MethodInterceptor {
 		Hold hold = this.holds.get(owner);
 		if (hold != null) {
 			hold.awaitStages(method.timeout);
-			if (!hold.lock.isHeld()) {
+			if (!ThreadLocks.awaitHeld(hold.lock)) {
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
 						"Cannot reenter lock '%.400s' because this thread has lost it".formatted(name), null);
 			}

@@ -92,7 +92,7 @@ final class LockedMono {
 	}
 
 	private CompletableFuture<?> runNested(ClusterLock lock, ContextView context) {
-		if (!lock.isHeld()) {
+		if (!ThreadLocks.awaitHeld(lock)) {
 			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
 					"Cannot reenter lock '%.400s' because the calling method has lost it".formatted(this.name), null);
 		}

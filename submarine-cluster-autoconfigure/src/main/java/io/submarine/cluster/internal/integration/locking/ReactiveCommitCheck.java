@@ -3,11 +3,14 @@ package io.submarine.cluster.internal.integration.locking;
 import java.lang.reflect.Method;
 import java.util.List;
 
+import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.lock.ClusterLock;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
 
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
@@ -56,13 +59,23 @@ final class ReactiveCommitCheck extends StaticMethodMatcherPointcut implements M
 
 					@Override
 					public Mono<Void> beforeCommit(boolean readOnly) {
-						return Mono.fromRunnable(() -> scopes.forEach((scope) -> CommitCheck.check(scope.lock)));
+						return Flux.fromIterable(scopes).concatMap((scope) -> check(scope.lock)).then();
 					}
 
 				});
 			}
 		}
 		return Mono.empty();
+	}
+
+	private static Mono<Boolean> check(ClusterLock lock) {
+		if (lock.isHeld()) {
+			return Mono.empty();
+		}
+		// The commit must not continue on the thread that renews the lease.
+		return Mono.fromFuture(ThreadLocks.whenSettled(lock), true)
+			.publishOn(Schedulers.boundedElastic())
+			.flatMap((held) -> held ? Mono.just(true) : Mono.error(CommitCheck.notCommitted(lock)));
 	}
 
 }

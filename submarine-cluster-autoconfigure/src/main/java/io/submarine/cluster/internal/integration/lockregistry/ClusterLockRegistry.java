@@ -155,7 +155,8 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 			else if (!lock.held.isHeld()) {
 				// Throw instead of returning false, because a
 				// LockRegistryLeaderInitiator would never unlock the lost lock after a
-				// false result.
+				// false result. Do not wait for a lock that is in doubt, because this
+				// exception is what stops the initiator's leader.
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
 						"Cannot reenter lock '%s' because this thread has lost it. Unlock it before acquiring it again."
 							.formatted(this.name),

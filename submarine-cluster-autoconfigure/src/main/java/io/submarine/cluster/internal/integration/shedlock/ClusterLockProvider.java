@@ -130,7 +130,9 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 
 		@Override
 		protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-			if (!this.lock.isHeld()) {
+			// ShedLock cannot unlock after a failed extension, so only a final loss may
+			// fail it.
+			if (!ThreadLocks.awaitHeld(this.lock)) {
 				return Optional.empty();
 			}
 			try {

@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.integration.locking;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.lock.ClusterLock;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +36,34 @@ class CommitCheckTests extends LockingTestSupport {
 	@Test
 	void commitFailsAfterLockLossEvenIfTheHolderHasNotBeenNotified() {
 		this.service.locked(() -> this.cluster.withoutNotifications(() -> assertRolledBack(this.cluster::loseLocks)));
+	}
+
+	@Test
+	void commitWaitsForALockThatIsInDoubtAndSucceedsAfterTheRenewal() {
+		CompletableFuture<Void> commit = pauseBeforeTheCommit();
+		this.cluster.advance(Duration.ZERO);
+		assertThat(commit).succeedsWithin(Duration.ofSeconds(30));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void waitingCommitRollsBackIfTheLockTurnsOutToBeLost() {
+		CompletableFuture<Void> commit = pauseBeforeTheCommit();
+		this.cluster.loseLocks();
+		assertThat(commit).failsWithin(Duration.ofSeconds(30))
+			.withThrowableThat()
+			.withMessageContaining("not committed");
+		assertThat(rows()).isZero();
+	}
+
+	private CompletableFuture<Void> pauseBeforeTheCommit() {
+		CompletableFuture<Void> commit = CompletableFuture
+			.runAsync(() -> this.service.locked(() -> inTransaction(() -> {
+				write();
+				this.cluster.pause();
+			})), (task) -> new Thread(task).start());
+		this.cluster.awaitDoubt();
+		return commit;
 	}
 
 	@Test

@@ -50,6 +50,12 @@ public final class LeaseKeeper {
 
 	private boolean ended;
 
+	private boolean lapsed;
+
+	private long trustedPeriods = 1;
+
+	private @Nullable Runnable onTrustChanged;
+
 	private Loop.Task nextRenewal = Loop.Task.DROPPED;
 
 	private Loop.Task deadline = Loop.Task.DROPPED;
@@ -94,6 +100,25 @@ public final class LeaseKeeper {
 	}
 
 	/**
+	 * Reports the lapses of a lease whose loss is not final. A lease lapses when the
+	 * trusted time elapses, and is trusted again when a recent renewal is confirmed.
+	 * @param onTrustChanged called at the start and at the end of each lapse, under the
+	 * same restrictions as the loss callback
+	 */
+	public synchronized void watchLapses(Runnable onTrustChanged) {
+		this.onTrustChanged = onTrustChanged;
+	}
+
+	/**
+	 * Returns the number of the current period of uninterrupted trust, or 0 if the lease
+	 * has lapsed or ended. A caller can detect a lapse that is already over by comparing
+	 * two results.
+	 */
+	public synchronized long trustedPeriod() {
+		return (isHeld() && !this.lapsed) ? this.trustedPeriods : 0;
+	}
+
+	/**
 	 * Starts renewing the lease. The first renewal is sent one period after the grant
 	 * request was sent.
 	 */
@@ -122,12 +147,18 @@ public final class LeaseKeeper {
 	}
 
 	/**
-	 * Returns whether the lease is still being renewed. If the policy makes a loss final
-	 * and the trusted period has elapsed, this call marks the lease as lost.
+	 * Returns whether the lease is still being renewed. If the trusted period has
+	 * elapsed, this call marks the lease as lost or as lapsed, depending on the policy.
 	 */
-	private synchronized boolean isAlive() {
-		if (this.policy.lossIsFinal() && !this.ended && left() <= 0) {
-			lose(Loss.UNCONFIRMED);
+	public synchronized boolean isAlive() {
+		if (!this.ended && !this.lapsed && left() <= 0) {
+			if (this.policy.lossIsFinal()) {
+				lose(Loss.UNCONFIRMED);
+			}
+			else if (this.onTrustChanged != null) {
+				this.lapsed = true;
+				this.onTrustChanged.run();
+			}
 		}
 		return !this.ended;
 	}
@@ -216,11 +247,17 @@ public final class LeaseKeeper {
 				this.deadline.cancel();
 				start();
 			}
+			if (this.lapsed && left() > 0 && this.onTrustChanged != null) {
+				this.lapsed = false;
+				this.trustedPeriods++;
+				watchDeadline();
+				this.onTrustChanged.run();
+			}
 		}
 	}
 
 	private synchronized void watchDeadline() {
-		if (this.policy.lossIsFinal() && isAlive()) {
+		if ((this.policy.lossIsFinal() || this.onTrustChanged != null) && isAlive() && !this.lapsed) {
 			this.deadline.cancel();
 			this.deadline = this.loop.schedule(this::watchDeadline, left());
 		}
