@@ -202,7 +202,6 @@ public final class TicketLocks implements ClusterLocks {
 		long begun = this.lockCalls.nanoTime();
 		Outcome outcome = Outcome.FAILED;
 		try {
-			checkNotRejected(waiter, this.lockCalls.client.startupWait());
 			HeldLock lock = await(enqueue(waiter), begun + nanos);
 			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
 			return lock;
@@ -242,7 +241,6 @@ public final class TicketLocks implements ClusterLocks {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 			Waiter waiter = newWaiter(name, nanos, "");
-			checkNotRejected(waiter, startup);
 			return new LockedWork<T>(this, this.lockCalls, executor, waiter, Duration.ofNanos(nanos), work)
 				.start(startup);
 		}
@@ -270,13 +268,6 @@ public final class TicketLocks implements ClusterLocks {
 							+ "suspending function.")
 						.formatted(name, Thread.currentThread().getName()));
 		}
-	}
-
-	/**
-	 * The client cannot make this check, because it depends on the calling thread, and
-	 * the requests for a lock are sent by another thread.
-	 */
-	private static void checkNotRejected(Waiter waiter, StartupWait startup) {
 	}
 
 	private Waiter newWaiter(String name, long waitNanos, String purpose) {
