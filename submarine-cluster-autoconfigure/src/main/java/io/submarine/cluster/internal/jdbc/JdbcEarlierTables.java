@@ -4,10 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.Enumeration;
 import java.util.Objects;
 import java.util.Optional;
@@ -59,7 +57,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 
 	private static final int TIMEOUT_SECONDS = 30;
 
-	private final Database database;
+	private final JdbcLogStore store;
 
 	private final String name;
 
@@ -67,8 +65,13 @@ public final class JdbcEarlierTables implements EarlierTables {
 
 	private final Clock clock;
 
-	JdbcEarlierTables(Database database, String name, String cluster, Clock clock) {
-		this.database = database;
+	/**
+	 * Creates an importer that uses the connection of a prepared store.
+	 * @param name the value of the column {@code name} in all rows of the cluster
+	 * @param cluster the name of the cluster in its backups
+	 */
+	public JdbcEarlierTables(JdbcLogStore store, String name, String cluster, Clock clock) {
+		this.store = store;
 		this.name = name;
 		this.cluster = cluster;
 		this.clock = clock;
@@ -136,10 +139,11 @@ public final class JdbcEarlierTables implements EarlierTables {
 	 */
 	private boolean staysUnchanged(Row row, String source) {
 		long millis = row.lockMillis() + (source.equals(FROM_FINAL_BACKUP) ? 0 : row.leaseMillis()) - row.idleMillis();
-		if (millis > 0) {
-			logger.info("The upgrade of cluster '{}' waits {} ms for the locks of the earlier release to expire",
-					displayName(), millis);
+		if (millis <= 0) {
+			return true;
 		}
+		logger.info("The upgrade of cluster '{}' waits {} ms for the locks of the earlier release to expire",
+				displayName(), millis);
 		long begun = this.clock.nanoTime();
 		while (this.clock.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(millis)) {
 			QuorumWait.pauseStartup("for the locks of the earlier release to expire");
@@ -241,7 +245,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 	 * log of the database or of its driver at every startup.
 	 */
 	private boolean exists(String table) {
-		String product = this.database.call((connection) -> connection.getMetaData().getDatabaseProductName());
+		String product = this.store.maintain((connection) -> connection.getMetaData().getDatabaseProductName());
 		String sql = product.equals("PostgreSQL") ? "SELECT 1 WHERE to_regclass(?) IS NOT NULL"
 				: "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = SCHEMA() AND LOWER(TABLE_NAME) = ?";
 		return first(sql, ResultSet::getRow, table) != null;
@@ -257,7 +261,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 	}
 
 	private <T> T execute(String sql, Statements.Work<PreparedStatement, T> work, Object... parameters) {
-		return this.database.call((connection) -> {
+		return this.store.maintain((connection) -> {
 			try (PreparedStatement statement = connection.prepareStatement(sql)) {
 				statement.setQueryTimeout(TIMEOUT_SECONDS);
 				for (int i = 0; i < parameters.length; i++) {
@@ -269,14 +273,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 	}
 
 	private String displayName() {
-		return this.name.substring(this.name.indexOf('/') + 1);
-	}
-
-	/** Lends a connection in auto-commit mode. */
-	interface Database {
-
-		<T> T call(Statements.Work<Connection, T> work);
-
+		return JdbcLogStore.displayName(this.name);
 	}
 
 	private record Row(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,

@@ -1,0 +1,93 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import javax.sql.DataSource;
+
+import io.submarine.cluster.internal.job.JobRecord;
+import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.SnapshotReader;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.core.io.FileSystemResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The recorded data of an earlier release, which the README next to it describes. */
+enum EarlierRelease {
+
+	COMMIT_FE50027A, COMMIT_0643E7B1;
+
+	static final String CLUSTER = "submarine-server";
+
+	static final String NAME = CLUSTER + "/workbench";
+
+	static final String DATABASE = "database";
+
+	static final String SERVER_LIST = "server-list";
+
+	Path file(String mode, String name) {
+		return Path.of("src/test/resources/releases", name().replace("COMMIT_", "").toLowerCase(Locale.ROOT), mode,
+				name);
+	}
+
+	ClusterState backup(String mode) throws IOException {
+		try (var in = Files.newInputStream(file(mode, "backup"))) {
+			return SnapshotReader.read(in, CLUSTER, FormatLevel.NEWEST);
+		}
+	}
+
+	void createTables(DataSource database, String platform) {
+		new ResourceDatabasePopulator(new FileSystemResource(file(DATABASE, "schema-" + platform + ".sql")))
+			.execute(database);
+		Map<String, List<Map<String, Object>>> tables = JsonMapper.shared()
+			.readValue(file(DATABASE, "tables.json"), new TypeReference<>() {
+			});
+		tables.forEach((table, rows) -> rows.forEach((row) -> {
+			row.computeIfPresent("content", (column, text) -> Base64.getDecoder().decode((String) text));
+			new JdbcTemplate(database).update("INSERT INTO %s (%s) VALUES (%s)".formatted(table,
+					String.join(", ", row.keySet()), String.join(", ", Collections.nCopies(row.size(), "?"))),
+					row.values().toArray());
+		}));
+	}
+
+	/** Compares the entries and the jobs with what the release itself has reported. */
+	void assertData(String mode, ClusterState state) throws IOException {
+		List<String> lines = new ArrayList<>();
+		state.list("", "", 0)
+			.getEntriesList()
+			.forEach((entry) -> lines
+				.add("entry %s version %s created %s modified %s: %s".formatted(entry.getKey(), entry.getVersion(),
+						entry.getCreateRevision(), entry.getModRevision(), entry.getValue().toStringUtf8())));
+		state.list(Keys.JOBS, "", 0).getEntriesList().forEach((entry) -> {
+			JobRecord job = JobRecord.parse(entry.getValue().toByteArray());
+			lines.add("job %s paused %s".formatted(job.name(), job.control().paused()));
+			job.runs()
+				.forEach(
+						(run) -> lines.add("run %s token %s: %s".formatted(run.started(), run.token(), run.outcome())));
+		});
+		assertThat(lines).isEqualTo(Files.readAllLines(file(mode, "data.txt")));
+	}
+
+	void assertLogin(String mode, ClusterState state) throws IOException {
+		String login = Files.readString(file(mode, "logins.txt"));
+		assertThat(state.list(Keys.HTTP_SESSIONS, "", 0).getEntriesList()).singleElement()
+			.satisfies((session) -> assertThat(session.getValue().toStringUtf8())
+				.contains(login.substring(0, login.indexOf(' ')), "alice", "language"));
+		assertThat(state.list(Keys.PRINCIPALS, "", 0).getEntriesList()).hasSize(1);
+	}
+
+}
