@@ -9,13 +9,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
@@ -41,8 +39,9 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.liveness.RestState;
-import io.submarine.cluster.internal.server.raft.ReadIndexSource;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.read.PendingRead;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -210,7 +209,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		// JRaft fails the pending log entries before it reports the loss of leadership.
 		List<GroupCommit.LogEntry> inDoubt = List.copyOf(this.proposed);
 		this.proposed.clear();
-		inDoubt.forEach((entry) -> entry.run(new Status(RaftError.EPERM, "Leader stepped down")));
+		inDoubt.forEach((entry) -> new Proposal(entry, this::notLeader).run(new Status(RaftError.EPERM, "Leader stepped down")));
 		stopLeading();
 	}
 
@@ -357,13 +356,12 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
-	public boolean propose(Task task) {
-		GroupCommit.LogEntry entry = (GroupCommit.LogEntry) task.getDone();
-		if (this.leader != this.server || task.getExpectedTerm() != this.term) {
-			entry.run(new Status(RaftError.EPERM, "Is not leader."));
+	public boolean propose(GroupCommit.LogEntry entry, long inTerm) {
+		if (this.leader != this.server || inTerm != this.term) {
+			new Proposal(entry, this::notLeader).run(new Status(RaftError.EPERM, "Is not leader."));
 		}
 		else if (rejectsAtRandom()) {
-			entry.run(new Status(RaftError.EBUSY, "Node is busy, has too many tasks."));
+			new Proposal(entry, this::notLeader).run(new Status(RaftError.EBUSY, "Node is busy, has too many tasks."));
 		}
 		else {
 			this.proposed.add(entry);
@@ -380,30 +378,29 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
-	public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
+	public void readIndex(LongConsumer done) {
 		respondWithCommitIndex(this.leader, done);
 	}
 
 	@Override
-	public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
+	public void confirmLeadership(LongConsumer done) {
 		respondWithCommitIndex(this.server, done);
 	}
 
-	private void respondWithCommitIndex(@Nullable SimulatedServer asked, RpcResponseClosure<ReadIndexResponse> done) {
+	private void respondWithCommitIndex(@Nullable SimulatedServer asked, LongConsumer done) {
 		boolean confirmed = asked != null && this.server.isConnected() && this.cluster.isLeader(asked, this.term);
-		done.setResponse(
-				ReadIndexResponse.newBuilder().setSuccess(confirmed).setIndex(this.cluster.log.size()).build());
+		long index = confirmed ? this.cluster.log.size() : FAILED;
 		Duration pause = this.cluster.confirmationPause;
 		if (confirmed && asked == this.server && !pause.isZero()) {
 			// When the leader resumes, it handles the requests that have arrived during
 			// the pause before it handles the outdated confirmation.
 			this.cluster.confirmationPause = Duration.ZERO;
 			this.loop.execute(() -> this.cluster.pause(this.server, pause));
-			this.loop.schedule(() -> done.run(Status.OK()), pause.plusMillis(10));
+			this.loop.schedule(() -> done.accept(index), pause.plusMillis(10));
 			return;
 		}
 		// A lagging server also receives responses late, when the index is outdated.
-		this.loop.schedule(() -> done.run(Status.OK()),
+		this.loop.schedule(() -> done.accept(index),
 				this.random.nextLong(this.server.isLagging() ? 400_000_000 : 3_000_000));
 	}
 

@@ -20,6 +20,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.LogClock;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
@@ -128,7 +129,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	 * changes is returned instead.
 	 */
 	private long apply(Iterator entry) throws InvalidProtocolBufferException {
-		GroupCommit.LogEntry proposed = (GroupCommit.LogEntry) entry.done();
+		GroupCommit.LogEntry proposed = (entry.done() instanceof Proposal proposal) ? proposal.entry() : null;
 		CommandBatch batch = (proposed != null) ? proposed.content()
 				: CommandBatch.parseFrom(entry.getData().duplicate());
 		ClusterState before = this.replica.state();

@@ -2,13 +2,13 @@ package io.submarine.cluster.internal.server;
 
 import java.util.function.LongSupplier;
 
-import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -30,8 +30,8 @@ record RuntimeCommitHost(RaftNode node, StatusTracker status, Replica replica, L
 	}
 
 	@Override
-	public boolean propose(Task entry) {
-		return this.node.apply(entry);
+	public boolean propose(GroupCommit.LogEntry entry, long term) {
+		return this.node.apply(new Proposal(entry, this::notLeader).toTask(term));
 	}
 
 	@Override

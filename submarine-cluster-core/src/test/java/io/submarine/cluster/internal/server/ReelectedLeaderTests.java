@@ -3,13 +3,11 @@ package io.submarine.cluster.internal.server;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,17 +55,10 @@ class ReelectedLeaderTests {
 		TestCluster.eventually().until(() -> to.isLeader());
 	}
 
-	private static boolean succeeds(Consumer<RpcResponseClosure<ReadIndexResponse>> request) {
-		CompletableFuture<Status> result = new CompletableFuture<>();
-		request.accept(new RpcResponseClosureAdapter<>() {
-
-			@Override
-			public void run(Status status) {
-				result.complete(status);
-			}
-
-		});
-		return TestClient.await(result).isOk();
+	private static boolean succeeds(Consumer<LongConsumer> request) {
+		CompletableFuture<Long> index = new CompletableFuture<>();
+		request.accept(index::complete);
+		return index.join() != ReadIndexSource.FAILED;
 	}
 
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,10 +32,12 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -425,10 +428,11 @@ public final class RaftNode implements ReadIndexSource {
 	/**
 	 * Requests the commit index from the leader, using Raft's ReadIndex protocol. Before
 	 * responding, the leader sends heartbeats to confirm that it is still the leader.
-	 * @param done called exactly once with the result
+	 * @param onIndex called exactly once with the result
 	 */
 	@Override
-	public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
+	public void readIndex(LongConsumer onIndex) {
+		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
 		whenUnlocked(() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
 	}
 
@@ -452,11 +456,12 @@ public final class RaftNode implements ReadIndexSource {
 	/**
 	 * Asks a majority of voters to confirm that this node is still the leader at some
 	 * point after this call.
-	 * @param done called exactly once, with an error status if the confirmation fails or
-	 * another node is the leader
+	 * @param onIndex called exactly once, with {@link #FAILED} if the confirmation fails
+	 * or another node is the leader
 	 */
 	@Override
-	public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
+	public void confirmLeadership(LongConsumer onIndex) {
+		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
 		whenUnlocked(() -> {
 			// A follower would forward the request to its leader, which does not know
 			// about the lease renewals made on this server. Holding the lock ensures
@@ -472,6 +477,18 @@ public final class RaftNode implements ReadIndexSource {
 				done.run(new Status(RaftError.EPERM, "this server is not the leader"));
 			}
 		}, done);
+	}
+
+	private static RpcResponseClosure<ReadIndexResponse> closure(LongConsumer onIndex) {
+		return new RpcResponseClosureAdapter<>() {
+
+			@Override
+			public void run(Status status) {
+				ReadIndexResponse response = status.isOk() ? getResponse() : null;
+				onIndex.accept((response != null && response.getSuccess()) ? response.getIndex() : FAILED);
+			}
+
+		};
 	}
 
 	/**

@@ -7,12 +7,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -38,7 +35,7 @@ final class ReadIndexBatcher {
 	 */
 	private static final int MAX_INLINE = 64;
 
-	private final Consumer<RpcResponseClosure<ReadIndexResponse>> readIndex;
+	private final Consumer<LongConsumer> readIndex;
 
 	private final ApplyWaiters applied;
 
@@ -79,7 +76,7 @@ final class ReadIndexBatcher {
 	 * @param executor the executor that runs large batches of reads
 	 * @param timeoutNanos how long to wait for a response before the request is retried
 	 */
-	ReadIndexBatcher(Consumer<RpcResponseClosure<ReadIndexResponse>> readIndex, ApplyWaiters applied, Executor retry,
+	ReadIndexBatcher(Consumer<LongConsumer> readIndex, ApplyWaiters applied, Executor retry,
 			Executor executor, long timeoutNanos, Clock clock) {
 		this.readIndex = readIndex;
 		this.applied = applied;
@@ -119,14 +116,7 @@ final class ReadIndexBatcher {
 		do {
 			List<PendingRead> reads = beginRound();
 			if (reads != null) {
-				this.readIndex.accept(new RpcResponseClosureAdapter<>() {
-
-					@Override
-					public void run(Status status) {
-						endRound(reads, status.isOk() ? getResponse() : null);
-					}
-
-				});
+				this.readIndex.accept((index) -> endRound(reads, index));
 			}
 			seen = this.signals.addAndGet(-seen);
 		}
@@ -151,13 +141,13 @@ final class ReadIndexBatcher {
 		return reads;
 	}
 
-	private void endRound(List<PendingRead> reads, @Nullable ReadIndexResponse response) {
+	private void endRound(List<PendingRead> reads, long committed) {
 		synchronized (this.waiting) {
 			boolean current = this.round == reads;
 			if (current) {
 				this.round = null;
 			}
-			if (response == null || !response.getSuccess()) {
+			if (committed == ReadIndexSource.FAILED) {
 				if (current) {
 					repeat(reads);
 				}
@@ -166,7 +156,6 @@ final class ReadIndexBatcher {
 			this.answers++;
 		}
 		signal();
-		long committed = response.getIndex();
 		Runnable proceed = () -> reads.forEach((read) -> this.applied.await(committed, read));
 		if (reads.size() <= MAX_INLINE) {
 			proceed.run();
@@ -228,7 +217,7 @@ final class ReadIndexBatcher {
 			this.waiting.removeIf((read) -> read.isLate(nowNanos));
 		}
 		late.forEach((read) -> read.refuse(
-				RequestRefusals.timedOut("the read timed out waiting for a response from a leader that has a quorum")));
+				RequestRefusals.timedOut("the read timed out before the server could confirm that its data is current")));
 	}
 
 	/**

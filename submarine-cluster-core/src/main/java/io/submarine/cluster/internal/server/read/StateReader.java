@@ -14,7 +14,6 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
-import io.submarine.cluster.internal.server.raft.ReadIndexSource;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -63,7 +62,7 @@ public final class StateReader {
 	 * Creates a reader for the given replica.
 	 * @param replica holds the applied state
 	 * @param history supplies the ID of this server's history
-	 * @param node the Raft node that is used to obtain the commit index
+	 * @param node the source of the commit index
 	 * @param retry an executor that runs tasks after a delay of a few milliseconds
 	 * @param executor the executor that runs the reads that had to wait
 	 * @param streams the executor that runs change feed streams and scans

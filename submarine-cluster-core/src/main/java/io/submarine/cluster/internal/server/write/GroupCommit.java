@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.write;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,10 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.entity.Task;
-import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -23,7 +18,7 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches commands into Raft log entries on the leader. If no log entry is in flight, a
+ * Batches commands into log entries. If no log entry is in flight, a
  * command is proposed immediately on the calling thread. Otherwise, commands are queued
  * and then proposed together in the next log entry.
  * <p>
@@ -89,7 +84,7 @@ public final class GroupCommit {
 	private boolean scheduled;
 
 	/**
-	 * Whether the last log entry was queued for a JRaft thread instead of being appended
+	 * Whether the last log entry was queued for another thread instead of being appended
 	 * directly. No further log entry is proposed while such a log entry is in flight,
 	 * because the later log entry could overtake it, or could be accepted after the
 	 * queued one was rejected.
@@ -316,11 +311,11 @@ public final class GroupCommit {
 		this.host.proposed(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);
 		try {
-			return this.host.propose(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
+			return this.host.propose(entry, inTerm);
 		}
 		catch (RuntimeException ex) {
 			// The node may have appended the entry before it threw.
-			entry.run(new Status(RaftError.EINTERNAL, "%s", ex.getMessage()));
+			entry.failed(RequestRefusals.inDoubt(String.valueOf(ex.getMessage())));
 			return false;
 		}
 	}
@@ -365,7 +360,7 @@ public final class GroupCommit {
 	 * A log entry that this leader has proposed. It completes only once, either as
 	 * applied or as failed.
 	 */
-	public final class LogEntry implements Closure {
+	public final class LogEntry {
 
 		private final CommandBatch content;
 
@@ -402,34 +397,17 @@ public final class GroupCommit {
 		}
 
 		/**
-		 * Fails the commands of this log entry. Called when JRaft has rejected the log
-		 * entry or does not know whether it was committed.
+		 * Fails the commands of this log entry, which the log has rejected or whose outcome
+		 * is unknown.
 		 */
-		@Override
-		public void run(Status status) {
+		public void failed(Refusal refusal) {
 			if (this.ended.compareAndSet(false, true)) {
-				Refusal refusal = refusalFor(status);
 				List<PendingCommand> later = removeLaterCommands(refusal);
 				removeFromInFlight();
 				this.commands.forEach((command) -> command.refuse(refusal));
 				later.forEach((command) -> command.refuse(RejectedFlows.forLaterCommands(refusal)));
 				notifyIfIdle();
 			}
-		}
-
-		private Refusal refusalFor(Status status) {
-			if (!isCertainlyNotProposed(status)) {
-				return RequestRefusals
-					.outcomeUnknown("the write was proposed, but the server does not know whether it was committed: "
-							+ status.getErrorMsg());
-			}
-			// JRaft returns EBUSY both when its log is overloaded and during a
-			// leadership transfer. Only the message distinguishes the two cases.
-			return (status.getRaftError() == RaftError.EBUSY
-					&& !String.valueOf(status.getErrorMsg()).contains("leadership"))
-							? RequestRefusals.unavailable(
-									"the leader cannot write its Raft log to disk fast enough: " + status.getErrorMsg())
-							: GroupCommit.this.host.notLeader();
 		}
 
 		/**
@@ -460,21 +438,6 @@ public final class GroupCommit {
 			if (isIdle()) {
 				GroupCommit.this.host.idle();
 			}
-		}
-
-		/**
-		 * Returns whether the status proves that the log entry was never appended to the
-		 * log. JRaft uses {@code EPERM} both for that case and for log entries that were
-		 * appended before the leader stepped down, which may still be committed. Only the
-		 * error message distinguishes the two cases, so an unrecognized message is
-		 * treated as an unknown outcome.
-		 */
-		private static boolean isCertainlyNotProposed(Status status) {
-			if (status.getRaftError() == RaftError.EPERM) {
-				String message = String.valueOf(status.getErrorMsg());
-				return message.equals("Is not leader.") || message.startsWith("expected_term=");
-			}
-			return status.getRaftError() == RaftError.EBUSY || status.getRaftError() == RaftError.ENODESHUTDOWN;
 		}
 
 	}
@@ -519,11 +482,10 @@ public final class GroupCommit {
 	public interface Host {
 
 		/**
-		 * Proposes a log entry to the Raft node. Returns {@code true} if the node has
-		 * already accepted or rejected the log entry, or {@code false} if the log entry
-		 * was queued for a JRaft thread.
+		 * Passes a log entry to the log. Returns {@code false} if the log entry was only
+		 * queued for another thread, so that a further log entry could overtake it.
 		 */
-		boolean propose(Task entry);
+		boolean propose(LogEntry entry, long term);
 
 		/**
 		 * Returns the current log time in milliseconds, which is used as the timestamp of

@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.junit.jupiter.api.Test;
@@ -22,7 +19,7 @@ class ReadIndexBatcherTests {
 
 	private final Queue<Runnable> retries = new ArrayDeque<>();
 
-	private final List<RpcResponseClosure<ReadIndexResponse>> rounds = new ArrayList<>();
+	private final List<LongConsumer> rounds = new ArrayList<>();
 
 	private final List<String> outcomes = new ArrayList<>();
 
@@ -43,8 +40,7 @@ class ReadIndexBatcherTests {
 	}
 
 	private void answer(int round, long index) {
-		this.rounds.get(round).setResponse(ReadIndexResponse.newBuilder().setIndex(index).setSuccess(true).build());
-		this.rounds.get(round).run(Status.OK());
+		this.rounds.get(round).accept(index);
 	}
 
 	@Test
@@ -109,7 +105,7 @@ class ReadIndexBatcherTests {
 	@Test
 	void failedReadIndexRequestIsRetried() {
 		read("a");
-		this.rounds.get(0).run(new Status(RaftError.EAGAIN, "no entry of this term yet"));
+		this.rounds.get(0).accept(ReadIndexSource.FAILED);
 		this.retries.remove().run();
 		answer(1, 1);
 		assertThat(this.outcomes).containsExactly("a");
@@ -118,7 +114,7 @@ class ReadIndexBatcherTests {
 	@Test
 	void readPastItsDeadlineIsRejectedAsTimedOut() {
 		read("a", System.nanoTime() - 1);
-		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
+		this.rounds.get(0).accept(ReadIndexSource.FAILED);
 		this.reads.expire(System.nanoTime(), 0);
 		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
 	}
@@ -128,7 +124,7 @@ class ReadIndexBatcherTests {
 		read("a", System.nanoTime() - 1);
 		this.reads.expire(System.nanoTime(), 0);
 		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
-		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
+		this.rounds.get(0).accept(ReadIndexSource.FAILED);
 		assertThat(this.reads.isEmpty()).isTrue();
 	}
 
@@ -149,7 +145,7 @@ class ReadIndexBatcherTests {
 		read("a");
 		this.reads.expire(System.nanoTime() + 2 * TIMEOUT, 0);
 		this.retries.remove().run();
-		this.rounds.get(0).run(new Status(RaftError.ETIMEDOUT, "no response"));
+		this.rounds.get(0).accept(ReadIndexSource.FAILED);
 		assertThat(this.retries).isEmpty();
 		answer(1, 1);
 		assertThat(this.outcomes).containsExactly("a");
@@ -168,8 +164,7 @@ class ReadIndexBatcherTests {
 	void readCallbacksDoNotNestWhenReadIndexRespondsSynchronously() {
 		List<String> order = new ArrayList<>();
 		ReadIndexBatcher single = new ReadIndexBatcher((done) -> {
-			done.setResponse(ReadIndexResponse.newBuilder().setIndex(1).setSuccess(true).build());
-			done.run(Status.OK());
+			done.accept(1);
 		}, this.waiters, this.retries::add, Runnable::run, TIMEOUT, Clock.SYSTEM);
 		single.await(new PendingRead(Long.MAX_VALUE, () -> {
 			single.await(new PendingRead(Long.MAX_VALUE, () -> order.add("inner"), (refusal) -> {

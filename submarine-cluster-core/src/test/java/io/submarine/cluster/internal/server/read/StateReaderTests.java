@@ -3,9 +3,8 @@ package io.submarine.cluster.internal.server.read;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListQuery;
@@ -13,7 +12,6 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
-import io.submarine.cluster.internal.server.raft.ReadIndexSource;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
@@ -88,11 +86,7 @@ class StateReaderTests {
 		}
 
 		@Override
-		public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
-		}
-
-		@Override
-		public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
+		public void readIndex(LongConsumer done) {
 		}
 
 		@Override

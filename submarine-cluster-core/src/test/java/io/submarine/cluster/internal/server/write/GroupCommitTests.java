@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.TestClient;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.support.concurrent.CountingLoop;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class GroupCommitTests {
 	}
 
 	private static CommandBatch batch(Task task) {
-		return ((GroupCommit.LogEntry) task.getDone()).content();
+		return ((Proposal) task.getDone()).entry().content();
 	}
 
 	private static List<String> keys(Task task) {
@@ -84,7 +85,7 @@ class GroupCommitTests {
 
 	private static void apply(Task task) {
 		int count = batch(task).getCommandsCount();
-		((GroupCommit.LogEntry) task.getDone())
+		((Proposal) task.getDone()).entry()
 			.applied(IntStream.range(0, count).mapToObj((i) -> Reply.getDefaultInstance()).toList());
 	}
 

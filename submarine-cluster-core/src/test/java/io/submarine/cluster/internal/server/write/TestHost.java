@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import org.jspecify.annotations.Nullable;
 
 /** A stub server that passes proposed log entries to the test instead of a Raft log. */
@@ -17,8 +18,8 @@ record TestHost(Predicate<Task> log, Runnable onIdle) implements GroupCommit.Hos
 	}
 
 	@Override
-	public boolean propose(Task entry) {
-		return this.log.test(entry);
+	public boolean propose(GroupCommit.LogEntry entry, long term) {
+		return this.log.test(new Proposal(entry, this::notLeader).toTask(term));
 	}
 
 	@Override

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.TestClient;
+import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
@@ -212,7 +213,7 @@ class WriteOrderAfterRejectionTests {
 	}
 
 	private void apply() {
-		GroupCommit.LogEntry entry = (GroupCommit.LogEntry) this.log.remove(0).getDone();
+		GroupCommit.LogEntry entry = ((Proposal) this.log.remove(0).getDone()).entry();
 		entry.applied(entry.content().getCommandsList().stream().map((command) -> Reply.getDefaultInstance()).toList());
 	}
 
