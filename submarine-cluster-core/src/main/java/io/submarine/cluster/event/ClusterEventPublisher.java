@@ -20,10 +20,19 @@ import io.submarine.cluster.metadata.WatchOptions;
  * <b>Database transactions.</b> If the calling thread is in a Spring transaction, the
  * event is serialized immediately, published after the commit, and discarded after a
  * rollback. The call returns a {@link PublishedEvent} with revision 0, and the futures of
- * the asynchronous methods complete without waiting for the commit. If publishing fails
- * after the commit, an error is logged and no exception is thrown. The event is also lost
- * if the process crashes between the commit and the publication. Use
- * {@link #immediately()} to publish regardless of the transaction. Events are not
+ * the asynchronous methods complete without waiting for the commit. A failure after the
+ * commit is logged, and no exception is thrown.
+ * <p>
+ * In a writable JDBC or JPA transaction whose database has the table
+ * {@code submarine_outbox}, the event is inserted into that table. If the insert fails,
+ * all methods throw Spring's {@code DataAccessException}. If the transaction commits, the
+ * event is published once, even if the process crashes or the cluster is unavailable at
+ * that time. The committing thread waits up to the operation timeout for the publication,
+ * also after an asynchronous call. If that attempt fails, events that the thread later
+ * publishes without the outbox can arrive first. In any other transaction, the event is
+ * lost if the process crashes or publishing fails after the commit.
+ * <p>
+ * Use {@link #immediately()} to publish regardless of the transaction. Events are not
  * deferred in reactive transactions, and a call that may be part of one logs a warning.
  */
 public interface ClusterEventPublisher {

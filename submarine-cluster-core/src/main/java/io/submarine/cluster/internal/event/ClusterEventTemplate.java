@@ -3,8 +3,10 @@ package io.submarine.cluster.internal.event;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
@@ -21,6 +23,7 @@ import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventContent;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.support.caller.AfterCommit;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
@@ -41,6 +44,12 @@ import org.springframework.util.backoff.BackOff;
  */
 public final class ClusterEventTemplate implements ClusterEventPublisher {
 
+	/**
+	 * The cluster rejects larger events in any case, and inserting one could exceed the
+	 * database's limits and fail the application's transaction.
+	 */
+	private static final int MAX_STORED_BYTES = 8 << 20;
+
 	final ClusterClient client;
 
 	final ClusterEventCodec codec;
@@ -60,6 +69,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	private final ClusterMember.Kind memberKind;
 
 	private final ClusterEventPublisher immediate = new Immediate();
+
+	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
 
 	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterEventPublisher.class);
 
@@ -140,8 +151,45 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private PublishedEvent defer(EventMessage message, boolean blocking) {
-		AfterCommit.add(new DeferredEvent(this, message, blocking));
+		if (!store(Outbox.Kind.EVENT, () -> message)) {
+			AfterCommit.add(new DeferredEvent(this, message, blocking));
+		}
 		return new PublishedEvent(message.id(), 0);
+	}
+
+	/**
+	 * Stores an event for all instances in the outbox of the current transaction.
+	 * @return {@code false} if the calling thread has no transaction with an outbox
+	 */
+	public boolean storeInOutbox(Outbox.Kind kind, Object event) {
+		return store(kind, () -> encode(event, ""));
+	}
+
+	private boolean store(Outbox.Kind kind, Supplier<EventMessage> event) {
+		for (Outbox outbox : this.outboxes) {
+			if (outbox.isAvailable()) {
+				EventMessage message = event.get();
+				if (message.bytes().size() > MAX_STORED_BYTES) {
+					return false;
+				}
+				this.observed.store(EventContent.publish(message),
+						(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
+				return true;
+			}
+		}
+		return false;
+	}
+
+	public void addOutbox(Outbox outbox) {
+		this.outboxes.add(outbox);
+	}
+
+	/**
+	 * Creates a relay that sends rows of an outbox to this template's cluster.
+	 * @param name identifies the rows, and must be the same on all instances
+	 */
+	public OutboxRelay newRelay(String name) {
+		return new OutboxRelay(this.client, name, this.settings.timeout());
 	}
 
 	private static String target(String memberId) {

@@ -9,7 +9,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 /**
- * An event that is published when its Spring transaction has committed.
+ * An event that is published when its Spring transaction has committed, because that
+ * transaction cannot use an {@link Outbox}.
  */
 record DeferredEvent(ClusterEventTemplate template, EventMessage message,
 		boolean blocking) implements AfterCommit.Action {
@@ -49,8 +50,8 @@ record DeferredEvent(ClusterEventTemplate template, EventMessage message,
 	private void failed(Throwable failure) {
 		logger.error("Failed to publish event '{}' ({}) after its database transaction was committed. The "
 				+ "transaction remains committed, but listeners may never receive the event. If events must not "
-				+ "be lost, store them in the database and publish them from there.", this.message.type(),
-				this.message.id(), failure);
+				+ "be lost, publish them in a writable JDBC transaction whose database has the table "
+				+ "submarine_outbox.", this.message.type(), this.message.id(), failure);
 	}
 
 }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
@@ -53,7 +53,7 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	 * The components that every instance has, regardless of its role and mode.
 	 */
 	public record Services(String clusterName, String displayName, String applicationName, FeedClusterMembers members,
-			TicketLocks locks, Jobs jobs, ClusterEventPublisher events, Topics topics,
+			TicketLocks locks, Jobs jobs, ClusterEventTemplate events, Topics topics,
 			TransientEntries transientEntries) {
 	}
 

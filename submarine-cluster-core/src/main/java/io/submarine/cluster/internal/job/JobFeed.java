@@ -68,6 +68,9 @@ final class JobFeed implements FeedFollower.Reader {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		for (FeedItem item : items) {
+			if (item instanceof EntryPut receipt && receipt.entry().getKey().startsWith(Keys.OUTBOX_RECEIPTS)) {
+				continue;
+			}
 			JobRecord record = (item instanceof EntryPut put) ? JobRecord.parse(put.entry().getValue().toByteArray())
 					: null;
 			if (record != null) {

@@ -34,6 +34,13 @@ public final class Keys {
 	public static final String JOBS = RESERVED + "/jobs/";
 
 	/**
+	 * The key prefix of the receipts of the outbox. It lies under {@link #JOBS}, because
+	 * that is the only part of the reserve in which the first format level lets several
+	 * instances update one entry. Readers of jobs skip values that are not job records.
+	 */
+	public static final String OUTBOX_RECEIPTS = JOBS + "!outbox/";
+
+	/**
 	 * The key prefix of the entries with which clients announce their graceful shutdown
 	 * in database mode. Each entry is attached to a lease that ends with its client.
 	 */

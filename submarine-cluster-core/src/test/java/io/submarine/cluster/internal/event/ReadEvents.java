@@ -46,6 +46,10 @@ final class ReadEvents implements FeedListener, AutoCloseable {
 		return List.copyOf(this.events);
 	}
 
+	List<EventPublished> received() {
+		return List.copyOf(this.events);
+	}
+
 	EventPublished awaitOne() {
 		return await(1).get(0);
 	}

@@ -15,6 +15,7 @@ import io.submarine.cluster.metadata.Transaction;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -29,24 +30,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+/**
+ * Publishes in JPA transactions whose database has no outbox. {@link OutboxEventsTests}
+ * repeats the tests with an outbox.
+ */
 @SpringBootTest(classes = TransactionalEventsTests.Application.class)
 class TransactionalEventsTests extends PostgresTestSupport {
 
 	@Autowired
-	private ClusterEventPublisher events;
+	ClusterEventPublisher events;
 
 	@Autowired
-	private TransactionTemplate transactions;
+	TransactionTemplate transactions;
 
 	@Autowired
 	private Application application;
 
-	private void publish(String name) {
+	void publish(String name) {
 		this.events.publish(new Changed(name));
 	}
 
 	/** Returns the events that have reached the cluster since the previous call. */
-	private List<String> received() {
+	List<String> received() {
 		this.events.immediately().publish(new Changed("marker"));
 		await().atMost(LIMIT).until(() -> this.application.received.remove("marker"));
 		List<String> received = List.copyOf(this.application.received);
@@ -90,8 +95,11 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void savepointRollbackDiscardsEventsAndRequiresNewPublishesAtItsOwnCommit(@Autowired DataSource database) {
-		TransactionTemplate nested = new TransactionTemplate(new JdbcTransactionManager(database));
+	void savepointRollbackDiscardsEventsAndRequiresNewPublishesAtItsOwnCommit(@Autowired DataSource database,
+			@Autowired AutowireCapableBeanFactory beans) {
+		JdbcTransactionManager manager = new JdbcTransactionManager(database);
+		beans.initializeBean(manager, "jdbcTransactionManager");
+		TransactionTemplate nested = new TransactionTemplate(manager);
 		nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
 		TransactionTemplate independent = new TransactionTemplate(nested.getTransactionManager());
 		independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);

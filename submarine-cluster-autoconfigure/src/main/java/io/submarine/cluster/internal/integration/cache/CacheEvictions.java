@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
-import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
+import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
@@ -66,11 +67,11 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 * Supplies the event publisher. The result is empty if the cluster is a mock, which
 	 * does not support events.
 	 */
-	private final Supplier<Optional<ClusterEventPublisher>> events;
+	private final Supplier<Optional<ClusterEventTemplate>> events;
 
 	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
 
-	private final EvictionQueue outbox = new EvictionQueue();
+	private final EvictionQueue outgoing = new EvictionQueue();
 
 	/**
 	 * The queues of received evictions, by cache name. Each cache has a separate queue,
@@ -90,7 +91,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final LogLimiter reactiveWarning = new LogLimiter();
 
-	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventPublisher>> events) {
+	private volatile @Nullable ClusterEventTemplate publisher;
+
+	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventTemplate>> events) {
 		this.names = names;
 		this.events = events;
 		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
@@ -132,7 +135,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		this.events.get().ifPresent(this::connect);
 	}
 
-	private void connect(ClusterEventPublisher events) {
+	private void connect(ClusterEventTemplate events) {
+		this.publisher = events;
 		this.inboxes.forEach(
 				(name, inbox) -> inbox.start("cluster-cache-" + name, (evictions) -> evictions.forEach(this::apply)));
 		// Subscribe from the first revision. The caches may be populated before the
@@ -140,13 +144,13 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		// missed.
 		events.subscribe(Eviction.Batch.class, this, WatchOptions.of(WatchOptions.after(0),
 				WatchOptions.executor(Scheduler.SYSTEM.newPool("cluster-cache-feed", 1))));
-		this.outbox.start("cluster-cache-evictions",
+		this.outgoing.start("cluster-cache-evictions",
 				(evictions) -> events.immediately().publish(new Eviction.Batch(this.sender, evictions)));
 	}
 
 	@Override
 	public void destroy() {
-		this.outbox.stop();
+		this.outgoing.stop();
 		this.inboxes.values().forEach(EvictionQueue::stop);
 	}
 
@@ -170,10 +174,18 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 							+ "after the transaction has completed. This warning is logged only once.",
 							eviction.cache());
 			}
-			this.outbox.add(eviction);
+			this.outgoing.add(eviction);
 			// Send the eviction again after the transaction, because other instances can
-			// reload the old value until the transaction commits.
-			afterTransaction((committed) -> this.outbox.add(eviction));
+			// reload the old value until the transaction commits. A row in the outbox
+			// survives a crash, but not a rollback.
+			ClusterEventTemplate events = this.publisher;
+			boolean stored = events != null
+					&& events.storeInOutbox(Outbox.Kind.EVICTION, new Eviction.Batch(this.sender, List.of(eviction)));
+			afterTransaction((committed) -> {
+				if (!(stored && committed)) {
+					this.outgoing.add(eviction);
+				}
+			});
 		}
 	}
 

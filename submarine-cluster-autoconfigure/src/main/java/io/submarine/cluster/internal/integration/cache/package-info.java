@@ -6,7 +6,8 @@
  * the evictions from other instances. Cached values are never sent to other instances.
  * <p>
  * Evictions are published and applied on background threads, so a cache operation never
- * waits for the cluster and never fails because of the cluster.
+ * waits for the cluster and never fails because of the cluster. Inside a database
+ * transaction, an eviction is also stored in the outbox, so that it survives a crash.
  */
 @NullMarked
 package io.submarine.cluster.internal.integration.cache;

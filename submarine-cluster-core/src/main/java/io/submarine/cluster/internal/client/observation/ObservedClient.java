@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -15,6 +16,7 @@ import io.submarine.cluster.internal.client.ObservedReply;
 import io.submarine.cluster.internal.client.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -47,6 +49,22 @@ public final class ObservedClient {
 				: writeObservation(operation(command), headers);
 		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
 				Reply::getRevision);
+	}
+
+	/**
+	 * Observes the publication of an event that is stored now and sent later, possibly by
+	 * another instance. The stored event carries the trace context of the caller.
+	 */
+	public void store(Publish publish, Consumer<Publish> store) {
+		if (this.registry.isNoop()) {
+			store.accept(publish);
+			return;
+		}
+		Map<String, String> headers = new HashMap<>();
+		ClusterObservations.publish(this.registry, this.client.cluster(), publish.getEvent(), headers)
+			.highCardinalityKeyValue("revision", "0")
+			.observe(() -> store
+				.accept(EventHeaders.add(Command.newBuilder().setPublish(publish).build(), headers).getPublish()));
 	}
 
 	private static String operation(Command command) {

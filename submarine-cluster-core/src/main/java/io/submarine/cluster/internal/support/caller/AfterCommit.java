@@ -46,6 +46,16 @@ public final class AfterCommit implements TransactionSynchronization {
 		current().actions.add(action);
 	}
 
+	/**
+	 * Adds an action to the current transaction, unless it already has an equal action.
+	 */
+	public static void addOnce(Action action) {
+		List<Action> actions = current().actions;
+		if (!actions.contains(action)) {
+			actions.add(action);
+		}
+	}
+
 	private static AfterCommit current() {
 		for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
 			if (registered instanceof AfterCommit existing) {

@@ -1,0 +1,107 @@
+package io.submarine.cluster.ecosystem;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.submarine.cluster.event.ClusterEventPublisher;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.test.context.TestPropertySource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Publishes in JPA transactions whose database has the table {@code submarine_outbox}.
+ */
+@TestPropertySource(properties = "spring.application.name=shop")
+class OutboxEventsTests extends TransactionalEventsTests {
+
+	private static final int HALTED = 42;
+
+	/** Creates the table while the application runs, and waits until it is used. */
+	@BeforeEach
+	void createTable() throws IOException {
+		String schema = new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql")
+			.getContentAsString(StandardCharsets.UTF_8);
+		int start = schema.indexOf("CREATE TABLE IF NOT EXISTS submarine_outbox");
+		this.jdbc.sql(schema.substring(start, schema.indexOf(';', start))).update();
+		await().atMost(LIMIT).until(() -> this.transactions.execute((status) -> {
+			status.setRollbackOnly();
+			publish("discarded");
+			return rows() > 0;
+		}));
+	}
+
+	@Test
+	void eventsOfAProcessThatDiesDirectlyAfterTheCommitAreDelivered(@Autowired Environment environment,
+			@TempDir Path folder) throws Exception {
+		Path output = folder.resolve("output.txt");
+		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + folder, "-cp", System.getProperty("java.class.path"),
+				Halting.class.getName(), "--spring.application.name=shop", "--spring.main.web-application-type=none",
+				"--submarine.cluster.data-dir=" + folder.resolve("data"),
+				"--spring.datasource.url=" + environment.getProperty("spring.datasource.url"))
+			.redirectErrorStream(true)
+			.redirectOutput(output.toFile())
+			.start();
+		try {
+			assertThat(process.waitFor(100, TimeUnit.SECONDS)).isTrue();
+			assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(HALTED);
+		}
+		finally {
+			process.destroyForcibly();
+		}
+		await().atMost(LIMIT).until(() -> rows() == 0);
+		assertThat(received()).containsExactly("a", "b");
+	}
+
+	private int rows() {
+		return this.jdbc.sql("select count(*) from submarine_outbox").query(Integer.class).single();
+	}
+
+	/**
+	 * A process whose rows have the same name as those of the test's instance.
+	 */
+	static final class Halting {
+
+		private Halting() {
+		}
+
+		public static void main(String[] args) {
+			ConfigurableApplicationContext context = SpringApplication.run(Application.class, args);
+			// This process has a cluster of its own, into which it must not sweep the
+			// rows.
+			context.getBean("submarine.outboxes", Lifecycle.class).stop();
+			context.getBean(TransactionTemplate.class).executeWithoutResult((status) -> {
+				List.of("a", "b")
+					.forEach((name) -> context.getBean(ClusterEventPublisher.class).publish(new Changed(name)));
+				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+					@Override
+					public void afterCommit() {
+						Runtime.getRuntime().halt(HALTED);
+					}
+
+				});
+			});
+		}
+
+	}
+
+}
