@@ -107,8 +107,7 @@ public interface Cluster {
 
 	/**
 	 * Returns the server that is embedded in this instance.
-	 * @return the server, or an empty {@code Optional} if this instance is a client. In
-	 * database mode, a standby also has an embedded server
+	 * @return the server, or an empty {@code Optional} if this instance is a client
 	 */
 	Optional<ClusterServer> server();
 

@@ -51,8 +51,8 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 	public enum Kind {
 
 		/**
-		 * An instance that has an embedded server. In database mode, this includes
-		 * standbys.
+		 * An instance that has an embedded server. In database mode, this is every
+		 * instance that is not configured as a client.
 		 */
 		SERVER,
 

@@ -22,8 +22,8 @@ public enum ClusterStatus {
 	 * <ul>
 	 * <li>The quorum is lost and {@code submarine.cluster.on-quorum-loss} is
 	 * {@code degrade}. Only local reads succeed.</li>
-	 * <li>In database mode, the cluster is paused because its servers have no database
-	 * lease. A pause is reported in the same way as a lost quorum.</li>
+	 * <li>In database mode, this instance cannot use the database. An outage of the
+	 * database is reported in the same way as a lost quorum.</li>
 	 * <li>The disks of too many servers are nearly full. The Raft leader reports this
 	 * status, and all writes fail.</li>
 	 * <li>Only the disk of this instance's server is nearly full. This instance can still

@@ -34,7 +34,7 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 			case NOT_RETAINED ->
 				"revisions %s to %s, which the cluster no longer retains".formatted(this.fromRevision, this.toRevision);
 			case DATA_REPLACED -> "any changes that were still undelivered when the cluster continued with a new "
-					+ "change feed after a takeover, a restore, a recovery or a bootstrap";
+					+ "change feed after a restore, a recovery or a bootstrap";
 			case POSITION_LOST -> "any changes since its last shutdown, because its saved position could not be read";
 		};
 	}
@@ -51,9 +51,9 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 		NOT_RETAINED,
 
 		/**
-		 * The cluster's data was replaced by a takeover, a restore, a recovery or the
-		 * bootstrap of a new, empty cluster. Discard all revisions that you have stored,
-		 * because subsequent revisions may be lower.
+		 * The cluster's data was replaced by a restore, a recovery or the bootstrap of a
+		 * new, empty cluster. Discard all revisions that you have stored, because
+		 * subsequent revisions may be lower.
 		 */
 		DATA_REPLACED,
 

@@ -41,8 +41,8 @@
  * sessions and rate limits. In the auto-configuration module,
  * {@code internal.integration} connects the features to Spring and to other libraries,
  * and {@code internal.actuator} provides health, metrics and the endpoints. The page
- * {@code docs/architecture.md} lists all layers, and describes a write, a session save, a
- * job run and a takeover step by step.
+ * {@code docs/architecture.md} lists all layers, and describes a write, a session save,
+ * and a job run step by step.
  * <p>
  * <b>Writes.</b> {@code ClusterMetadataTemplate} passes a write to
  * {@code internal.client.retry.RetryQueue}, where it waits for earlier background writes
@@ -90,20 +90,16 @@
  * servers vote. This covers bootstrapping a cluster, changes to the server list, the loss
  * of a disk, and recovery.
  * <p>
- * <b>Takeovers.</b> In database mode, one instance takes over a cluster that has lost its
- * quorum. {@code internal.server.voters.DataSetRules} makes that decision from the rows
- * that were last read, and {@code DatabaseVoterDriver} passes it to
- * {@code internal.database.DatabaseDriver}, which runs {@code Takeover}.
- * {@code internal.server.lifecycle.ServerLifecycle} stops the server, lets
- * {@code Takeover} claim the cluster's row and install the data, and starts the server
- * again. If the data may lack acknowledged writes, {@code Takeover} reports a possible
- * loss. The survivor of two servers takes the same path, but keeps the history ID, so
- * that {@code internal.client.Router} does not treat the data as replaced.
+ * <b>Database mode.</b> The database stores the log instead of Raft. Every instance runs
+ * the server in {@code internal.server.sql}, which appends to that log and applies it
+ * with the same state machine. The instance's client uses that server as its only server.
+ * {@code internal.sqllog} defines the operations on the tables, and {@code internal.jdbc}
+ * implements them.
  * <p>
  * <b>Lifecycle.</b> The {@code internal.instance} package creates the components of an
  * instance, and starts, drains and stops them in the required order. Before that,
- * {@code internal.setup.ModeSetup} selects a server list or database mode. Only
- * {@code ServerLifecycle} starts, stops and restarts the instance's server.
+ * {@code internal.setup.ModeSetup} selects a server list or database mode. With a server
+ * list, only {@code ServerLifecycle} starts, stops and restarts the instance's server.
  */
 @NullMarked
 package io.submarine.cluster;

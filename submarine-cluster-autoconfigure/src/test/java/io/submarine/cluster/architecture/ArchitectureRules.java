@@ -137,7 +137,7 @@ final class ArchitectureRules {
 
 	ArchRule serverIsHiddenFromTheFeatures() {
 		return noClasses()
-			.that(not(this.layers.inOrBelow("internal.server", "internal.state", "internal.database",
+			.that(not(this.layers.inOrBelow("internal.server", "internal.state", "internal.sqllog", "internal.jdbc",
 					"internal.instance", "internal.setup", "internal.check", "autoconfigure")))
 			.should()
 			.dependOnClassesThat(this.layers.inOrBelow("internal.server", "internal.state"))

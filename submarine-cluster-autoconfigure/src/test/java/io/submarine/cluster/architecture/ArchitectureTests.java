@@ -163,7 +163,7 @@ class ArchitectureTests {
 		assertThat(LIBRARY.stream()
 			.flatMap((type) -> type.getCodeUnitAccessesFromSelf().stream())
 			.filter((access) -> access.getName().startsWith("fsync"))
-			.map((access) -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))).containsOnly("Archives",
+			.map((access) -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""))).containsOnly(
 					"CheckedSnapshotStorage", "DataDirectory", "DataReplacement", "DiskLogDirectory", "DurableFile",
 					"KnownData", "ListenerPosition", "LogControl", "LogFile", "RaftLog", "SnapshotFiles");
 	}

@@ -28,8 +28,7 @@ final class Layers {
 			// Shared types and messages
 			List.of(ROOT, "internal.protocol", "internal.stats"),
 			// The server and its infrastructure
-			List.of("internal.state", "internal.security", "internal.transport", "internal.database",
-					"internal.server"),
+			List.of("internal.state", "internal.security", "internal.transport", "internal.sqllog", "internal.server"),
 			// The client
 			List.of("internal.client"),
 			// The features

@@ -50,7 +50,7 @@ class PublicApiTests {
 	private static final Map<String, String> CONTAINED_EXCEPTIONS = Map.ofEntries(
 			Map.entry("AuthenticationException", "StatusTranslator converts it to a LinkException"),
 			Map.entry("LinkException", "the client retries the call or throws a ClusterException"),
-			Map.entry("RegistryException", "the threads of database mode log it and retry"),
+			Map.entry("LogStoreException", "the server of database mode retries, or converts it to a refusal"),
 			Map.entry("RejectedException", "the state machine converts it to a response"),
 			Map.entry("SnapshotFormatException", "SnapshotFiles converts it to a ClusterStartException"),
 			Map.entry("UnreadableEventException", "it becomes a dead letter or a ReadFailedException"),

@@ -135,11 +135,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
-	public boolean isPaused() {
-		return false;
-	}
-
-	@Override
 	public boolean isResting() {
 		return this.rest.isResting();
 	}

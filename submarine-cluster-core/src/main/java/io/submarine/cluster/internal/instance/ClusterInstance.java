@@ -466,20 +466,10 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	private void checkReadiness() {
-		if (!this.ready && (this.server == null || this.role.embedded() || isServing())) {
+		if (!this.ready
+				&& (this.server == null || this.role.embedded() || view().status() == ClusterStatus.AVAILABLE)) {
 			this.ready = true;
 		}
-	}
-
-	/**
-	 * Also accepts an only server that rejects writes for lack of disk space. It replaces
-	 * no other server, so waiting would only keep the application down.
-	 */
-	private boolean isServing() {
-		ClusterView view = view();
-		return view.status() == ClusterStatus.AVAILABLE
-				|| (view.status() == ClusterStatus.READ_ONLY && view.role() == RaftRole.LEADER
-						&& view.servers().size() == 1 && this.server != null && this.server.needsRepair());
 	}
 
 	/**
@@ -504,6 +494,9 @@ public final class ClusterInstance implements EventSource {
 	 */
 	public CompletableFuture<?> leave() {
 		this.startupTimeout.end();
+		if (this.server != null) {
+			this.server.applicationStopping();
+		}
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {
 			this.joined = false;

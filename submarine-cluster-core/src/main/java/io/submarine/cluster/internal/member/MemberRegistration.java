@@ -513,8 +513,8 @@ public final class MemberRegistration {
 		if (leaseId() == of) {
 			endIncarnation();
 			logger.warn(
-					"Cluster '{}' has removed member '{}' because its lease expired, was revoked, or was dropped by a takeover "
-							+ "or a restore. This instance is still running, so it registers again.",
+					"Cluster '{}' has removed member '{}' because its lease expired, was revoked, or was dropped by a restore "
+							+ "or a recovery. This instance is still running, so it registers again.",
 					this.client.displayName(), MemberRecord.id(this.key));
 			notify((listener) -> listener.lost(of, false));
 		}

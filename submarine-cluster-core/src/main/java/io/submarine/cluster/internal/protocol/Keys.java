@@ -41,8 +41,9 @@ public final class Keys {
 	public static final String OUTBOX_RECEIPTS = JOBS + "!outbox/";
 
 	/**
-	 * The key prefix of the entries with which clients announce their graceful shutdown
-	 * in database mode. Each entry is attached to a lease that ends with its client.
+	 * The key prefix of the entries with which the clients of earlier releases announced
+	 * their shutdown in database mode. The state machine must keep accepting these keys,
+	 * because a restored Raft log has to produce the same revisions again.
 	 */
 	public static final String LEAVING_CLIENTS = RESERVED + "/leaving/";
 
@@ -69,31 +70,12 @@ public final class Keys {
 	public static final String BUCKETS = TRANSIENT + "buckets/";
 
 	/**
-	 * The key that records the last takeover in database mode that may have lost writes.
-	 * The value is a JSON object with the system time of the takeover in
-	 * {@code takeoverMillis}, and the system time of the restored state in
-	 * {@code stateMillis}, which is 0 if no data was left. The previous cluster cannot
-	 * have started a run that was due after {@code activeUntilMillis}.
-	 */
-	public static final String POSSIBLE_DATA_LOSS = RESERVED + "/possible-data-loss";
-
-	/**
 	 * The key prefix of the entries that store the end of ShedLock's
 	 * {@code lockAtLeastFor}, one entry per task. This prefix is not reserved.
 	 */
 	public static final String SHEDLOCK = "shedlock/";
 
 	private Keys() {
-	}
-
-	/**
-	 * Returns whether the library rewrites an entry at every run of a job or ShedLock
-	 * task. Such an entry is not application data.
-	 * @param key a valid key
-	 * @return {@code true} if the entry records runs
-	 */
-	public static boolean recordsRuns(String key) {
-		return key.startsWith(JOBS) || key.startsWith(SHEDLOCK);
 	}
 
 	/**

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.slf4j.Logger;
 
 /**
@@ -74,7 +75,7 @@ final class CatchUpMonitor {
 					"The new servers {} cannot be promoted to voters of cluster '{}' yet because they have "
 							+ "received no data for {} s. Check their logs and disks, and check that they can connect "
 							+ "to the Raft leader at {}. The leader keeps retrying.",
-					this.node.addresses(newcomers), this.settings.displayName(), limit.toSeconds(), this.address);
+					PeerIds.addresses(newcomers), this.settings.displayName(), limit.toSeconds(), this.address);
 		}
 	}
 

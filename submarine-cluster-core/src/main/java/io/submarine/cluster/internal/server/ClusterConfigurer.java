@@ -64,8 +64,7 @@ record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports
 				.setRateLimitsBytes(Quotas.maxBytes(Quota.RATE_LIMITS, quotas));
 		}
 		int level = Math.max(state.formatLevel(),
-				Math.min((int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()),
-						this.voters.formatLevelOfInstances(state.formatLevel())));
+				(int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));
 		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  * Provides the initial state for a new cluster, which is the content of the configured
  * backup or, without a backup, an empty state.
  */
-record InitialState(ServerSettings settings, SnapshotFiles snapshotFiles, boolean databaseMode) {
+record InitialState(ServerSettings settings, SnapshotFiles snapshotFiles) {
 
 	private static final Logger logger = Loggers.get(InitialState.class);
 
@@ -25,9 +25,7 @@ record InitialState(ServerSettings settings, SnapshotFiles snapshotFiles, boolea
 		if (file == null) {
 			return ClusterState.empty(cluster, DefaultLimits.limits());
 		}
-		// In database mode, the instances do not compare their directories. The
-		// operator chooses one directory and passes it to all of them, like a backup.
-		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, this.databaseMode)
+		ClusterState backup = Files.isDirectory(file) ? OldDirectory.state(file, cluster, false)
 				: this.snapshotFiles.readBackup(file);
 		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})",
 				this.settings.displayName(), file, Instant.ofEpochMilli(backup.timeMillis()), backup.revision());

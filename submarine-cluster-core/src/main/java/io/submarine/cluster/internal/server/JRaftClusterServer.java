@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -16,12 +15,8 @@ import java.util.function.ToLongFunction;
 import com.alipay.sofa.jraft.Node;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
-import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
-import io.submarine.cluster.internal.server.lifecycle.ServerListMode;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -58,31 +53,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 	private final Node node = NodeHandle.to(this::currentNode);
 
 	/**
-	 * Creates a server for a cluster with a server list.
+	 * Creates a server without starting it.
 	 */
 	public JRaftClusterServer(ServerSettings settings, TransportSettings transport) {
 		this(settings, transport, DiskMonitor::freeSpace);
 	}
 
 	JRaftClusterServer(ServerSettings settings, TransportSettings transport, ToLongFunction<Path> freeSpace) {
-		this(new RuntimeFactory(settings, transport, freeSpace, (lifecycle) -> new ServerListMode()));
-	}
-
-	/**
-	 * Creates a server in database mode. The server starts and stops the poller.
-	 */
-	public JRaftClusterServer(ServerSettings settings, TransportSettings transport, RegistryPoller poller) {
-		this(new RuntimeFactory(settings, transport, DiskMonitor::freeSpace,
-				(lifecycle) -> new DatabaseServerMode(lifecycle, poller,
-						new DatabaseServerMode.Settings(settings.dataDirectory(), settings.restoreFrom(),
-								settings.formatLevel(), settings.finalBackupMaxSessionBytes()))));
-		Objects.requireNonNull(settings.promotion(), "Database mode requires the settings for promotions");
-	}
-
-	private JRaftClusterServer(RuntimeFactory factory) {
-		this.settings = factory.context().settings();
-		this.factory = factory;
-		this.lifecycle = factory.lifecycle();
+		this.settings = settings;
+		this.factory = new RuntimeFactory(settings, transport, freeSpace);
+		this.lifecycle = this.factory.lifecycle();
 		this.local = new ServerCalls.Local(this, this.lifecycle);
 	}
 
@@ -125,11 +105,6 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Override
-	public long dataDiscarded() {
-		return this.factory.discarded();
-	}
-
-	@Override
 	public long dataLossReports() {
 		return this.factory.dataLossReports();
 	}
@@ -159,55 +134,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
-	 * Signals that the application has finished starting. In database mode, this makes
-	 * the instance eligible for promotion to voter.
-	 */
-	public void applicationReady() {
-		this.lifecycle.applicationReady();
-	}
-
-	/**
-	 * Returns whether this instance is a standby while the Raft leader is copying the
-	 * data to a new voter. If the instance became ready now, a rolling update would stop
-	 * the next voter and could leave the data on a single disk.
-	 */
-	public boolean isStandbyDuringCopy() {
-		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.isStandbyDuringCopy();
-	}
-
-	/**
-	 * Returns whether this instance must not report readiness yet, because the Raft
-	 * leader is about to promote it. Always {@code false} before
-	 * {@link #applicationReady}, which the promotion waits for.
-	 */
-	public boolean awaitsPromotion() {
-		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.voters().awaitsPromotion();
-	}
-
-	/**
-	 * Returns, in database mode, whether this server is the only voter of the given data
-	 * set. Such a server needs neither another server nor a takeover to resume.
-	 */
-	public boolean isOnlyVoterOf(long dataSet) {
-		ServerRuntime server = this.lifecycle.runtime();
-		return server != null && server.voters().dataSet() == dataSet
-				&& server.voters().serverState().log().onlyVoter();
-	}
-
-	/**
-	 * Returns, in database mode, whether this server lacks the disk space to serve or to
-	 * take over, or has failed to load the data for a takeover.
-	 */
-	public boolean needsRepair() {
-		DatabaseDriver database = this.lifecycle.mode().database();
-		return database != null && database.needsRepair();
-	}
-
-	/**
-	 * Signals that a graceful shutdown has started. In database mode, the cluster starts
-	 * replacing this instance as a voter, and {@link #stop} waits for that handover.
+	 * Signals that a graceful shutdown has started. The loss of the quorum is then no
+	 * reason for a warning, because the other servers may be shutting down too.
 	 */
 	public void applicationStopping() {
 		this.lifecycle.applicationStopping();
@@ -217,13 +145,6 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public void stop() {
 		this.lifecycle.stop();
 		this.factory.avoidLeadership(false);
-	}
-
-	/**
-	 * Stops the server without waiting for another instance to take over.
-	 */
-	void halt() {
-		this.lifecycle.halt();
 	}
 
 	@Override

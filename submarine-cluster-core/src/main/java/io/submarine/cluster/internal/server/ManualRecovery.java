@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 
 /**
  * Makes a server the only voter of its cluster after an operator has confirmed that the
- * majority is lost. The membership rules allow that only with a server list.
+ * majority is lost.
  */
 final class ManualRecovery {
 
@@ -50,7 +50,7 @@ final class ManualRecovery {
 		check(server, lost);
 		List<Long> replaces = server.voters().dataSetsToReplace();
 		try {
-			if (!lifecycle.tryRestartWith(server, (files) -> files.recover(replaces))) {
+			if (!lifecycle.tryRestartWith(server, () -> server.recover(replaces))) {
 				throw new IllegalStateException(INTERRUPTED);
 			}
 		}

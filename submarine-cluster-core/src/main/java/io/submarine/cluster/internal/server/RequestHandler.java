@@ -41,16 +41,15 @@ import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.server.write.PendingCommand;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the requests of clients, and passes each request to the component of a running
  * server that handles it. This class is thread-safe.
  */
-record RequestHandler(ServerSettings settings, boolean databaseMode, int maxCommandBytes, StatusTracker status,
-		ServerFailure failure, RestState rest, VoterDriver voters, ServerReports reports, Replica replica,
-		GroupCommit commits, SnapshotPolicy snapshots, StateReader reader, Liveness liveness, TopicRelay relay,
+record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracker status, ServerFailure failure,
+		RestState rest, VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
+		SnapshotPolicy snapshots, StateReader reader, Liveness liveness, TopicRelay relay,
 		Instrumentation instrumentation) {
 
 	private static final long DEFAULT_TIMEOUT_MILLIS = 5000;
@@ -65,14 +64,6 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 	private static final Refusal LOG_FULL = RequestRefusals
 		.unavailable("the leader's Raft log has reached its size limit, so writes are rejected until a "
 				+ "snapshot has compacted the log (see submarine.cluster.server.snapshot-log-size)");
-
-	/**
-	 * The response to a write that was committed after the database lease had expired. A
-	 * takeover may already have chosen a log without that write, and would not report its
-	 * loss.
-	 */
-	private static final Refusal LEASE_EXPIRED = RequestRefusals
-		.outcomeUnknown("the leader's lease in the database expired before the write was committed");
 
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not hold the data set (the data of one bootstrapped cluster) that the "
@@ -133,10 +124,6 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 		if (this.failure.hasHappened()) {
 			return RequestRefusals.unavailable("this server has failed because " + this.failure.reason());
 		}
-		if (this.status.lacksLease() && this.status.now().linearizableReadRefusal() == null) {
-			// After a pause of this process, the periodic update would come too late.
-			this.status.update();
-		}
 		return (dataSet != 0 && dataSet != this.voters.dataSet()) ? OTHER_DATA : null;
 	}
 
@@ -163,10 +150,6 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 		this.commits.submit(new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
 				deadline(request.getTimeoutMillis()), (reply) -> {
 					this.instrumentation.applied(begin, reply);
-					if (this.status.lacksLease()) {
-						refuse(request, LEASE_EXPIRED, receiver);
-						return;
-					}
 					reply(request, CallReply.newBuilder().setCommand(reply), receiver);
 				}, (refusal) -> {
 					this.instrumentation.refused(begin, refusal);
@@ -250,7 +233,6 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 			.setRole(view.role().name())
 			.setStatus(view.status().name())
 			.setDataSet(this.voters.dataSet())
-			.setHistory(this.replica.state().history())
 			.addAllReplaces(this.voters.replaces())
 			.setTerm(view.term())
 			.setRevision(view.revision())
@@ -259,16 +241,11 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 		if (view.leader() != null) {
 			reply.setLeader(view.leader().toString());
 		}
-		String pause = this.status.pause();
-		if (pause != null) {
-			reply.setPause(pause);
-		}
 		// Followers pass on the leader's limit, because that is the limit that every
 		// server knows and waits for in a recovery.
 		long ofLeader = this.status.now().leading() ? 0 : this.reports.lockTrustMillisOfLeader();
 		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : this.settings.recoveryDelay().toMillis());
-		reply.setUsesDatabase(this.databaseMode);
-		view.servers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
+		view.servers().forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();
 	}
 
@@ -305,7 +282,7 @@ record RequestHandler(ServerSettings settings, boolean databaseMode, int maxComm
 			return;
 		}
 		TopicPublishReply.Builder reply = this.relay.publish(request.getTopicPublish(), local);
-		this.status.peers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addServers(peer.toString()));
+		this.status.peers().forEach((peer) -> reply.addServers(peer.toString()));
 		reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver);
 	}
 

@@ -101,7 +101,6 @@ final class RoleChanges {
 		this.waitingTerm = 0;
 		if (quorumTimedOut) {
 			this.node.quorumLost();
-			this.status.quorumTimedOut();
 		}
 		this.status.leaderLost();
 		this.liveness.stopLeading();
@@ -127,7 +126,7 @@ final class RoleChanges {
 	 */
 	void catchUp() {
 		if (this.status.canCatchUp() && this.voters.hasVote() && this.status.leader() != null
-				&& !this.status.lacksLease() && this.catchingUp.compareAndSet(false, true)) {
+				&& this.catchingUp.compareAndSet(false, true)) {
 			this.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
 					new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {
 						this.clock.caughtUp();

@@ -1,11 +1,8 @@
 package io.submarine.cluster.internal.server;
 
-import java.util.function.LongSupplier;
-
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.server.lifecycle.ServerMode;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.raft.Proposal;
@@ -18,15 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Gives {@link GroupCommit} access to the other components of the server.
  */
 record RuntimeCommitHost(RaftNode node, StatusTracker status, Replica replica, LogClock clock, CommitNotifier followers,
-		ServerMode mode, LongSupplier dataSet, Instrumentation instrumentation) implements GroupCommit.Host {
-
-	private static final Refusal LOGINS_SAVED = RequestRefusals
-		.unavailable("the leader has yet to record in the database that any logins that are saved there are outdated");
+		Instrumentation instrumentation) implements GroupCommit.Host {
 
 	@Override
 	public @Nullable Refusal refusal(Command command, long term) {
-		return (this.replica.state().mayChangeLogins(command)
-				&& !this.mode.requestChangeOfLogins(this.dataSet.getAsLong(), term)) ? LOGINS_SAVED : null;
+		return null;
 	}
 
 	@Override

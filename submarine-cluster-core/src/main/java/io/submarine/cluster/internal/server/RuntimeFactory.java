@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import io.submarine.cluster.ClusterStatus;
@@ -13,8 +12,6 @@ import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
-import io.submarine.cluster.internal.server.lifecycle.ServerMode;
-import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -40,8 +37,6 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 
 	private final AtomicLong restarts = new AtomicLong();
 
-	private final AtomicLong discarded = new AtomicLong();
-
 	private final AtomicLong dataLossReports = new AtomicLong();
 
 	/**
@@ -52,14 +47,13 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 
 	private volatile ClusterView viewWithoutRuntime;
 
-	RuntimeFactory(ServerSettings settings, TransportSettings transport, ToLongFunction<Path> freeSpace,
-			Function<ServerLifecycle<?>, ServerMode> mode) {
+	RuntimeFactory(ServerSettings settings, TransportSettings transport, ToLongFunction<Path> freeSpace) {
 		this.settings = settings;
 		this.context = new ServerContext(settings, transport, freeSpace, new CopyOnWriteArrayList<>(),
 				new Instrumentation());
 		this.viewWithoutRuntime = viewWithoutRuntime(ClusterStatus.STOPPED, 0);
 		this.lifecycle = new ServerLifecycle<>(settings.cluster() + "@" + settings.self(), settings.stallTimeout(),
-				this, Scheduler.SYSTEM, mode);
+				this, Scheduler.SYSTEM);
 	}
 
 	@Override
@@ -79,10 +73,6 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 
 	long restarts() {
 		return this.restarts.get();
-	}
-
-	long discarded() {
-		return this.discarded.get();
 	}
 
 	long dataLossReports() {
@@ -140,12 +130,8 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 	@Override
 	public ServerRuntime startAfterFailure(ServerRuntime failed) {
 		// Fail if the identity file is missing. Otherwise a volume that has
-		// disappeared would make the server restart as a new server without data. In
-		// database mode, that is safe, because the data comes from another server or from
-		// the backup.
-		if (this.lifecycle.mode().database() == null) {
-			IdentityFile.read(this.settings.dataDirectory());
-		}
+		// disappeared would make the server restart as a new server without data.
+		IdentityFile.read(this.settings.dataDirectory());
 		ServerRuntime next = start(bindAfter(failed), failed.status().view(),
 				"this server has restarted and has not caught up yet. It had failed because "
 						+ failed.failure().reason());
@@ -164,19 +150,9 @@ final class RuntimeFactory implements ServerLifecycle.Host<ServerRuntime>, Serve
 	}
 
 	@Override
-	public void supervise(Supervisor<?> supervisor) {
-		supervisor.start();
-	}
-
-	@Override
 	public void reportDataLoss(String message) {
 		logger.error("{} {}.", description(), message);
 		this.dataLossReports.incrementAndGet();
-	}
-
-	@Override
-	public void dataDiscarded() {
-		this.discarded.incrementAndGet();
 	}
 
 }

@@ -50,11 +50,6 @@ record RuntimeLivenessHost(StatusTracker status, Replica replica, LogClock logCl
 	}
 
 	@Override
-	public boolean isPaused() {
-		return this.status.now().leading() && this.status.lacksLease();
-	}
-
-	@Override
 	public ClusterState state() {
 		return this.replica.state();
 	}

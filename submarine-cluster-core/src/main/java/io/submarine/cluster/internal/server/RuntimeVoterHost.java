@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -11,7 +10,6 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
@@ -23,26 +21,29 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.server.voters.DatabaseModeHost;
-import io.submarine.cluster.internal.server.voters.ServerListHost;
+import io.submarine.cluster.internal.server.voters.NodeAccess;
+import io.submarine.cluster.internal.server.voters.StatusAccess;
+import io.submarine.cluster.internal.server.voters.StorageAccess;
+import io.submarine.cluster.internal.server.voters.TransportAccess;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The production host for both modes. Gives a {@link VoterDriver} access to the Raft
- * node, the data directory and the status of the server.
+ * Gives a {@link VoterDriver} access to the Raft node, the data directory and the status
+ * of the server.
  */
 record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode node, RaftTransport raft,
 		Replicators replicators, LeadershipTransfer transfer, DataDirectory directory, Replica replica,
 		InitialState initialState, StatusTracker tracker, ServerFailure failure, Ticker ticker, Executor blocking,
-		Owner owner) implements ServerListHost, DatabaseModeHost {
+		Owner owner) implements NodeAccess, TransportAccess, StorageAccess, StatusAccess {
 
 	private static final Logger logger = Loggers.get(RuntimeVoterHost.class);
 
@@ -55,8 +56,8 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	@Override
 	public Data data() {
 		boolean stored = this.directory.hasData();
-		return new Data(stored, this.directory.isReplaced(), this.node.isStarted(), stored || this.node.lastIndex() > 0,
-				this.tracker.nodeTerm());
+		return new Data(stored, this.directory.isReplaced(), this.node.isStarted(),
+				stored || this.node.lastIndex() > 0);
 	}
 
 	@Override
@@ -70,23 +71,7 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 		long bytes = state.storeBytes() + state.transientBytes();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(bytes, state.limits().getMaxStoreBytes()) : 0;
-		return new Store(state.history() != 0, state.formatLevel(), neededBytes, state.revision(), bytes,
-				state.sessionCount(), state.list(Keys.LEAVING_CLIENTS, "", 0).getEntriesCount());
-	}
-
-	@Override
-	public long leaderlessMillis() {
-		return this.tracker.leaderlessMillis();
-	}
-
-	@Override
-	public boolean hasCaughtUp() {
-		return this.tracker.hasCaughtUp();
-	}
-
-	@Override
-	public long abandonedChangeTerm() {
-		return this.node.abandonedChangeTerm();
+		return new Store(state.history() != 0, state.formatLevel(), neededBytes);
 	}
 
 	@Override
@@ -101,9 +86,7 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 
 	@Override
 	public LogId lastLogId() {
-		// In database mode, a takeover needs this position before the node has started.
-		return (this.node.isStarted() || !this.initialState.databaseMode()) ? this.node.lastLogId()
-				: new LogId(this.directory.lastIndex(), this.directory.lastTerm());
+		return this.node.lastLogId();
 	}
 
 	@Override
@@ -119,16 +102,6 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	@Override
 	public boolean isAbsent(ServerAddress other) {
 		return this.raft.isAbsent(other);
-	}
-
-	@Override
-	public boolean isPortClosed(ServerAddress other) {
-		return this.raft.isPortClosed(other);
-	}
-
-	@Override
-	public Duration timeoutExtension() {
-		return this.node.timeoutExtension();
 	}
 
 	@Override
@@ -167,7 +140,7 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 		if (this.settings.restoreFrom() != null) {
 			// Start from a restored state so that revisions, and therefore fencing
 			// tokens, are higher than in any earlier cluster. The data set ID in the
-			// state stays 0, which makes a cluster with a server list wait for all
+			// state stays 0, which makes the cluster wait for all
 			// listed servers.
 			this.directory.replace(first, this.initialState.load().restored(0, Clock.SYSTEM.wallMillis()));
 		}
@@ -230,21 +203,14 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	}
 
 	@Override
-	public void transferLeadership(@Nullable ServerAddress successor) {
-		var unused = this.transfer.begin(successor, this.settings.electionTimeout());
+	public void transferLeadership() {
+		var unused = this.transfer.begin(null, this.settings.electionTimeout());
 	}
 
-	@Override
-	public void locate(Map<Integer, ServerAddress> addresses) {
-		this.raft.locate(addresses);
-		this.tracker.update();
-	}
-
-	@Override
-	public void cancelCopy(List<PeerId> newcomers) {
+	void cancelCopy(List<PeerId> newcomers) {
 		// JRaft has no API to abort a catch-up, but it gives up on a server that is
 		// unresponsive for an election timeout.
-		this.raft.suspend(this.node.addresses(newcomers),
+		this.raft.suspend(PeerIds.addresses(newcomers),
 				this.settings.electionTimeout().plus(this.node.timeoutExtension()).multipliedBy(3));
 	}
 
@@ -254,8 +220,8 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 	}
 
 	@Override
-	public void switchDataSet(long dataSet, @Nullable String reason) {
-		this.owner.switchDataSet(dataSet, reason);
+	public void restartAsNew() {
+		this.owner.restartAsNew();
 	}
 
 	@Override
@@ -306,11 +272,9 @@ record RuntimeVoterHost(ServerSettings settings, ServerAddress address, RaftNode
 		void startNode(@Nullable PeerId firstVoter);
 
 		/**
-		 * Restarts the server in the background, so that it can join another data set.
-		 * @param reason why the server discards its data, or {@code null} if it has no
-		 * data
+		 * Restarts the server in the background, with a new server ID unless it has data.
 		 */
-		void switchDataSet(long dataSet, @Nullable String reason);
+		void restartAsNew();
 
 		void reportDataLoss(String message);
 

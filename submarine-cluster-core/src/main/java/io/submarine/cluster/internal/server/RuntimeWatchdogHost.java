@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
 import io.submarine.cluster.internal.transport.ClusterPort;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory
 		List<PeerId> followers = this.replicators.all();
 		Map<ServerAddress, ServerReport> recent = followers.isEmpty() ? Map.of()
 				: this.reports.since(Clock.SYSTEM.nanoTime() - ServerReports.VALID_NANOS);
-		List<ServerReport> reports = this.node.addresses(followers)
+		List<ServerReport> reports = PeerIds.addresses(followers)
 			.stream()
 			.map(recent::get)
 			.filter(Objects::nonNull)

@@ -27,24 +27,17 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.DatabaseHost;
-import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.lifecycle.DatabaseServerMode;
-import io.submarine.cluster.internal.server.lifecycle.ManagedRuntime;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
-import io.submarine.cluster.internal.server.lifecycle.ServerFiles;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
-import io.submarine.cluster.internal.server.lifecycle.ServerMode;
+import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.liveness.RestState;
@@ -59,7 +52,6 @@ import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.read.TopicRelay;
-import io.submarine.cluster.internal.server.storage.AppliedState;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
@@ -73,8 +65,6 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
-import io.submarine.cluster.internal.server.voters.DatabaseVoterDriver;
-import io.submarine.cluster.internal.server.voters.ServerListVoterDriver;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -100,7 +90,7 @@ import org.slf4j.Logger;
  * directory, and wires the components together. The Raft node is started afterward and
  * drives the {@link RaftStateMachine}.
  */
-final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
+final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 
 	private static final Logger logger = Loggers.get(ServerRuntime.class);
 
@@ -173,8 +163,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 
 	private final Host host;
 
-	private final boolean databaseMode;
-
 	private final InitialState initialState;
 
 	private final Replica replica;
@@ -230,10 +218,8 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		ServerContext context = host.context();
 		ServerSettings settings = context.settings();
 		TransportSettings transport = context.transport();
-		ServerMode mode = host.lifecycle().mode();
 		this.settings = settings;
 		this.host = host;
-		this.databaseMode = mode instanceof DatabaseServerMode;
 		this.instrumentation = context.instrumentation();
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
@@ -248,17 +234,15 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.raft.serveKeepAlives(calls);
 		// Lock the directory before opening the port. The address may have been read from
 		// the directory, so a directory that is in use would be reported as a busy port.
-		// In database mode, the membership rules handle a lack of space, so the
-		// application can start.
-		this.directory = DataDirectory.open(settings.dataDirectory(), this.databaseMode ? 0 : settings.minFreeDisk());
+		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
 		this.address = bind(this.port, settings, this.failure);
 		this.raft.identify(this.address);
 		SnapshotFiles snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
-		this.initialState = new InitialState(settings, snapshotFiles, this.databaseMode);
+		this.initialState = new InitialState(settings, snapshotFiles);
 		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
-				this.databaseMode, this.address, snapshotFiles);
+				this.address, snapshotFiles);
 		EnvironmentFile.write(settings.dataDirectory(), transport.environment());
 
 		this.lockTrust = new LockTrustFile(settings.dataDirectory());
@@ -267,24 +251,23 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 				() -> this.replica.state().snapshotBytes(), context.freeSpace());
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
 				Clock.SYSTEM);
-		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
-				this.ticker.timeoutExtension(), this.threads.raft(), this.failure::report);
+		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.ticker.timeoutExtension(),
+				this.threads.raft(), this.failure::report);
 		Executor retry = (read) -> this.threads.timer().schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this::history, this.node, retry, this.threads.readers(),
 				this.threads.streams(), settings.electionTimeout(), this.rest::wake, Clock.SYSTEM);
-		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
-				: (identity.isVoter() && !this.databaseMode) ? PeerIds.addresses(identity.voters())
-						: settings.peers().stream().sorted().toList();
+		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address) : identity.isVoter()
+				? PeerIds.addresses(identity.voters()) : settings.peers().stream().sorted().toList();
 		LongSupplier dataSet = this::dataSet;
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica,
-				new RuntimeStatusHost(this.node, this.reports, host.lifecycle(), dataSet), Clock.SYSTEM,
-				context.listeners(), this.threads.listeners(), before, recovering, this.reader::quorumLost);
+				new RuntimeStatusHost(this.node, this.reports, host.lifecycle()), Clock.SYSTEM, context.listeners(),
+				this.threads.listeners(), before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer(), this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
 		this.commits = new GroupCommit(settings.writes(), this.threads.timer(), new RuntimeCommitHost(this.node,
-				this.status, this.replica, this.clock, followers, mode, dataSet, this.instrumentation));
+				this.status, this.replica, this.clock, followers, this.instrumentation));
 		this.liveness = new Liveness(this.address, settings.reportInterval(),
 				new RuntimeLivenessHost(this.status, this.replica, this.clock, this.commits, this.reader, this.raft,
 						this.ticker, this.rest, this.instrumentation));
@@ -296,7 +279,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer(),
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
-		this.restoredEnd = (old != null && !this.databaseMode && Files.isDirectory(old) && !this.directory.hasData())
+		this.restoredEnd = (old != null && Files.isDirectory(old) && !this.directory.hasData())
 				? OldDirectory.end(old, settings.cluster()) : new LogId();
 		// If port 0 is configured, the stored identity contains the port that was
 		// assigned at the first startup, so use that address as the server list.
@@ -308,13 +291,8 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		RuntimeVoterHost voterHost = new RuntimeVoterHost(settings, this.address, this.node, this.raft,
 				this.replicators, this.transfer, this.directory, this.replica, this.initialState, this.status,
 				this.failure, this.ticker, this.threads.raft(), this);
-		DatabaseDriver database = mode.database();
-		this.voters = (database != null)
-				? new DatabaseVoterDriver(run, identity, Objects.requireNonNull(settings.promotion()), database,
-						voterHost, this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM,
-						new Random())
-				: new ServerListVoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
-						this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM, new Random());
+		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()), voterHost,
+				this.reports, this.threads.background(), this.threads.raft(), Clock.SYSTEM, new Random());
 		this.configurer = new ClusterConfigurer(settings, this.replica, this.reports, this.voters, this.commits);
 		this.roles = new RoleChanges(this.node, this.status, this.voters, this.clock, this.commits, this.reader,
 				this.liveness, this.transfer, this.configurer);
@@ -324,9 +302,9 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 				applyListener, this.roles, this.threads.background(), this.ticker, this.failure, this.instrumentation);
 		int maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
-		this.requests = new RequestHandler(settings, this.databaseMode, maxCommandBytes, this.status, this.failure,
-				this.rest, this.voters, this.reports, this.replica, this.commits, this.snapshots, this.reader,
-				this.liveness, this.relay, this.instrumentation);
+		this.requests = new RequestHandler(settings, maxCommandBytes, this.status, this.failure, this.rest, this.voters,
+				this.reports, this.replica, this.commits, this.snapshots, this.reader, this.liveness, this.relay,
+				this.instrumentation);
 		this.newcomers = new CatchUpMonitor(settings, this.address, this.node, this.voters, this.replicators,
 				voterHost::cancelCopy);
 		this.leaderContact = new LeaderContact(settings, this.status, this.node, this.raft, this.replica, this.reader,
@@ -386,15 +364,13 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.reports.disk().check();
 		this.open.push(this::stopNode);
 		this.raft.serveReports(this.voters::answer, this.threads.raft());
-		this.raft.whenConnected(this.voters::connected);
 		this.voters.start();
 
 		LeaderProbe probe = new LeaderProbe(this.node, this.status::leader, this.threads.timer(), this.threads.raft(),
 				this.settings.electionTimeout());
 		this.raft.whenConnectionFails(probe::connectionFailed);
-		PeerMonitor peers = new PeerMonitor(this.address, () -> this.node.addresses(this.node.voters()),
-				this.node::alive, this.raft::isDown, this.raft::isRestarting, this.raft::wasNeverReached,
-				Clock.SYSTEM::nanoTime);
+		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()), this.node::alive,
+				this.raft::isDown, this.raft::isRestarting, this.raft::wasNeverReached, Clock.SYSTEM::nanoTime);
 		this.directory.updateUsage();
 		Housekeeping housekeeping = new Housekeeping(Clock.SYSTEM, this.rest::isResting);
 		AtomicBoolean diskCheckQueued = new AtomicBoolean();
@@ -417,12 +393,11 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 	}
 
 	/**
-	 * Returns whether this server has nothing to monitor. In database mode, even the only
-	 * server must monitor its lease and look for new instances.
+	 * Returns whether this server has nothing to monitor.
 	 */
 	private boolean mayRest() {
-		return !this.databaseMode && this.settings.peers().size() == 1 && this.node.leadsAlone()
-				&& this.commits.isIdle() && !this.snapshots.isLogFull();
+		return this.settings.peers().size() == 1 && this.node.leadsAlone() && this.commits.isIdle()
+				&& !this.snapshots.isLogFull();
 	}
 
 	private void restEnded() {
@@ -541,9 +516,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 				this.instrumentation::logFsynced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
 				this.settings.writes().maxBatchBytes(), firstVoter, this.directory, this.stateMachine, storage);
-		if (this.databaseMode) {
-			options.setCatchupMargin(RaftSettings.PROMOTION_MARGIN);
-		}
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
 		this.raft.replicateToAllVoters(this.node::isLeaderWithoutLocking);
@@ -552,8 +524,26 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 	}
 
 	@Override
-	public void switchDataSet(long dataSet, @Nullable String reason) {
-		this.host.lifecycle().switchDataSet(this, dataSet, reason);
+	public void restartAsNew() {
+		this.host.lifecycle().restartSoonWith(this, () -> changeFiles(DataDirectory::renewIfEmpty));
+	}
+
+	/**
+	 * Makes this stopped server the only voter of a new data set that starts with its own
+	 * data.
+	 * @param replaces the data sets that the new data set replaces
+	 */
+	void recover(List<Long> replaces) {
+		changeFiles((files) -> files.recover(replaces, this.initialState::load));
+	}
+
+	private void changeFiles(Consumer<DataDirectory> change) {
+		// The directory cannot be locked unless the Raft node has really stopped.
+		try (DataDirectory locked = DataDirectory.open(this.settings.dataDirectory(), 0)) {
+			// The change and the next runtime need the heap space.
+			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
+			change.accept(locked);
+		}
 	}
 
 	@Override
@@ -601,8 +591,7 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		if (now.client()) {
 			this.relay.disconnect(RequestHandler.NO_RELAY);
 		}
-		boolean isStandby = now.client() && this.databaseMode && !this.voters.hasVote();
-		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
+		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
 		if (!settled) {
 			this.rest.wake();
@@ -656,10 +645,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		this.ticker.tickSoon();
 	}
 
-	boolean isStandbyDuringCopy() {
-		return this.status.now().client() && this.reports.isCopying(this.status.leader());
-	}
-
 	Duration recoveryDelay() {
 		return this.reports.recoveryDelay();
 	}
@@ -681,21 +666,8 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		return this.node.leadsAlone() ? this.liveness.renewAlone(request) : null;
 	}
 
-	@Override
-	public VoterDriver voters() {
+	VoterDriver voters() {
 		return this.voters;
-	}
-
-	@Override
-	public boolean isSettled() {
-		return this.commits.isIdle() && this.node.leadsAlone();
-	}
-
-	@Override
-	public DatabaseHost.@Nullable Snapshot leaderSnapshot() {
-		ServerStatus now = this.status.now();
-		return !now.leading() ? null : this.replica.withIndex(
-				(state, index) -> new DatabaseHost.Snapshot(new LogPosition(dataSet(), now.term(), index), state));
 	}
 
 	@Override
@@ -771,16 +743,6 @@ final class ServerRuntime implements ManagedRuntime, RuntimeVoterHost.Owner {
 		}
 		this.status.stopping(restarts);
 		this.host.stoppedIn(this.status.now().term(), restarts);
-	}
-
-	@Override
-	public ServerFiles openFiles() {
-		// The directory cannot be locked unless the Raft node has really stopped.
-		DataDirectory locked = DataDirectory.open(this.settings.dataDirectory(), 0);
-		AppliedState applied = this.replica.withIndex(AppliedState::new);
-		// The next runtime needs the heap space.
-		this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
-		return new StoppedRuntime(locked, applied, this.initialState, this.clock, this.node.abandonedChangeTerm());
 	}
 
 	/**

@@ -11,7 +11,6 @@ import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
-import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
@@ -44,25 +43,21 @@ import org.jspecify.annotations.Nullable;
  * @param storeShare the size in bytes of the largest key-value store that fits in this
  * server's heap, alongside a change feed of a quarter of that size. If {@code limits}
  * sets no store size, the smallest value among the servers applies
- * @param finalBackupMaxSessionBytes the size in bytes up to which the final backup in
- * database mode includes the HTTP sessions
  * @param topicBufferBytes the capacity of the buffer for relayed topic messages
  * @param snapshots the conditions that trigger a snapshot
  * @param writes the limits for writes that are queued on the leader
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
  * room for a snapshot, or 0 to disable the check
  * @param restoreFrom the backup that this server restores if it bootstraps the cluster
- * @param promotion the settings for database mode, or {@code null} if a server list is
- * used. In database mode, {@code peers} contains only this server
  * @param nodeOptions a customizer that is applied to JRaft's options after all other
  * settings
  */
 public record ServerSettings(String cluster, String displayName, ServerAddress self, List<ServerAddress> peers,
 		Path dataDirectory, ServerAddress bind, Duration electionTimeout, Duration stallTimeout,
 		Duration quorumLossAfter, Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval,
-		int formatLevel, @Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes,
-		long topicBufferBytes, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk,
-		@Nullable Path restoreFrom, @Nullable PromotionSettings promotion, Consumer<NodeOptions> nodeOptions) {
+		int formatLevel, @Nullable Limits limits, long storeShare, long topicBufferBytes,
+		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
+		Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -110,9 +105,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 					.formatted(quorumLossAfter, electionTimeout));
 		check(reportInterval.toMillis() >= 1,
 				"reportInterval is %s, but must be at least 1 ms".formatted(reportInterval));
-		check(finalBackupMaxSessionBytes >= 0,
-				"submarine.cluster.sessions.final-backup-max-size is %s, but must not be negative"
-					.formatted(finalBackupMaxSessionBytes));
 		check(minFreeDisk >= 0,
 				"submarine.cluster.min-free-disk is %s, but must not be negative".formatted(minFreeDisk));
 	}
@@ -167,8 +159,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 		private long storeShare = Math.min(DefaultLimits.limits().getMaxStoreBytes(),
 				Runtime.getRuntime().maxMemory() / HEAP_PER_STORE);
 
-		private long finalBackupMaxSessionBytes = 16L << 20;
-
 		private SnapshotPolicy.Triggers snapshots = SnapshotPolicy.Triggers.DEFAULT;
 
 		private GroupCommit.Limits writes = GroupCommit.Limits.DEFAULT;
@@ -178,8 +168,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 		private long topicBufferBytes = TopicLog.DEFAULT_BYTES;
 
 		private @Nullable Path restoreFrom;
-
-		private @Nullable PromotionSettings promotion;
 
 		private Consumer<NodeOptions> nodeOptions = (options) -> {
 		};
@@ -292,15 +280,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 		}
 
 		/**
-		 * Sets the size up to which the final backup includes the HTTP sessions. Defaults
-		 * to 16 MiB.
-		 */
-		public Builder finalBackupMaxSessionBytes(long bytes) {
-			this.finalBackupMaxSessionBytes = bytes;
-			return this;
-		}
-
-		/**
 		 * Sets the conditions that trigger a snapshot. Defaults to
 		 * {@link SnapshotPolicy.Triggers#DEFAULT}.
 		 */
@@ -337,14 +316,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 		}
 
 		/**
-		 * Sets the rules for promoting standbys, which database mode requires.
-		 */
-		public Builder promotion(@Nullable PromotionSettings promotion) {
-			this.promotion = promotion;
-			return this;
-		}
-
-		/**
 		 * Sets a customizer that can change JRaft's options after the server has
 		 * configured them.
 		 */
@@ -365,8 +336,8 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
-					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes,
-					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.promotion, this.nodeOptions);
+					this.limits, this.storeShare, this.topicBufferBytes, this.snapshots, this.writes, this.minFreeDisk,
+					this.restoreFrom, this.nodeOptions);
 		}
 
 	}

@@ -17,13 +17,10 @@ final class StatusLog {
 
 	private final String cluster;
 
-	private final boolean hasStandbys;
-
 	private String loggedLeader = "";
 
-	StatusLog(String cluster, boolean hasStandbys) {
+	StatusLog(String cluster) {
 		this.cluster = cluster;
-		this.hasStandbys = hasStandbys;
 	}
 
 	/**
@@ -33,9 +30,8 @@ final class StatusLog {
 	 */
 	void changed(ClusterView before, ClusterView now, boolean failed, boolean shuttingDown) {
 		if (now.role() == RaftRole.CLIENT) {
-			// Giving up the vote is a step of every graceful shutdown in database mode.
 			if (before.role() != RaftRole.CLIENT && !failed && !shuttingDown) {
-				log(Level.INFO, now, this.hasStandbys ? "a standby" : "a client: " + now.detail());
+				log(Level.INFO, now, "a client: " + now.detail());
 			}
 		}
 		else if (before.status() != now.status()) {

@@ -34,8 +34,6 @@ final class StatusTracker {
 
 	static final String RESTARTING = "this server is restarting with a new data set";
 
-	private static final String PAUSED = " is paused because it has no lease in the database (submarine.cluster.database.lease)";
-
 	private final ServerSettings settings;
 
 	private final ServerAddress self;
@@ -64,13 +62,6 @@ final class StatusTracker {
 
 	private @Nullable ServerAddress leader;
 
-	/**
-	 * The peer ID of the leader that this server follows. It is kept separately because,
-	 * in database mode, a server may follow a leader before it knows the leader's
-	 * address.
-	 */
-	private @Nullable PeerId followed;
-
 	private volatile long term;
 
 	private boolean stopping;
@@ -78,8 +69,6 @@ final class StatusTracker {
 	private boolean restarting;
 
 	private boolean quorumLost;
-
-	private boolean hasServed;
 
 	/**
 	 * The description of the failure that ended this runtime, or {@code null} if it has
@@ -145,12 +134,6 @@ final class StatusTracker {
 	 */
 	private volatile long lastLedNanos;
 
-	/**
-	 * For how long this server had been without a quorum when it last stopped being the
-	 * leader.
-	 */
-	private volatile long ledWithoutQuorumNanos;
-
 	private final SleepMonitor sleep;
 
 	private volatile List<ServerAddress> peers;
@@ -172,7 +155,7 @@ final class StatusTracker {
 		this.term = term;
 		this.replica = replica;
 		this.host = host;
-		this.log = new StatusLog(settings.displayName(), settings.promotion() != null);
+		this.log = new StatusLog(settings.displayName());
 		this.clock = clock;
 		this.lastLedNanos = clock.nanoTime();
 		this.sleep = new SleepMonitor(clock::now);
@@ -192,14 +175,6 @@ final class StatusTracker {
 		return this.status.leader();
 	}
 
-	/**
-	 * Returns whether this server must not serve because it holds no database lease.
-	 * Unlike {@link #now}, the result is up to date even after a pause of the process.
-	 */
-	boolean lacksLease() {
-		return this.host.lacksLease();
-	}
-
 	List<ServerAddress> peers() {
 		return this.peers;
 	}
@@ -207,32 +182,15 @@ final class StatusTracker {
 	void becameLeader(long newTerm) {
 		update(() -> {
 			setLeader(true, this.self, newTerm);
-			this.ledWithoutQuorumNanos = 0;
 			setCaughtUp();
 		});
 	}
 
 	void follows(PeerId newLeader, long newTerm) {
-		if (!this.host.address(newLeader).equals(this.self)) {
-			update(() -> {
-				setLeader(false, null, newTerm);
-				this.followed = newLeader;
-			});
+		ServerAddress address = PeerIds.address(newLeader);
+		if (!address.equals(this.self)) {
+			update(() -> setLeader(false, address, newTerm));
 		}
-	}
-
-	/**
-	 * Returns the last term in which the Raft node was the leader or followed a leader.
-	 */
-	long nodeTerm() {
-		return this.term;
-	}
-
-	/**
-	 * Records that this leader is stepping down because a majority has not responded.
-	 */
-	void quorumTimedOut() {
-		this.ledWithoutQuorumNanos = RaftSettings.QUORUM_TIMEOUTS * this.settings.electionTimeout().toNanos();
 	}
 
 	void leaderLost() {
@@ -246,7 +204,6 @@ final class StatusTracker {
 
 	private void setLeader(boolean isSelf, @Nullable ServerAddress newLeader, long newTerm) {
 		this.leading = isSelf;
-		this.followed = null;
 		this.leader = newLeader;
 		this.term = newTerm;
 	}
@@ -366,10 +323,6 @@ final class StatusTracker {
 		Refusal now;
 		synchronized (this.lock) {
 			event.run();
-			if (this.followed != null) {
-				ServerAddress address = this.host.address(this.followed);
-				this.leader = PeerIds.isKnown(address) ? address : null;
-			}
 			before = this.status.linearizableReadRefusal();
 			this.status = evaluate();
 			now = this.status.linearizableReadRefusal();
@@ -402,16 +355,11 @@ final class StatusTracker {
 			return ofClient((this.waiting != null) ? restarted + "; " + this.waiting : restarted, this.leader,
 					this.term);
 		}
-		boolean lacksLease = this.host.lacksLease();
-		if (!this.caughtUp || (lacksLease && !this.hasServed)) {
-			return lacksLease ? startingWithoutLease() : starting();
+		if (!this.caughtUp) {
+			return starting();
 		}
-		this.hasServed = true;
 		if (isQuorumLost()) {
 			return withoutQuorum();
-		}
-		if (lacksLease) {
-			return paused("this server" + PAUSED + ((this.waiting != null) ? "; " + this.waiting : ""));
 		}
 		if (this.leading) {
 			String stalled = this.writesStalled;
@@ -458,11 +406,6 @@ final class StatusTracker {
 		return status(ClusterStatus.AVAILABLE, null, null, null, null);
 	}
 
-	private ServerStatus startingWithoutLease() {
-		String detail = Objects.requireNonNullElse(this.waiting, "this server has no lease in the database yet");
-		return refusingAll(ClusterStatus.STARTING, detail, RequestRefusals.unavailable(detail));
-	}
-
 	private ServerStatus starting() {
 		String detail = (this.leader != null) ? "the server is applying the writes that it missed"
 				: (this.waiting != null) ? this.waiting : "no leader has been found since startup";
@@ -486,10 +429,6 @@ final class StatusTracker {
 				: "check the CPU load, the disks and the network of the servers";
 		String detail = "there has been no leader for more than %s ms%s; %s".formatted(
 				this.settings.quorumLossAfter().toMillis(), cause, Objects.requireNonNullElse(this.waiting, advice));
-		return paused(detail);
-	}
-
-	private ServerStatus paused(String detail) {
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);
@@ -507,23 +446,9 @@ final class StatusTracker {
 
 	/**
 	 * Returns how far this server's state may be out of date, in milliseconds. On the
-	 * leader, the result is 0 unless the machine has just resumed from suspension or the
-	 * database lease is lost.
+	 * leader, the result is 0 unless the machine has just resumed from suspension.
 	 */
 	long stalenessMillis() {
-		return Math.max(raftStalenessMillis(), this.host.leaseLostMillis());
-	}
-
-	/**
-	 * Returns for how long this server has neither led a quorum nor heard from a leader.
-	 */
-	long leaderlessMillis() {
-		long now = this.clock.nanoTime();
-		long nanos = Math.min(now - this.host.lastContactNanos(), now - this.lastLedNanos + this.ledWithoutQuorumNanos);
-		return this.status.leading() ? 0 : TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos));
-	}
-
-	private long raftStalenessMillis() {
 		if (this.status.leading()) {
 			// A leader that was replaced while its machine was suspended steps down
 			// within this time after resuming.
@@ -541,31 +466,13 @@ final class StatusTracker {
 		return Math.max(0, Math.min(now - this.host.lastContactNanos(), now - this.lastLedNanos));
 	}
 
-	/**
-	 * Returns the reason if this server or its leader has no database lease, and
-	 * {@code null} otherwise.
-	 */
-	@Nullable String pause() {
-		ServerStatus now = this.status;
-		if (this.host.lacksLease()) {
-			return "server " + this.self + PAUSED;
-		}
-		ServerAddress known = now.leader();
-		return (known != null && this.host.isPaused(known, now.term())) ? "the Raft leader " + known + PAUSED : null;
-	}
-
 	ClusterView view() {
 		ServerStatus now = this.status;
-		// The leases of the servers expire at different times, and the periodic update
-		// comes too late after a pause of this process.
-		String pause = (now.status() == ClusterStatus.AVAILABLE) ? pause() : null;
-		ClusterStatus shown = (pause == null) ? now.status()
-				: this.settings.localReadsWithoutQuorum() ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
 		RaftRole role = now.leading() ? RaftRole.LEADER
 				: now.client() ? RaftRole.CLIENT : this.host.isCandidate() ? RaftRole.CANDIDATE : RaftRole.FOLLOWER;
-		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(), now.term(),
-				this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
-				Duration.ofMillis(stalenessMillis()), (pause != null) ? pause : now.detail());
+		return new ClusterView(this.settings.cluster(), this.self.toString(), role, now.status(), now.leader(),
+				now.term(), this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
+				Duration.ofMillis(stalenessMillis()), now.detail());
 	}
 
 	private void notifyOfChange(ClusterView now) {
@@ -600,8 +507,6 @@ final class StatusTracker {
 	 */
 	interface Host {
 
-		ServerAddress address(PeerId server);
-
 		/**
 		 * Returns the time at which the last message from a leader arrived.
 		 */
@@ -613,22 +518,6 @@ final class StatusTracker {
 		 * Returns whether the application has started a graceful shutdown.
 		 */
 		boolean isShuttingDown();
-
-		/**
-		 * Returns whether this server is in database mode and holds no lease.
-		 */
-		boolean lacksLease();
-
-		/**
-		 * Returns whether the leader of the given term has reported the loss of its
-		 * lease.
-		 */
-		boolean isPaused(ServerAddress leader, long term);
-
-		/**
-		 * Returns for how long the database lease has been lost, or 0 if it has not.
-		 */
-		long leaseLostMillis();
 
 		/**
 		 * Returns whether the connections to at least half of the voters are down.

@@ -31,9 +31,6 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * Stops this server gracefully. If the server is the Raft leader, it first transfers
 	 * leadership. It then closes its files and stops its threads. Does nothing if the
 	 * server is not running.
-	 * <p>
-	 * In database mode, the server also arranges for another instance to replace it as a
-	 * voter.
 	 */
 	void stop();
 
@@ -86,13 +83,6 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * @return the number of restarts since this object was created
 	 */
 	long restarts();
-
-	/**
-	 * Returns how many times this instance has discarded its local data in order to join
-	 * another cluster. This happens only in database mode.
-	 * @return the number of times since this object was created
-	 */
-	long dataDiscarded();
 
 	/**
 	 * Returns how often this server has logged that data was lost or is about to be lost.

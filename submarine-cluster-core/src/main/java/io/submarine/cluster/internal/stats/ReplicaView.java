@@ -61,7 +61,7 @@ public interface ReplicaView {
 	List<Change> recentChanges(int limit);
 
 	/**
-	 * Returns the most recent crashes and takeovers, regardless of their age.
+	 * Returns the most recent crashes, regardless of their age.
 	 * @return the incidents, oldest first
 	 */
 	List<Incident> incidents();

@@ -93,7 +93,7 @@ final class LastKnownAddresses {
 
 	private synchronized void finished(String host, List<InetAddress> found) {
 		this.pending.remove(host);
-		// Database mode uses IP addresses, which keep changing and need no fallback.
+		// An IP address needs no fallback.
 		if (!found.isEmpty() && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host)) {
 			this.known.put(host, found);
 		}

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.transport;
 
-import java.net.ConnectException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +23,6 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.submarine.cluster.ServerAddress;
@@ -429,16 +427,6 @@ public final class ReconnectingChannel {
 	 */
 	public boolean hasFailed() {
 		return this.failed;
-	}
-
-	/**
-	 * Returns whether the server's machine refused the last connection attempt, which
-	 * normally means that no process is listening on the port.
-	 * @return {@code false} if the attempt timed out or failed for any other reason
-	 */
-	public boolean isRefused() {
-		Throwable cause = this.failure.getCause();
-		return isDown() && cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
 	}
 
 	/**

@@ -99,11 +99,9 @@ class RollingUpgradeTests {
 			RaftEnvironment.prepare();
 			try (DataDirectory directory = DataDirectory
 				.open(this.root.resolve("server-" + cluster.first().address().port()), 0)) {
-				directory
-					.replace(IdentityFile.create(TestCluster.NAME, cluster.first().address(), false).bootstrapping(),
-							ClusterStateMachine
-								.apply(ClusterState.empty(TestCluster.NAME, DefaultLimits.limits()), upgrade)
-								.state());
+				directory.replace(IdentityFile.create(TestCluster.NAME, cluster.first().address()).bootstrapping(),
+						ClusterStateMachine.apply(ClusterState.empty(TestCluster.NAME, DefaultLimits.limits()), upgrade)
+							.state());
 			}
 			assertThatThrownBy(cluster.first()::start).isInstanceOfSatisfying(ServerStartException.class,
 					(ex) -> assertThat(ex.action()).startsWith("Keep the data directory"));

@@ -121,23 +121,6 @@ class StatusTrackerTests {
 		assertThat(this.tracker.stalenessMillis()).isZero();
 	}
 
-	@Test
-	void viewReportsReadOnlyImmediatelyWhenTheDatabaseLeaseIsLost() {
-		this.tracker.becameLeader(1);
-		this.server.lacksLease = true;
-		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
-	}
-
-	@Test
-	void followerWithAValidDatabaseLeaseIsReadOnlyWhileItsLeaderIsPaused() {
-		follow();
-		this.server.leaderPaused = true;
-		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
-		assertThat(this.tracker.view().detail()).startsWith("the Raft leader b:1 is paused");
-		this.server.leaderPaused = false;
-		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.AVAILABLE);
-	}
-
 	private void follow() {
 		this.server.lastContactNanos = this.clock.nanoTime();
 		this.tracker.follows(new PeerId("b", 1), 1);
@@ -156,10 +139,6 @@ class StatusTrackerTests {
 
 		private boolean quorumDown;
 
-		private boolean lacksLease;
-
-		private boolean leaderPaused;
-
 		private @Nullable String diskProblem;
 
 		private Duration timeoutExtension = Duration.ZERO;
@@ -170,28 +149,8 @@ class StatusTrackerTests {
 		}
 
 		@Override
-		public ServerAddress address(PeerId peer) {
-			return new ServerAddress(peer.getIp(), peer.getPort());
-		}
-
-		@Override
 		public long lastContactNanos() {
 			return this.lastContactNanos;
-		}
-
-		@Override
-		public boolean lacksLease() {
-			return this.lacksLease;
-		}
-
-		@Override
-		public boolean isPaused(ServerAddress leader, long term) {
-			return this.leaderPaused;
-		}
-
-		@Override
-		public long leaseLostMillis() {
-			return 0;
 		}
 
 		@Override

@@ -22,13 +22,6 @@ import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.database.DatabaseSettings;
-import io.submarine.cluster.internal.database.FixedRoutes;
-import io.submarine.cluster.internal.database.InMemoryRegistry;
-import io.submarine.cluster.internal.database.Registry;
-import io.submarine.cluster.internal.database.RegistryException;
-import io.submarine.cluster.internal.database.RegistryPoller;
-import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
@@ -38,7 +31,6 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionOpen;
 import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.server.voters.PromotionSettings;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -65,8 +57,8 @@ import static org.awaitility.Awaitility.await;
  * </pre>
  *
  * Otherwise, create an {@linkplain #TestCluster() empty cluster}. You can then add
- * servers with {@link #start(String, String)}, or instances in database mode with
- * {@link #startInstances}. The package-private fields configure these servers.
+ * servers with {@link #start(String, String)}. The package-private fields configure these
+ * servers.
  */
 public final class TestCluster implements AutoCloseable {
 
@@ -83,21 +75,6 @@ public final class TestCluster implements AutoCloseable {
 	Consumer<ServerSettings.Builder> customizer = (settings) -> {
 	};
 
-	/** The tables that all instances in database mode share. */
-	final InMemoryRegistry tables = new InMemoryRegistry();
-
-	/** The names of the instances that currently cannot reach the database. */
-	volatile String disconnected = "";
-
-	/**
-	 * The database lease of the instances that start from now on. By default, the lease
-	 * outlasts the test.
-	 */
-	Duration lease = Duration.ofMinutes(10);
-
-	/** The routes of the instances in database mode that start from now on. */
-	Routes routes = new FixedRoutes();
-
 	private final Path root;
 
 	private final boolean ownsRoot;
@@ -109,8 +86,6 @@ public final class TestCluster implements AutoCloseable {
 	private final DroppableLinks links = new DroppableLinks();
 
 	private final Map<Character, JRaftClusterServer> servers = new TreeMap<>();
-
-	private final Map<Character, RegistryPoller> pollers = new TreeMap<>();
 
 	private final Deque<Runnable> clientCleanups = new ArrayDeque<>();
 
@@ -224,59 +199,11 @@ public final class TestCluster implements AutoCloseable {
 		});
 	}
 
-	/** Starts instances in database mode, and reports their applications as ready. */
-	void startInstances(String names) {
-		each(names).forEach((name) -> startInstance(name).applicationReady());
-	}
-
-	/** Starts an instance in database mode whose application is not ready yet. */
-	JRaftClusterServer startInstance(char name) {
-		return startInstance(name, address(name));
-	}
-
-	/** Starts an instance that registers the given address instead of its real one. */
-	JRaftClusterServer startInstance(char name, ServerAddress self) {
-		Registry registry = InMemoryRegistry.through((operation, statement) -> {
-			if (this.disconnected.indexOf(name) >= 0) {
-				throw new RegistryException("Connection refused", null);
-			}
-			return statement.apply(this.tables);
-		});
-		RegistryPoller poller = new RegistryPoller(
-				new DatabaseSettings(NAME, NAME, self, "host-" + name, this.lease, Duration.ofSeconds(2)), registry,
-				this.routes);
-		this.pollers.put(name, poller);
-		return launch(name,
-				new JRaftClusterServer(settings(name, self, List.of(self))
-					.promotion(new PromotionSettings(3, "zone-" + name, Duration.ofSeconds(3),
-							PromotionSettings.DEFAULT_SHUTDOWN_TIMEOUT))
-					.build(), withLinks(name, TransportSettings.DEFAULT), poller));
-	}
-
-	/** Shuts down instances in database mode gracefully and simultaneously. */
-	void handOver(String names) {
-		each(names).map(this::server).forEach(JRaftClusterServer::applicationStopping);
-		each(names).map(this.servers::remove).forEach(JRaftClusterServer::stop);
-	}
-
 	/**
-	 * Stops servers without handing over their votes or storing a final backup, and
-	 * removes them from this fixture. Their files are kept.
+	 * Stops servers, and removes them from this fixture. Their files are kept.
 	 */
 	void stop(String names) {
-		each(names).map(this.servers::remove).filter(Objects::nonNull).forEach(JRaftClusterServer::halt);
-	}
-
-	/**
-	 * Stops instances in database mode like {@link #stop}, but at the same moment. The
-	 * remaining voters would otherwise remove each instance before the next one stops.
-	 */
-	void crashTogether(String names) {
-		addresses(names).forEach(links()::isolate);
-		List<Thread> threads = each(names).map(this.servers::remove).map((server) -> new Thread(server::halt)).toList();
-		threads.forEach(Thread::start);
-		eventually().until(() -> threads.stream().noneMatch(Thread::isAlive));
-		addresses(names).forEach(links()::reconnect);
+		each(names).map(this.servers::remove).filter(Objects::nonNull).forEach(JRaftClusterServer::stop);
 	}
 
 	/** Stops servers and deletes their files. */
@@ -291,7 +218,7 @@ public final class TestCluster implements AutoCloseable {
 		this.links.heal();
 		this.clientCleanups.forEach(Runnable::run);
 		this.clientCleanups.clear();
-		servers().forEach(JRaftClusterServer::halt);
+		servers().forEach(JRaftClusterServer::stop);
 		if (this.ownsRoot) {
 			FileSystemUtils.deleteRecursively(this.root.toFile());
 		}
@@ -336,10 +263,6 @@ public final class TestCluster implements AutoCloseable {
 		return runtime(name).state();
 	}
 
-	RegistryPoller poller(char name) {
-		return this.pollers.get(name);
-	}
-
 	Path directory(char name) {
 		return file("server-" + address(name).port());
 	}
@@ -361,11 +284,6 @@ public final class TestCluster implements AutoCloseable {
 
 	List<ServerAddress> addresses(String names) {
 		return each(names).map(this::address).toList();
-	}
-
-	/** Changes the host of all addresses. The cluster must still be empty. */
-	void useHost(String host) {
-		this.addresses.replaceAll((address) -> new ServerAddress(host, address.port()));
 	}
 
 	DroppableLinks links() {
@@ -435,7 +353,7 @@ public final class TestCluster implements AutoCloseable {
 							&& view.servers().equals(addresses(names))));
 	}
 
-	/** Waits until the given servers act as clients, as a standby does. */
+	/** Waits until the given servers act as clients. */
 	void awaitClients(String names) {
 		each(names).forEach((name) -> eventually().until(server(name)::view, (view) -> view.role() == RaftRole.CLIENT));
 	}
@@ -495,7 +413,7 @@ public final class TestCluster implements AutoCloseable {
 			.getId();
 	}
 
-	// Creating clients, which need a server list and are closed with the cluster
+	// Creating clients, which are closed with the cluster
 
 	/** Starts a client that reaches the servers only through their cluster ports. */
 	public RoutedClusterClient newClient(String memberName) {

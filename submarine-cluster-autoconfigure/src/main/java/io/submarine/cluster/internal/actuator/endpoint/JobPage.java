@@ -33,7 +33,8 @@ import org.springframework.util.function.SingletonSupplier;
 record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next) implements OperationResponseBody {
 
 	/**
-	 * The delay after which a run is shown as overdue. A takeover needs much less time.
+	 * The delay after which a run is shown as overdue. Moving a job to another instance
+	 * takes much less time.
 	 */
 	private static final Duration OVERDUE = Duration.ofMinutes(1);
 

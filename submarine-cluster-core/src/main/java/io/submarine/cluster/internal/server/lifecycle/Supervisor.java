@@ -47,8 +47,6 @@ public final class Supervisor<S extends Supervisor.Server> {
 
 	private final UnaryOperator<S> restart;
 
-	private final Runnable onRestarted;
-
 	private final Clock clock;
 
 	private final Thread thread;
@@ -76,19 +74,16 @@ public final class Supervisor<S extends Supervisor.Server> {
 	 * Creates a supervisor without starting it.
 	 * @param running holds the current runtime, which is replaced on each restart
 	 * @param restart takes the failed runtime and starts a new one
-	 * @param onRestarted called after the new runtime has become the current one
 	 */
-	Supervisor(String name, AtomicReference<@Nullable S> running, UnaryOperator<S> restart, Runnable onRestarted,
-			Clock clock) {
+	Supervisor(String name, AtomicReference<@Nullable S> running, UnaryOperator<S> restart, Clock clock) {
 		this.running = running;
 		this.restart = restart;
-		this.onRestarted = onRestarted;
 		this.clock = clock;
 		this.startedNanos = clock.nanoTime();
 		this.thread = DaemonThreads.create(name + "-supervisor", this::run);
 	}
 
-	public void start() {
+	void start() {
 		this.thread.start();
 	}
 
@@ -206,10 +201,7 @@ public final class Supervisor<S extends Supervisor.Server> {
 			return 0;
 		}
 		this.startedNanos = this.clock.nanoTime();
-		if (replace(next)) {
-			this.onRestarted.run();
-		}
-		else {
+		if (!replace(next)) {
 			next.stop();
 		}
 		return 0;

@@ -194,11 +194,6 @@ public final class Liveness {
 		// that sent them.
 		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty()
 				|| now - this.dispatchedNanos < TICK_NANOS;
-		if (this.host.isPaused()) {
-			this.time.skip(now);
-			dispatch(now);
-			return 0;
-		}
 		this.time.tick(now);
 		dispatch(now);
 		if (now - this.expiredNanos >= EXPIRE_NANOS) {
@@ -280,12 +275,6 @@ public final class Liveness {
 
 		/** Returns whether the server is {@linkplain RestState resting}. */
 		boolean isResting();
-
-		/**
-		 * Returns whether this leader rejects all heartbeats because it has no database
-		 * lease. Nothing expires during that time.
-		 */
-		boolean isPaused();
 
 		/**
 		 * Returns the latest state that this server has applied.

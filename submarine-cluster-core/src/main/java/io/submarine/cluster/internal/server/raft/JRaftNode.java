@@ -270,26 +270,6 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Returns whether this node has started a membership change as the leader of the
-	 * given term, and has stepped down before it proposed the final configuration.
-	 */
-	boolean hasAbandonedChangeOf(long ledTerm) {
-		this.readLock.lock();
-		try {
-			RaftStorageFactory present = storage();
-			if (present == null
-					|| (getNodeState() != State.STATE_FOLLOWER && getNodeState() != State.STATE_CANDIDATE)) {
-				return false;
-			}
-			LogSummary log = summarizeLog(present);
-			return log.startsChange() && log.lastId().getTerm() == ledTerm;
-		}
-		finally {
-			this.readLock.unlock();
-		}
-	}
-
-	/**
 	 * Allows a former leader that has lost its quorum to become a candidate again.
 	 * @see ElectionRules#needsNewTerm
 	 */

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.transport.MovedServers;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +88,7 @@ public final class LeaderProbe {
 			PeerId leader = own.getLeaderId();
 			// Check the leader again afterward, because a server that shuts down
 			// gracefully closes its port just after its successor has been elected.
-			if (leader != null && this.node.address(leader).equals(server)
+			if (leader != null && PeerIds.address(leader).equals(server)
 					&& refusesConnections(MovedServers.locate(server),
 							(int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))
 					&& leader.equals(own.getLeaderId())) {

@@ -22,13 +22,4 @@ record LogSummary(long lastIndex, ConfigurationEntry newest, ConfigurationEntry 
 		return new LogId(this.lastIndex, this.newest.getId().getTerm());
 	}
 
-	/**
-	 * Returns whether the newest configuration is the joint one with which a leader has
-	 * started a membership change. A later leader appends that configuration again, and
-	 * cannot know whether its predecessor has already proposed the final one.
-	 */
-	boolean startsChange() {
-		return !this.newest.isStable() && !this.previous.isEmpty() && this.previous.isStable();
-	}
-
 }

@@ -24,8 +24,7 @@ public final class NodeHandle {
 	 * The methods that only report the node's state. The proxy rejects all other methods,
 	 * including those that a later JRaft version adds. They would change the node without
 	 * the server's knowledge, expose its log entries to modification, or run the caller's
-	 * code on threads that the cluster depends on. A {@code readIndex} call would also
-	 * ignore the database lease.
+	 * code on threads that the cluster depends on.
 	 */
 	private static final Set<String> QUERIES = Set.of("describe", "getGroupId", "getLastAppliedLogIndex",
 			"getLastCommittedIndex", "getLastLogIndex", "getLeaderId", "getNodeId", "getNodeMetrics", "getNodeState",
@@ -97,8 +96,7 @@ public final class NodeHandle {
 				"Use ClusterMetadataTemplate for writes and linearizable reads.";
 			case "addPeer", "removePeer", "changePeers", "resetPeers", "addLearners", "removeLearners",
 					"resetLearners" ->
-				"The cluster selects its servers automatically. To change them, change submarine.server.addr, "
-						+ "or start and stop instances in database mode.";
+				"The cluster selects its servers automatically. To change them, change submarine.server.addr.";
 			case "init", "shutdown", "join" -> "The server starts and stops with the application.";
 			case "snapshot", "snapshotSync" -> "Use ClusterServer.takeSnapshot instead.";
 			case "transferLeadershipTo" -> "Use ClusterServer.transferLeadership instead.";

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server.raft;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
@@ -62,8 +60,6 @@ public final class RaftNode implements ReadIndexSource {
 
 	private final Executor blocking;
 
-	private final Supplier<Map<Integer, ServerAddress>> instances;
-
 	private final AtomicLong lastApplied = new AtomicLong();
 
 	private final AtomicLong lastIndex = new AtomicLong();
@@ -80,8 +76,6 @@ public final class RaftNode implements ReadIndexSource {
 
 	private volatile long startedTerm;
 
-	private volatile long abandonedChangeTerm;
-
 	private final AtomicInteger voterChanges = new AtomicInteger();
 
 	/**
@@ -93,15 +87,13 @@ public final class RaftNode implements ReadIndexSource {
 	 * Creates a node without starting it.
 	 * @param group the name of the cluster, which is used as the Raft group ID
 	 * @param self the JRaft peer ID of this server, which includes the server's ID
-	 * @param instances supplies the addresses of the instances, keyed by ID
 	 * @param disk the monitor for this server's disk space
 	 * @param extension the extension of the timeouts for responses from other servers
 	 * @param blocking the executor for tasks that have to wait for the node's lock
 	 * @param errors receives any {@link Error} that has left the node in an unknown state
 	 */
-	public RaftNode(String group, PeerId self, Supplier<Map<Integer, ServerAddress>> instances, DiskMonitor disk,
-			TimeoutExtension extension, Executor blocking, Consumer<Throwable> errors) {
-		this.instances = instances;
+	public RaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Executor blocking,
+			Consumer<Throwable> errors) {
 		this.node = new JRaftNode(group, self, disk, extension, errors);
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
@@ -264,23 +256,12 @@ public final class RaftNode implements ReadIndexSource {
 		this.node.setVoters(voters);
 	}
 
-	public ServerAddress address(PeerId server) {
-		return PeerIds.address(server, this.instances.get());
-	}
-
-	/**
-	 * Returns the addresses of the given servers in sorted order.
-	 */
-	public List<ServerAddress> addresses(Collection<PeerId> servers) {
-		return PeerIds.addresses(servers, this.instances.get());
-	}
-
 	/**
 	 * Returns the JRaft peer ID of the voter at the given address, or {@code null} if no
 	 * voter has that address.
 	 */
 	public @Nullable PeerId voter(ServerAddress address) {
-		return voters().stream().filter((voter) -> address(voter).equals(address)).findAny().orElse(null);
+		return voters().stream().filter((voter) -> PeerIds.address(voter).equals(address)).findAny().orElse(null);
 	}
 
 	/**
@@ -327,22 +308,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * the node can become a candidate again.
 	 */
 	public void quorumLost() {
-		long term = this.startedTerm;
-		this.blocking.execute(() -> {
-			if (this.node.hasAbandonedChangeOf(term)) {
-				this.abandonedChangeTerm = term;
-			}
-			this.node.endLeaseOfOnlyVoter();
-		});
-	}
-
-	/**
-	 * Returns the last term in which this node started a membership change and lost its
-	 * quorum before it proposed the final configuration, or 0 if there is no such term.
-	 * The result remains valid after the node has stopped.
-	 */
-	public long abandonedChangeTerm() {
-		return this.abandonedChangeTerm;
+		this.blocking.execute(this.node::endLeaseOfOnlyVoter);
 	}
 
 	/**
@@ -559,7 +525,7 @@ public final class RaftNode implements ReadIndexSource {
 			try {
 				// Filter out servers that are known to be down, because JRaft treats
 				// starting a replicator as a response from that server.
-				this.alive = addresses(this.node.listAlivePeers()).stream().filter(this.down.negate()).toList();
+				this.alive = PeerIds.addresses(this.node.listAlivePeers()).stream().filter(this.down.negate()).toList();
 			}
 			catch (IllegalStateException ex) {
 				this.alive = List.of();
@@ -573,7 +539,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * to merely slow.
 	 */
 	public boolean isQuorumDown() {
-		List<ServerAddress> voters = addresses(voters());
+		List<ServerAddress> voters = PeerIds.addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
 	}
 

@@ -42,13 +42,6 @@ public final class RaftSettings {
 	 */
 	static final int HEARTBEATS = 3;
 
-	/**
-	 * The number of log entries that a standby may still lack when it becomes a voter. A
-	 * second voter is part of every quorum, so writes pause until it has received those
-	 * entries. JRaft's default of 1000 entries can amount to the whole store.
-	 */
-	public static final int PROMOTION_MARGIN = 32;
-
 	private static final long MAX_LOG_CACHE_BYTES = 64L << 20;
 
 	/**

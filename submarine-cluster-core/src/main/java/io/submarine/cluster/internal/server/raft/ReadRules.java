@@ -23,7 +23,7 @@ final class ReadRules {
 	 * removed.</li>
 	 * <li>During a membership change, it contacts only the new voters. Until the joint
 	 * configuration is committed, the old voters can elect another leader without them.
-	 * In database mode, one of two old voters can even take over alone.</li>
+	 * </li>
 	 * <li>An only voter responds immediately, even if it has just been elected and does
 	 * not know the commit index yet. Every leader starts its term with a configuration
 	 * entry, so the commit index is known once that log entry is committed.</li>

@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -51,7 +52,7 @@ public final class Replicators implements CommitNotifier.Followers {
 	 */
 	public List<Long> confirmedIndexes(List<ServerAddress> servers) {
 		return all().stream()
-			.filter((follower) -> servers.contains(this.node.address(follower)))
+			.filter((follower) -> servers.contains(PeerIds.address(follower)))
 			.map(this::confirmedIndex)
 			.toList();
 	}
@@ -69,7 +70,7 @@ public final class Replicators implements CommitNotifier.Followers {
 			for (PeerId voter : Stream.concat(this.node.voters().stream(), further.stream()).toList()) {
 				long next = Replicator.getNextIndexUnsafe(replicators.getReplicator(voter));
 				if (next > 0) {
-					lag.put(this.node.address(voter), Math.max(0, lastIndex + 1 - next));
+					lag.put(PeerIds.address(voter), Math.max(0, lastIndex + 1 - next));
 				}
 			}
 		}

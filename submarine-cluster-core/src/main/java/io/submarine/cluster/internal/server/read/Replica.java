@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.server.read;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MembersResult;
@@ -50,14 +49,6 @@ public final class Replica {
 	 */
 	public long appliedIndex() {
 		return this.appliedIndex;
-	}
-
-	/**
-	 * Passes the state and its exact log index to the given function, which must not
-	 * block.
-	 */
-	public synchronized <T> T withIndex(BiFunction<ClusterState, Long, T> function) {
-		return function.apply(this.state, this.appliedIndex);
 	}
 
 	/**

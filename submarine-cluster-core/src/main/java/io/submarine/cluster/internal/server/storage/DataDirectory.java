@@ -129,30 +129,21 @@ public final class DataDirectory implements AutoCloseable {
 	 * directory has no identity file.
 	 * @param self the configured address of this server
 	 * @param listed the configured server list
-	 * @param databaseMode whether database mode is configured instead of a server list
 	 * @param address the actual address of this server, including the bound port
 	 * @param snapshots the reader for the newest snapshot
 	 * @return the identity of this server according to its files
 	 */
-	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean databaseMode,
-			ServerAddress address, SnapshotFiles snapshots) {
+	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, ServerAddress address,
+			SnapshotFiles snapshots) {
 		try {
-			fsyncDirectories();
-			DataReplacement.complete(this.root);
-			DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
-			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
-			if (!Files.isDirectory(snapshotDirectory())) {
-				RetryingFiles.createDirectories(snapshotDirectory());
-				DurableFile.fsync(this.root);
-			}
+			finishInterruptedWrites();
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
-				return create(IdentityFile.create(cluster, address, databaseMode), databaseMode);
+				return create(IdentityFile.create(cluster, address));
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
-			identity.check(this.root, cluster, self, listed, databaseMode);
-			failIfDiverged();
+			identity.checkCluster(this.root, cluster, false);
+			identity.checkAddresses(this.root, self, listed);
 			checkData(identity, snapshots);
-			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 			if (identity.hasMovedTo(self)) {
 				logger.warn(
 						"The address of the only server of cluster '{}' has changed from {} to {}. The entries "
@@ -160,14 +151,33 @@ public final class DataDirectory implements AutoCloseable {
 						cluster, identity.server(), self);
 				return move(identity, self, snapshots);
 			}
-			IdentityFile current = identity.startingAt(address);
-			if (current.id() != identity.id()) {
-				replace(current, null);
-			}
-			return current;
+			return identity;
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
+		}
+	}
+
+	/**
+	 * Validates all files of a stopped server whose data is about to be read, and returns
+	 * the identity of that server.
+	 */
+	IdentityFile checkStopped(String cluster, boolean databaseMode, SnapshotFiles snapshots) throws IOException {
+		finishInterruptedWrites();
+		IdentityFile identity = IdentityFile.read(this.root);
+		identity.checkCluster(this.root, cluster, databaseMode);
+		checkData(identity, snapshots);
+		return identity;
+	}
+
+	private void finishInterruptedWrites() throws IOException {
+		fsyncDirectories();
+		DataReplacement.complete(this.root);
+		DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
+		DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
+		if (!Files.isDirectory(snapshotDirectory())) {
+			RetryingFiles.createDirectories(snapshotDirectory());
+			DurableFile.fsync(this.root);
 		}
 	}
 
@@ -192,6 +202,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * identity and are consistent with each other.
 	 */
 	private void checkData(IdentityFile identity, SnapshotFiles snapshots) throws IOException {
+		failIfDiverged();
 		Path identityFile = this.root.resolve(IdentityFile.NAME);
 		Path voteFile = metaDirectory().resolve(RaftMetaFile.NAME);
 		RaftMetaFile vote = RaftMetaFile.read(metaDirectory());
@@ -218,9 +229,10 @@ public final class DataDirectory implements AutoCloseable {
 						.formatted(vote.term(), term),
 					null);
 		}
+		this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 	}
 
-	private IdentityFile create(IdentityFile identity, boolean databaseMode) throws IOException {
+	private IdentityFile create(IdentityFile identity) throws IOException {
 		Path vote = metaDirectory().resolve(RaftMetaFile.NAME);
 		Path used = SnapshotFiles.newest(snapshotDirectory());
 		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaDirectory()).term() > 0) {
@@ -228,16 +240,6 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		if (used == null && !RaftLog.isUnused(new DiskLogDirectory(RetryingFiles.createDirectories(logDirectory())))) {
 			used = logDirectory();
-		}
-		if (used != null && databaseMode) {
-			// A cleanup that deletes old files begins with the identity file.
-			Path archive = replaceFiles(identity, null);
-			logger.warn(
-					"The file {} was deleted, so this server cannot use its other files and has archived them in {}. "
-							+ "It obtains the data from another server or from the last backup. Exclude "
-							+ "submarine.cluster.data-dir from the cleanup of temporary files.",
-					this.root.resolve(IdentityFile.NAME), archive);
-			return identity;
 		}
 		if (used != null) {
 			throw ServerStartException.corrupt(this.root.resolve(IdentityFile.NAME),
@@ -314,47 +316,20 @@ public final class DataDirectory implements AutoCloseable {
 		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
-		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster()), null)
-				: withoutLog.get();
+		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster())) : withoutLog.get();
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;
 	}
 
 	/**
-	 * Returns the state that results from all log entries of the stopped server.
-	 * @param applied the state that the server had in memory, if it is available
+	 * Gives the stopped server a new server ID, so that it can join another cluster. Does
+	 * nothing if the server has data.
 	 */
-	public ClusterState replay(@Nullable AppliedState applied) {
-		failIfDiverged();
-		IdentityFile identity = IdentityFile.read(this.root);
-		return read(identity, new SnapshotFiles(identity.cluster()), applied);
-	}
-
-	/**
-	 * Rewrites the files of the stopped server so that it becomes the only voter of a new
-	 * data set with the given initial state.
-	 */
-	public void takeOver(long dataSet, ClusterState state) {
+	public void renewIfEmpty() {
 		this.hasData = hasLog();
-		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(dataSet), state);
-	}
-
-	/**
-	 * Gives the stopped server a new server ID and empty files so that it can join
-	 * another data set.
-	 * @param discardData whether to proceed even if the server has data, in which case
-	 * the old files are archived
-	 */
-	public void switchDataSet(long dataSet, boolean discardData) {
-		this.hasData = hasLog();
-		IdentityFile identity = IdentityFile.read(this.root);
-		IdentityFile joining = identity.renewed().joining(dataSet, List.of());
 		if (!this.hasData) {
-			replace(joining, null);
-		}
-		else if (discardData) {
-			logKept(replaceFiles(joining, null));
+			replace(IdentityFile.read(this.root).renewed(), null);
 		}
 	}
 
@@ -371,16 +346,16 @@ public final class DataDirectory implements AutoCloseable {
 		IdentityFile moved = identity.moved(self);
 		// The log of the only server contains every acknowledged write.
 		Path old = replaceFiles(moved,
-				read(identity, snapshots, null).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
+				read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
 		Path kept = this.root.resolve(BEFORE_MOVE);
 		RetryingFiles.deleteRecursively(kept);
 		logKept(RetryingFiles.rename(old, kept));
 		return moved;
 	}
 
-	private ClusterState read(IdentityFile identity, SnapshotFiles snapshots, @Nullable AppliedState applied) {
+	private ClusterState read(IdentityFile identity, SnapshotFiles snapshots) {
 		try {
-			return LogReplay.read(identity, this, snapshots, applied);
+			return LogReplay.read(identity, this, snapshots);
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "reading the directory failed with " + ex, ex);

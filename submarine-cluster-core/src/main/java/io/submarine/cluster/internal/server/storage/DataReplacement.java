@@ -110,14 +110,12 @@ final class DataReplacement {
 			old = RetryingFiles.createDirectories(archiveDirectory(root));
 			// The old files would be lost together with an archive that is not durable.
 			DurableFile.fsync(root);
-			Archives.moveMarker(root, old);
 			for (List<String> group : GROUPS) {
 				List<String> staged = group.stream().filter((name) -> Files.exists(next.resolve(name))).toList();
 				move(staged, root, old);
 				move(staged, next, root);
 			}
 		}
-		Archives.discardMarker(root);
 		RetryingFiles.deleteRecursively(next);
 		return old;
 	}

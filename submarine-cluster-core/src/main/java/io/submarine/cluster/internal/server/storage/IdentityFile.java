@@ -26,10 +26,7 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * other missing file is an error.
  *
  * @param cluster the name of the cluster
- * @param server the address by which the other servers know this server; in database
- * mode, its most recent address
- * @param databaseMode whether the server uses database mode, in which case the other
- * servers identify it only by its ID
+ * @param server the address by which the other servers know this server
  * @param id the server ID, a random number chosen when the directory is initialized. A
  * server that has lost its disk gets a new ID, so it cannot be mistaken for the server
  * that previously voted and acknowledged writes
@@ -44,11 +41,15 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * This is stored separately because a server that was down when it was removed never
  * receives the log entry for its removal
  */
-public record IdentityFile(String cluster, ServerAddress server, boolean databaseMode, int id, long dataSet,
-		List<Long> replaces, List<PeerId> voters, boolean removed) {
+public record IdentityFile(String cluster, ServerAddress server, int id, long dataSet, List<Long> replaces,
+		List<PeerId> voters, boolean removed) {
 
 	static final String NAME = "identity";
 
+	/**
+	 * The property that marks a directory of an earlier release's database mode, which
+	 * can only be restored.
+	 */
 	private static final String DATABASE_MODE = "database-mode";
 
 	/**
@@ -71,9 +72,9 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	/**
 	 * Creates the identity of a new server without data, with a random server ID.
 	 */
-	public static IdentityFile create(String cluster, ServerAddress server, boolean databaseMode) {
-		return new IdentityFile(cluster, server, databaseMode,
-				ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0, List.of(), List.of(), false);
+	public static IdentityFile create(String cluster, ServerAddress server) {
+		return new IdentityFile(cluster, server, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
+				List.of(), List.of(), false);
 	}
 
 	/**
@@ -81,38 +82,22 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	 * address as this one, but a new server ID.
 	 */
 	IdentityFile renewed() {
-		return create(this.cluster, this.server, this.databaseMode);
+		return create(this.cluster, this.server);
 	}
 
 	/**
-	 * Returns the identity with which the server starts at the given address. With a
-	 * server list, the identity does not change.
-	 * <p>
-	 * In database mode, an instance that does not belong to a cluster yet gets a new
-	 * server ID at every startup. As a result, instances do not share an ID if a data
-	 * directory from an earlier first startup was included in a container image.
-	 */
-	IdentityFile startingAt(ServerAddress address) {
-		if (!this.databaseMode) {
-			return this;
-		}
-		return (this.dataSet == 0) ? create(this.cluster, address, true) : new IdentityFile(this.cluster, address, true,
-				this.id, this.dataSet, this.replaces, this.voters, this.removed);
-	}
-
-	/**
-	 * Returns whether the configured address differs from an address that is part of this
-	 * server's peer ID, so that the server cannot continue under that ID.
+	 * Returns whether the configured address differs from the address that is part of
+	 * this server's peer ID, so that the server cannot continue under that ID.
 	 */
 	boolean hasMovedTo(ServerAddress self) {
-		return !this.databaseMode && self.port() != 0 && !self.equals(this.server);
+		return self.port() != 0 && !self.equals(this.server);
 	}
 
 	/**
 	 * Returns the peer ID under which JRaft knows this server.
 	 */
 	public PeerId peer() {
-		return this.databaseMode ? PeerIds.ofInstance(this.id) : PeerIds.of(this.server, this.id);
+		return PeerIds.of(this.server, this.id);
 	}
 
 	/**
@@ -131,8 +116,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	 * Returns a copy of this identity for joining the cluster with the given data set.
 	 */
 	public IdentityFile joining(long joined, List<Long> replaced) {
-		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, joined, replaced, this.voters,
-				false);
+		return new IdentityFile(this.cluster, this.server, this.id, joined, replaced, this.voters, false);
 	}
 
 	/**
@@ -140,7 +124,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	 * address, as the only voter of a new data set.
 	 */
 	IdentityFile moved(ServerAddress address) {
-		return create(this.cluster, address, this.databaseMode).joining(0, this.replaces).bootstrapping();
+		return create(this.cluster, address).joining(0, this.replaces).bootstrapping();
 	}
 
 	/**
@@ -171,19 +155,17 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	 * Returns a copy of this identity as the only voter of the given new data set.
 	 */
 	IdentityFile onlyVoterOf(long created) {
-		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, created, this.replaces,
-				List.of(peer()), false);
+		return new IdentityFile(this.cluster, this.server, this.id, created, this.replaces, List.of(peer()), false);
 	}
 
 	public IdentityFile withVoters(Collection<PeerId> changed) {
-		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, this.dataSet, this.replaces,
+		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces,
 				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList(),
 				this.removed);
 	}
 
 	public IdentityFile withRemoved(boolean changed) {
-		return new IdentityFile(this.cluster, this.server, this.databaseMode, this.id, this.dataSet, this.replaces,
-				this.voters, changed);
+		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces, this.voters, changed);
 	}
 
 	void write(Path directory) throws IOException {
@@ -191,9 +173,6 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 		properties.put("format", FORMAT);
 		properties.put("cluster", this.cluster);
 		properties.put("server", this.server.toString());
-		if (this.databaseMode) {
-			properties.put(DATABASE_MODE, "true");
-		}
 		properties.put("id", Integer.toString(this.id));
 		properties.put("data-set", Long.toString(this.dataSet));
 		properties.put("replaces", joined(this.replaces));
@@ -215,7 +194,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 		}
 		try {
 			return new IdentityFile(properties.getOrDefault("cluster", ""),
-					address(file, properties.getOrDefault("server", "")), properties.containsKey(DATABASE_MODE),
+					address(file, properties.getOrDefault("server", "")),
 					Integer.parseInt(properties.getOrDefault("id", "")),
 					Long.parseLong(properties.getOrDefault("data-set", "")),
 					split(properties.getOrDefault("replaces", "")).map(Long::valueOf).toList(),
@@ -264,25 +243,30 @@ public record IdentityFile(String cluster, ServerAddress server, boolean databas
 	}
 
 	/**
-	 * Checks this stored identity against the configuration. Fails if the data belongs to
-	 * another cluster or server, or if the configured server list would abandon the
-	 * existing data. The only server of a cluster is allowed to change its address.
+	 * Checks that the data belongs to the given cluster, and was written in the expected
+	 * mode.
 	 */
-	void check(Path directory, String configuredCluster, ServerAddress self, List<ServerAddress> listed,
-			boolean configuredDatabaseMode) {
+	void checkCluster(Path directory, String configuredCluster, boolean configuredDatabaseMode) {
 		Path file = directory.resolve(NAME);
 		if (!this.cluster.equals(configuredCluster)) {
 			throw ServerStartException.wrongIdentity(file, "cluster name", this.cluster, configuredCluster);
 		}
-		if (this.databaseMode != configuredDatabaseMode) {
+		boolean databaseMode = CheckedProperties.read(file).containsKey(DATABASE_MODE);
+		if (databaseMode != configuredDatabaseMode) {
 			throw new ServerStartException(Problem.OTHER_MODE,
 					"%s records that the data was written with %s, but submarine.server.addr now specifies %s"
-						.formatted(file, describeMode(this.databaseMode), describeMode(configuredDatabaseMode)),
+						.formatted(file, describeMode(databaseMode), describeMode(configuredDatabaseMode)),
 					null);
 		}
-		if (configuredDatabaseMode) {
-			return;
-		}
+	}
+
+	/**
+	 * Fails if the data belongs to another server, or if the configured server list would
+	 * abandon the existing data. The only server of a cluster is allowed to change its
+	 * address.
+	 */
+	void checkAddresses(Path directory, ServerAddress self, List<ServerAddress> listed) {
+		Path file = directory.resolve(NAME);
 		if (listed.equals(List.of(self)) && (isOnlyVoter() || (self.port() == 0 && this.dataSet == 0))) {
 			return;
 		}

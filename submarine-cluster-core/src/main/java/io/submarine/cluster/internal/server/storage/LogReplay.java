@@ -25,23 +25,18 @@ final class LogReplay {
 
 	/**
 	 * Returns the state after the last log entry.
-	 * @param applied a state in memory, from which the replay starts if the log continues
-	 * that state. Locks can expire in the time that it takes to replay a long log
 	 */
-	static ClusterState read(IdentityFile identity, DataDirectory directory, SnapshotFiles snapshots,
-			@Nullable AppliedState applied) throws IOException {
+	static ClusterState read(IdentityFile identity, DataDirectory directory, SnapshotFiles snapshots)
+			throws IOException {
 		Path snapshot = SnapshotFiles.newest(directory.snapshotDirectory());
 		RaftLog log = directory.log();
 		LogId included = (snapshot != null)
 				? SnapshotFiles.lastIncluded(SnapshotManifest.read(snapshot, identity.dataSet()).description())
 				: new LogId();
 		long last = log.endAfter(included).getIndex();
-		// A leader can apply log entries that its own disk has not stored yet.
-		AppliedState start = (applied != null && applied.index() >= included.getIndex() && applied.index() <= last)
-				? applied : new AppliedState((snapshot != null) ? snapshots.read(snapshot, identity.dataSet())
-						: ClusterState.empty(identity.cluster(), DefaultLimits.limits()), included.getIndex());
-		ClusterState state = start.state();
-		for (long index = start.index() + 1; index <= last; index++) {
+		ClusterState state = (snapshot != null) ? snapshots.read(snapshot, identity.dataSet())
+				: ClusterState.empty(identity.cluster(), DefaultLimits.limits());
+		for (long index = included.getIndex() + 1; index <= last; index++) {
 			state = apply(state, index, log.get(index));
 		}
 		return state;

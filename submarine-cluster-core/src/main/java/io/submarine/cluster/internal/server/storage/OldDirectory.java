@@ -3,18 +3,15 @@ package io.submarine.cluster.internal.server.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 import com.alipay.sofa.jraft.entity.LogId;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
  * Reads the data directory of a stopped server as if it were a backup. Used to restore a
- * cluster in which all server addresses have changed, or from files that an instance has
- * archived.
+ * cluster in which all server addresses have changed, from files that a server has
+ * archived, or from the data directory of an earlier release's database mode.
  */
 public final class OldDirectory {
 
@@ -30,9 +27,14 @@ public final class OldDirectory {
 				(identity, directory, snapshots) -> new LogId(directory.lastIndex(), directory.lastTerm()));
 	}
 
+	/**
+	 * Returns the state after the last log entry in the given data directory.
+	 * @param databaseMode whether the directory must have been written in database mode
+	 * instead of with a server list
+	 */
 	public static ClusterState state(Path root, String cluster, boolean databaseMode) {
 		return read(root, cluster, databaseMode,
-				(identity, opened, snapshots) -> LogReplay.read(identity, opened, snapshots, null));
+				(identity, opened, snapshots) -> LogReplay.read(identity, opened, snapshots));
 	}
 
 	/**
@@ -47,12 +49,10 @@ public final class OldDirectory {
 		try {
 			// Read the identity first, so that no files are created in a directory that
 			// is not a data directory.
-			IdentityFile identity = IdentityFile.read(root);
-			ServerAddress server = identity.server();
+			IdentityFile.read(root);
 			try (DataDirectory directory = DataDirectory.open(root, 0)) {
-				List<ServerAddress> voters = PeerIds.addresses(identity.voters());
 				SnapshotFiles snapshots = new SnapshotFiles(cluster);
-				directory.check(cluster, server, voters, databaseMode, server, snapshots);
+				IdentityFile identity = directory.checkStopped(cluster, databaseMode, snapshots);
 				if (!directory.hasData() || directory.isReplaced()) {
 					throw new IOException(
 							"the directory contains no data, or only data that a recovery has made obsolete");

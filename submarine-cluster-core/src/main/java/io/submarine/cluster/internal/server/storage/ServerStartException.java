@@ -109,8 +109,7 @@ public final class ServerStartException extends ClusterStartException {
 				+ "other servers."),
 
 		/**
-		 * The data was written with a server list but database mode is now configured, or
-		 * vice versa.
+		 * The data directory was written in the other mode.
 		 */
 		OTHER_MODE("Switching between a server list and database mode requires a backup. Take a backup with "
 				+ "the previous setting. Then start with an empty data directory "

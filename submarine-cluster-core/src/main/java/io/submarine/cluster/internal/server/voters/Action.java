@@ -1,9 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -14,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A side effect that a {@link VoterStep} requests and that the {@link VoterDriver} then
- * executes. Most actions correspond to a method of {@link ServerListHost} or
- * {@link DatabaseModeHost}, or of an interface that both extend. That method documents
- * the effect.
+ * executes. Most actions correspond to a method of {@link NodeAccess},
+ * {@link TransportAccess}, {@link StorageAccess} or {@link StatusAccess}. That method
+ * documents the effect.
  */
 sealed interface Action {
 
@@ -31,7 +29,7 @@ sealed interface Action {
 		 */
 		ASK_OTHERS,
 
-		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, RETIRE, TAKE_OVER,
+		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, RETIRE, TRANSFER_LEADERSHIP,
 
 		/**
 		 * Has the same effect as {@link VoteWith}, but uses the voters that the most
@@ -107,43 +105,10 @@ sealed interface Action {
 	record Show(Overview overview, Decision waitingFor) implements Action {
 	}
 
-	record TransferLeadership(@Nullable ServerAddress successor) implements Action {
-	}
-
-	record Locate(Map<Integer, ServerAddress> addresses) implements Action {
-	}
-
 	/**
 	 * Logs an error about data that was lost.
 	 */
 	record ReportDataLoss(Wait loss) implements Action {
-	}
-
-	/**
-	 * Cancels the copy of the data to new voters.
-	 */
-	record CancelCopy(List<PeerId> newcomers) implements Action {
-	}
-
-	/**
-	 * Warns that the last voter exits although the given instances should have replaced
-	 * it.
-	 */
-	record AbandonHandover(List<ServerAddress> successors) implements Action {
-	}
-
-	/**
-	 * Warns that the last voter exits although other instances are still finishing their
-	 * work.
-	 */
-	record AbandonWork(List<String> instances, Duration waited) implements Action {
-	}
-
-	/**
-	 * Restarts this instance without data so that it can join another data set. The
-	 * driver then reports {@link Observation.RestartBegun}.
-	 */
-	record SwitchDataSet(long dataSet, @Nullable String reason) implements Action {
 	}
 
 }

@@ -27,8 +27,7 @@ final class Messages {
 		if (wait.reason() == Reason.SEVERAL) {
 			return details.collect(Collectors.joining(". "));
 		}
-		// Omit the parentheses around a list of servers whose addresses are all unknown.
-		return template(wait.reason()).formatted(details.toArray()).replace(" ()", "");
+		return template(wait.reason()).formatted(details.toArray());
 	}
 
 	private static String text(Object detail) {
@@ -40,63 +39,7 @@ final class Messages {
 
 	static String template(Reason reason) {
 		return switch (reason) {
-			// Database mode: starting the Raft node
-			case CHECKING_OTHER_INSTANCES ->
-				"this instance is checking which data the other instances hold before " + "it starts its Raft node";
-			case JOINING_CLUSTER -> "this instance is joining the cluster";
-			case SHUTTING_DOWN -> "this instance is shutting down and will not join a cluster";
-			case SERVER_ID_SHARED -> "%s and %s have the same server ID, which means that one of them uses "
-					+ "a copy of the other's data directory. Stop the instance that uses the copy, and restart "
-					+ "it with an empty data directory (submarine.cluster.data-dir)";
-
-			// Database mode: a cluster that has a leader
-			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
-			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new server. This instance "
-					+ "becomes ready when the copy is complete";
-			case READY_AFTER_PROMOTION -> "this instance has not received the data and become a server yet. It delays "
-					+ "its readiness, so that a rolling update does not stop a server that holds the data. If this "
-					+ "persists, check the health of the Raft leader, and give both instances more CPU time";
-			case NOT_REACHED_BY_LEADER -> "the Raft leader %s has not reached this instance at %s, so this instance "
-					+ "could not take over the data and does not become ready. Allow connections to that address, "
-					+ "or set submarine.cluster.self to an address that the other instances can reach. If this "
-					+ "instance is not meant to store data, set submarine.cluster.role=client";
-			case APPLICATION_STARTING ->
-				"%s will be promoted to server when its application has finished " + "starting";
-			case ON_PROBATION ->
-				"%s was one of two servers and lost contact with the other one, so it becomes a server "
-						+ "again only after it has responded promptly for %s s. Until then, the data is stored on a single "
-						+ "server. If this persists, check the network and the CPU load of both instances, or increase "
-						+ "submarine.cluster.election-timeout";
-			case VOTERS_LOST -> "%s has stopped or did not respond to the Raft leader within the heartbeat timeout. "
-					+ "Restart each unresponsive voter, or start another instance to replace it";
-
-			// Database mode: the database and the takeover
-			case READING_DATABASE -> "this instance is reading the state of the cluster from the database";
-			case DATABASE_UNAVAILABLE -> "this instance cannot use the database: %s";
-			case ADDRESS_REGISTERED_TWICE -> "another running instance on host %s has registered the address of this "
-					+ "instance, %s, so one of them cannot be reached. Set submarine.cluster.self on each instance "
-					+ "to the host and port at which the other instances can reach it";
-			case INSTANCES_UNREACHABLE -> "this instance cannot reach %s, which uses the same database. Only one "
-					+ "group of instances can serve. Allow connections between the instances, or set "
-					+ "submarine.cluster.self to addresses that they can reach. If an instance does not belong to this "
-					+ "deployment, stop it, or give it a different submarine.cluster.environment";
-			case AWAITING_ELECTION -> "this instance has no contact with a Raft leader and is waiting for an election. "
-					+ "If too few servers are left for an election, an instance takes over automatically";
-			case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
-					+ "return, the instance with the most recent data takes over after at most %s s "
-					+ "(submarine.cluster.database.lease, plus the time for which locks are trusted)";
-			case AWAITING_LOCKS -> "the previous servers have shut down. An instance takes over within %s s, when "
-					+ "the locks of other instances have expired";
-			case AWAITING_FIRST_BACKUP -> "%s has taken over the cluster. This instance keeps its previous data and "
-					+ "joins when that server has stored a backup. If this persists, check the health of that server";
-			case OTHER_INSTANCE_SELECTED -> "%s is about to bootstrap or recover the cluster. If this message "
-					+ "persists, check the health endpoint of that instance, which reports the cause";
-			case CREATING_DATA_SET -> "this instance is bootstrapping or recovering the cluster";
-			case TAKEOVER_FAILED -> "this instance cannot take over the cluster and will retry: %s";
-			case BACKUP_FAILED -> "the Raft leader cannot store a backup in the database and will retry. If all "
-					+ "instances stop now, the writes since the last backup are lost. Cause: %s";
-
-			// Both modes: adding a voter
+			// Adding a voter
 			case RELEASE_TOO_OLD -> "%s needs a newer release to become a voter, because the cluster "
 					+ "stores its data in format level %s";
 			case HEAP_TOO_SMALL -> "%s needs a larger heap to become a voter. Its heap can hold a "
@@ -107,7 +50,7 @@ final class Messages {
 			case CHANGE_IN_PROGRESS -> "%s (membership change in progress since %s)";
 			case CHANGE_FAILED -> "%s (membership change in progress since %s; the last attempt failed: " + "%s)";
 
-			// Server list: a server without data
+			// A server without data
 			case OTHER_CLUSTER_LISTED -> "%s belongs to a cluster with the voters %s. This server does not join "
 					+ "that cluster, because the server list of this server contains only half of those voters "
 					+ "or fewer. Correct the server list of this server (submarine.server.addr)";
@@ -139,7 +82,7 @@ final class Messages {
 					+ "server list of this server. Correct the server lists (submarine.server.addr)";
 			case BOOTSTRAPPING -> "this server is bootstrapping the cluster";
 
-			// Server list: a server that belongs to a cluster
+			// A server that belongs to a cluster
 			case DATA_REPLACED -> "the cluster was recovered without the data of this server, so that "
 					+ "data is obsolete and this server can no longer vote. To rejoin the cluster, stop this "
 					+ "server, archive its data directory, and restart it with an empty one";
@@ -193,10 +136,7 @@ final class Messages {
 					+ "yet. In that case, stop the other servers, archive their data directories, and restart "
 					+ "them with empty ones";
 
-			// Both modes: the reasons for rejecting a manual recovery
-			case RECOVERY_IS_AUTOMATIC -> "a manual recovery is not possible in database mode, because it could create "
-					+ "a second cluster. The instance with the most recent data takes over automatically when the "
-					+ "lease has expired (submarine.cluster.database.lease)";
+			// The reasons for rejecting a manual recovery
 			case HAS_LEADER -> "the cluster needs no recovery, because %s is its Raft leader";
 			case HAS_QUORUM -> "the cluster needs no recovery, because a majority of the voters is "
 					+ "running with its data and can elect a Raft leader";
@@ -217,7 +157,7 @@ final class Messages {
 					+ "have lost their data are [%s]. Start the voters that still have their data, and then "
 					+ "retry with exactly the remaining voters in 'lost'";
 
-			// Both modes: other reasons
+			// Other reasons
 			case STEP_FAILED -> "this server failed to update its cluster membership and will retry. " + "Cause: %s";
 			case ADDRESS_CLAIMED_TWICE -> "two running servers claim the same address, %s, and only one of them "
 					+ "can be reached there. Set submarine.cluster.self on each server to its own address, "

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.voters;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -30,8 +29,7 @@ public interface NodeAccess {
 
 	/**
 	 * Returns the term and index of the last log entry on disk. The index is 0 if the
-	 * lock of the Raft node is currently held. With a server list, the index is also 0 if
-	 * the node is not running.
+	 * lock of the Raft node is currently held, or if the node is not running.
 	 */
 	LogId lastLogId();
 
@@ -40,12 +38,6 @@ public interface NodeAccess {
 	 * additional servers lags behind. Only the leader has this information.
 	 */
 	Map<ServerAddress, Long> replicationLag(List<PeerId> further);
-
-	/**
-	 * Returns the time that this server currently adds to its timeouts because it has
-	 * observed delays.
-	 */
-	Duration timeoutExtension();
 
 	/**
 	 * Starts the Raft node.
@@ -74,9 +66,14 @@ public interface NodeAccess {
 	void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done);
 
 	/**
-	 * Transfers Raft leadership to the given server or, if that is {@code null}, to the
-	 * voter with the most up-to-date log.
+	 * Transfers Raft leadership to the voter with the most up-to-date log.
 	 */
-	void transferLeadership(@Nullable ServerAddress successor);
+	void transferLeadership();
+
+	/**
+	 * Starts an election without waiting for the election timeout. Called when it is
+	 * known that no leader is running.
+	 */
+	void electNow();
 
 }

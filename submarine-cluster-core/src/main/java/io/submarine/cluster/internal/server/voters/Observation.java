@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.server.voters;
 
-import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseStatus;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
@@ -37,30 +35,6 @@ sealed interface Observation {
 	 * the request.
 	 */
 	record Asked(ServerReport caller) implements Observation {
-	}
-
-	/**
-	 * Reports the addresses of this instance and of the instances that it had admitted at
-	 * the given time.
-	 */
-	record Admitted(List<ServerAddress> addresses, long nanos) implements Observation {
-	}
-
-	/**
-	 * The application has finished starting or has started to shut down.
-	 */
-	record Progressed(DatabaseState.Application application, long sinceNanos) implements Observation {
-	}
-
-	/**
-	 * The server is about to restart with different files in its data directory, so no
-	 * further decisions are made.
-	 * <p>
-	 * This is a separate observation because the decision that requests the restart must
-	 * not record it. An earlier action of that decision may fail, and the server would
-	 * then wait for a restart that never happens.
-	 */
-	record RestartBegun() implements Observation {
 	}
 
 	/**
@@ -106,22 +80,15 @@ sealed interface Observation {
 	 * @param down the servers that are known to be down or unreachable
 	 * @param absent the subset of {@code down} to which a connection attempt has failed,
 	 * as opposed to servers that are only slow to connect
-	 * @param closed the subset of {@code absent} whose machines refuse connections
 	 * @param connected the number of other servers that this server is connected to
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
-	 * @param leaderless for how long this server has neither led a quorum nor received a
-	 * message from a leader
-	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
-	 * @param database what is known about the database, or {@code null} with a server
-	 * list
 	 */
-	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed,
-			ServerReports.Answers answers, StorageAccess.Data data, StorageAccess.Store store,
-			StatusAccess.Status status, int connected, @Nullable String unlistedCaller, Duration leaderless,
-			Duration timeoutExtension, int random, @Nullable DatabaseStatus database) implements Observation {
+	record Survey(List<ServerAddress> down, List<ServerAddress> absent, ServerReports.Answers answers,
+			StorageAccess.Data data, StorageAccess.Store store, StatusAccess.Status status, int connected,
+			@Nullable String unlistedCaller, int random) implements Observation {
 	}
 
 }

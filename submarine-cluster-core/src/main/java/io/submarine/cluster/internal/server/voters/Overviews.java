@@ -1,12 +1,9 @@
 package io.submarine.cluster.internal.server.voters;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -19,12 +16,17 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 /**
  * Builds and holds the overview that operators see: a table of the servers, and a message
  * that explains what this server is waiting for. The Raft leader sends its overview to
- * the other servers. In database mode, instances also read the addresses of the voters
- * from that overview.
+ * the other servers.
  * <p>
  * Only the decision thread updates the overview, but any thread may read it.
  */
 final class Overviews {
+
+	/**
+	 * How long a server may wait for the same reason before it logs that reason. A normal
+	 * startup or membership change completes within this time.
+	 */
+	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final ReasonLog log;
 
@@ -47,9 +49,7 @@ final class Overviews {
 	/**
 	 * Publishes a new overview and the reason why this server is waiting.
 	 */
-	void show(Overview next, Decision waitingFor, VoterStep<?> rules, String hints) {
-		VoterState<?> state = rules.before;
-		long now = rules.now.nanos();
+	void show(Overview next, Decision waitingFor, VoterState state, String hints, long now) {
 		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + hints;
 		List<String> refusals = this.transport.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
@@ -64,8 +64,7 @@ final class Overviews {
 		if (!reason.equals(this.current.getWaitingFor())) {
 			this.server.waitFor(reason.isEmpty() ? null : reason);
 		}
-		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now,
-				rules.quietNanos());
+		this.log.waiting(reason, waitingFor.isRoutine() && hints.isEmpty() && refusals.isEmpty(), now, QUIET_NANOS);
 		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 
@@ -87,48 +86,6 @@ final class Overviews {
 				.setVoter(voters.contains(PeerIds.of(address, server.getId()))));
 		});
 		return overview.build();
-	}
-
-	/**
-	 * Builds the overview for database mode. Voters are matched by server ID instead of
-	 * by address, because the address of a lost voter may have been reassigned to another
-	 * instance. In that case the address appears twice.
-	 */
-	static Overview ofInstances(List<PeerId> voters, KnownInstances known, List<ServerAddress> silent,
-			Map<ServerAddress, ServerReport> reports, long dataSet) {
-		List<ServerSummary.Builder> servers = new ArrayList<>();
-		Set<ServerAddress> shown = new TreeSet<>();
-		for (PeerId voter : voters) {
-			ServerAddress address = known.address(voter);
-			ServerReport report = reports.get(address);
-			boolean answers = report != null && report.getId() == voter.getIdx();
-			servers.add(((report != null && answers) ? summary(report)
-					: ServerSummary.newBuilder().setAddress(address.toString()).setId(voter.getIdx()))
-				.setVoter(true));
-			if (answers || report == null) {
-				shown.add(address);
-			}
-		}
-		reports.forEach((address, report) -> {
-			if (!shown.contains(address)) {
-				servers.add(summary(report).setStandby(report.getNodeRunning() && report.getDataSet() == dataSet));
-			}
-		});
-		silent.stream()
-			.filter((address) -> !shown.contains(address))
-			.forEach((address) -> servers.add(ServerSummary.newBuilder().setAddress(address.toString())));
-		Overview.Builder overview = Overview.newBuilder();
-		servers.stream().sorted(Comparator.comparing(ServerSummary.Builder::getAddress)).forEach(overview::addServers);
-		return overview.build();
-	}
-
-	private static ServerSummary.Builder summary(ServerReport report) {
-		ServerSummary.Builder server = ServerSummary.newBuilder()
-			.setAddress(report.getAddress())
-			.setId(report.getId())
-			.setReachable(true)
-			.setZone(report.getZone());
-		return report.hasOverview() ? server.setLag(0) : server;
 	}
 
 	/**

@@ -10,11 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
@@ -32,9 +30,7 @@ import org.slf4j.Logger;
  * does every server that knows no leader.
  * <p>
  * A report is trusted only if it is the response to a request that this server sent to
- * that address. The report that a caller attaches to its own request is not stored. The
- * exception is a request from the leader in database mode, which is treated like a
- * response.
+ * that address. The report that a caller attaches to its own request is not stored.
  * <p>
  * The reports also determine whether the leader accepts writes and which limits apply.
  * Writes require a majority of the servers to have enough disk space, so a minority of
@@ -52,8 +48,8 @@ public final class ServerReports {
 	public static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	/**
-	 * The time within which a Raft leader with a server list polls every server of its
-	 * cluster at least once.
+	 * The time within which a Raft leader polls every server of its cluster at least
+	 * once.
 	 */
 	public static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -84,12 +80,6 @@ public final class ServerReports {
 	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
 
 	/**
-	 * The responses of servers that use database mode although this server has a server
-	 * list. These servers are treated as not responding.
-	 */
-	private final Map<ServerAddress, Received> otherMode = new ConcurrentHashMap<>();
-
-	/**
 	 * The report that a Raft leader sent with its most recent request.
 	 */
 	private volatile @Nullable ServerReport ofLeader;
@@ -101,8 +91,6 @@ public final class ServerReports {
 
 	private volatile @Nullable String refusal;
 
-	private volatile Predicate<ServerReport> accepted = (report) -> true;
-
 	/**
 	 * The longest lock trust that another server has reported. It is never lowered,
 	 * because that server may have confirmed a lock just before it disappeared.
@@ -110,15 +98,6 @@ public final class ServerReports {
 	private final AtomicLong longestLockTrustMillis = new AtomicLong();
 
 	private final AddressClaims claims = new AddressClaims();
-
-	/**
-	 * This server's report at the last call of {@link #noticeOwnChange}, without its
-	 * counters.
-	 */
-	private volatile ServerReport lastOwn = ServerReport.getDefaultInstance();
-
-	/** When this server's report last changed or another report last showed progress. */
-	private volatile long changedNanos;
 
 	/**
 	 * Creates an object that does not hold any reports of other servers yet.
@@ -131,7 +110,6 @@ public final class ServerReports {
 	public ServerReports(ServerAddress self, DiskMonitor disk, long storeShare, Supplier<ServerReport> identity,
 			Exchange exchange, Clock clock) {
 		this.clock = clock;
-		this.changedNanos = clock.nanoTime();
 		this.self = self;
 		this.disk = disk;
 		this.storeShare = storeShare;
@@ -139,40 +117,8 @@ public final class ServerReports {
 		this.exchange = exchange;
 	}
 
-	/**
-	 * Ignores all reports that do not meet the given condition.
-	 */
-	void acceptOnly(Predicate<ServerReport> condition) {
-		this.accepted = condition;
-	}
-
-	boolean accepts(ServerReport report) {
-		return this.accepted.test(report);
-	}
-
 	public DiskMonitor disk() {
 		return this.disk;
-	}
-
-	/**
-	 * Returns whether the last request of the given Raft leader stated that the leader is
-	 * copying the data to a new voter. A leader that is shutting down is ignored, because
-	 * a rolling update has no further voter to stop in that case.
-	 */
-	public boolean isCopying(@Nullable ServerAddress leader) {
-		ServerReport last = this.ofLeader;
-		return leader != null && last != null && last.getAddress().equals(leader.toString()) && last.getCopying()
-				&& !last.getLeaving();
-	}
-
-	/**
-	 * Returns whether the last request of the given Raft leader stated that the leader
-	 * has lost its database lease.
-	 */
-	public boolean isPaused(ServerAddress leader, long term) {
-		ServerReport last = this.ofLeader;
-		return last != null && last.getPaused() && last.getTerm() == term
-				&& last.getAddress().equals(leader.toString());
 	}
 
 	/**
@@ -205,8 +151,7 @@ public final class ServerReports {
 			this.exchange.ask(server, own, (report) -> {
 				// Ignore empty reports, which a server sends while it is still checking
 				// its files.
-				if (!report.getAddress().isEmpty() && accepts(report)
-						&& receive(server, new Received(report, now), own)) {
+				if (!report.getAddress().isEmpty() && receive(server, new Received(report, now))) {
 					news.run();
 				}
 			});
@@ -217,28 +162,15 @@ public final class ServerReports {
 	 * Stores a report and returns whether it shows progress since the previous report
 	 * from that address.
 	 */
-	private boolean receive(ServerAddress server, Received received, ServerReport own) {
+	private boolean receive(ServerAddress server, Received received) {
 		ServerReport report = received.report;
-		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
-				: (report.getUsesDatabase() == own.getUsesDatabase()) ? this.others : this.otherMode;
+		Map<ServerAddress, Received> kind = report.getAddress().equals(server.toString()) ? this.others
+				: this.misdirected;
 		kind.merge(server, received, Received::newer);
 		notice(report);
 		boolean isNews = isNews(server, report);
-		if (isNews) {
-			this.changedNanos = this.clock.nanoTime();
-		}
 		this.remembered.merge(server, received, ServerReports::noticeOlderCopy);
 		return isNews;
-	}
-
-	/**
-	 * Stores the report that the Raft leader sent with its request as if it were a
-	 * response. This is used in database mode, so that standbys do not need to poll the
-	 * leader.
-	 * @return whether the report shows progress since the leader's previous report
-	 */
-	boolean receiveQuestion(ServerReport leader) {
-		return receive(ServerAddress.parse(leader.getAddress()), new Received(leader, this.clock.nanoTime()), own());
 	}
 
 	private void notice(ServerReport report) {
@@ -330,45 +262,9 @@ public final class ServerReports {
 	 */
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
-				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
-				report.getReady(), report.getLeaving(), report.getReleasedList(), report.getReplacesList(),
-				report.getRenewsLease(), report.getDiskProblem().isEmpty(), report.getDiskStalled(),
-				report.getCopying(), report.getLacksVoters(),
+				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getReplacesList(),
+				report.getDiskProblem().isEmpty(), report.getDiskStalled(),
 				report.getOverview().getServersList().stream().map(ServerSummary::getId).toList());
-	}
-
-	/**
-	 * Returns whether this server's report has changed since the previous call. Counters
-	 * that change with the time or with every write are ignored.
-	 */
-	boolean noticeOwnChange() {
-		ServerReport own = own().toBuilder()
-			.clearUptimeMillis()
-			.clearRevision()
-			.clearDurableIndex()
-			.clearNeededStoreBytes()
-			.build();
-
-		if (own.equals(this.lastOwn)) {
-			return false;
-		}
-		this.lastOwn = own;
-		this.changedNanos = this.clock.nanoTime();
-		return true;
-	}
-
-	/** Returns whether all valid reports were requested after the last known change. */
-	boolean haveSettled() {
-		return this.clock.nanoTime() - this.changedNanos > VALID_NANOS;
-	}
-
-	/**
-	 * Returns whether a server has responded to a request that was sent within the given
-	 * time.
-	 */
-	boolean hasRespondedWithin(ServerAddress server, long nanos) {
-		Received received = this.others.get(server);
-		return received != null && this.clock.nanoTime() - received.askedNanos < nanos;
 	}
 
 	/**
@@ -401,27 +297,18 @@ public final class ServerReports {
 	}
 
 	/**
-	 * Returns hints about addresses at which a server with a different address or a
-	 * different mode responds. Each hint starts with a period and a space, so the result
-	 * can be appended to another message. The result is empty if there is nothing to
-	 * report.
-	 * @param withAliases whether to report servers that are reached through an address
-	 * other than their own, which is an error only with a server list
+	 * Returns hints about addresses at which a server with a different address responds.
+	 * Each hint starts with a period and a space, so the result can be appended to
+	 * another message. The result is empty if there is nothing to report.
 	 */
-	String configurationHints(boolean withAliases) {
-		Stream<String> aliases = this.misdirected.entrySet()
+	String configurationHints() {
+		return this.misdirected.entrySet()
 			.stream()
-			.filter((server) -> withAliases)
 			.map((server) -> (". The server at %s identifies itself as %s. Use the same address for that server in all "
 					+ "server lists (submarine.server.addr)")
-				.formatted(server.getKey(), server.getValue().report.getAddress()));
-		Stream<String> modes = this.otherMode.entrySet()
-			.stream()
-			.map((server) -> (". The server at %s is ignored because it uses %s. All servers of a "
-					+ "cluster must use the same setting in submarine.server.addr")
-				.formatted(server.getKey(),
-						server.getValue().report.getUsesDatabase() ? "database mode" : "a server list"));
-		return Stream.concat(aliases, modes).sorted().collect(Collectors.joining());
+				.formatted(server.getKey(), server.getValue().report.getAddress()))
+			.sorted()
+			.collect(Collectors.joining());
 	}
 
 	/**
@@ -496,12 +383,6 @@ public final class ServerReports {
 		long now = this.clock.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
-		this.otherMode.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
-		// In database mode, new addresses keep appearing. Drop old ones so that the
-		// map does not grow without bound.
-		this.remembered.values()
-			.removeIf((received) -> received.report.getUsesDatabase()
-					&& now - received.askedNanos > KnownInstances.MEMORY_NANOS);
 		String problem = this.disk.problem();
 		List<ServerAddress> answering = allHaveDiskSpace() ? List.of() : alive.get();
 		this.refusal = answering.isEmpty() ? null : refusal(servers, answering, problem);

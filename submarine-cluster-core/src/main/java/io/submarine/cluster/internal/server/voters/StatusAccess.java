@@ -14,12 +14,6 @@ public interface StatusAccess {
 	Status status();
 
 	/**
-	 * Returns for how long this server has neither led a quorum nor received a message
-	 * from a leader.
-	 */
-	long leaderlessMillis();
-
-	/**
 	 * Updates the server status to show that this server is one of the given voters.
 	 */
 	void voteWith(List<ServerAddress> voters);
@@ -40,6 +34,11 @@ public interface StatusAccess {
 	 * Reports a failure, which closes the server's port and then restarts the server.
 	 */
 	void fail(String reason);
+
+	/**
+	 * Logs an error about data that was lost, and counts it for the alert rules.
+	 */
+	void reportDataLoss(String message);
 
 	/**
 	 * Requests that {@link VoterDriver#tick} be called earlier than scheduled.

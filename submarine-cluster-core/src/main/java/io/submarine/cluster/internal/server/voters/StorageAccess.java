@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
 
 /**
  * Gives a {@link VoterDriver} access to the data directory, the configured backup and the
@@ -30,13 +30,35 @@ public interface StorageAccess {
 	void ignoreBackup(String reason);
 
 	/**
-	 * Restarts this server with a new server ID and without data, so that it can join the
-	 * given data set or, if that is 0, look for a cluster again.
-	 * @param reason the reason why the server discards its data, or {@code null} if it
-	 * has no data. If the reason is {@code null} but the server has received data in the
-	 * meantime, the server keeps that data and its identity
+	 * Writes a new data set, which is either empty or restored from the backup. Returns
+	 * this server's identity as the only voter of that data set.
 	 */
-	void switchDataSet(long dataSet, @Nullable String reason);
+	IdentityFile bootstrap(IdentityFile identity);
+
+	/**
+	 * Persists whether the cluster is known to have data that this server has not
+	 * received yet.
+	 */
+	void rememberData(boolean known);
+
+	/**
+	 * Creates the exception that fails the startup if this server would bootstrap an
+	 * empty cluster although the cluster is known to have had data.
+	 */
+	ServerStartException dataIsKnown();
+
+	/**
+	 * Stops the Raft node and records in the data directory that a recovery has replaced
+	 * its data.
+	 */
+	void retire();
+
+	/**
+	 * Restarts this server with a new server ID, so that it can look for a cluster again.
+	 * If the server has received data in the meantime, it keeps that data and its
+	 * identity.
+	 */
+	void restartAsNew();
 
 	/**
 	 * The state of the data directory and the Raft node.
@@ -45,10 +67,8 @@ public interface StorageAccess {
 	 * started
 	 * @param replaced whether a recovery on another server has replaced that data
 	 * @param hasEntries whether the Raft log is known to contain log entries
-	 * @param term the term in which the Raft node last followed a leader or was the
-	 * leader itself
 	 */
-	record Data(boolean stored, boolean replaced, boolean nodeStarted, boolean hasEntries, long term) {
+	record Data(boolean stored, boolean replaced, boolean nodeStarted, boolean hasEntries) {
 	}
 
 	/**
@@ -58,14 +78,8 @@ public interface StorageAccess {
 	 * @param bootstrapped whether the cluster has started to accept writes
 	 * @param neededBytes the size in bytes of the key-value store that a new voter must
 	 * be able to hold
-	 * @param bytes the size of all entries, including the transient entries
-	 * @param sessions the number of client sessions, of which each instance that writes
-	 * has one
-	 * @param leavingClients the number of instances without a server that are shutting
-	 * down and still use the cluster
 	 */
-	record Store(boolean bootstrapped, int formatLevel, long neededBytes, long revision, long bytes, int sessions,
-			int leavingClients) {
+	record Store(boolean bootstrapped, int formatLevel, long neededBytes) {
 	}
 
 }

@@ -23,12 +23,6 @@ public interface TransportAccess {
 	boolean isAbsent(ServerAddress server);
 
 	/**
-	 * Returns whether a server's machine has refused the last connection attempt, as it
-	 * does after the process has exited.
-	 */
-	boolean isPortClosed(ServerAddress server);
-
-	/**
 	 * Returns the number of other servers that this server is connected to.
 	 */
 	int connected();

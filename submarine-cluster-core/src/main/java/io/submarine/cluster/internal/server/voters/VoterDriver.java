@@ -1,10 +1,10 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.database.DatabaseDriver;
-import io.submarine.cluster.internal.database.DatabaseStatus;
-import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
@@ -29,6 +26,7 @@ import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Moment;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,12 +38,8 @@ import org.slf4j.Logger;
  * Decisions run on a single loop, which may be busy writing a snapshot. To avoid waiting
  * for that loop, other observations are processed on the thread that delivers them.
  * Examples are a request from another server and the completion of a membership change.
- * <p>
- * Each mode has a subclass, which executes the actions that only the rules of that mode
- * request. {@link DatabaseVoterDriver} also overrides the methods that involve the
- * database. Their implementations in this class apply to a server list.
  */
-public abstract sealed class VoterDriver permits ServerListVoterDriver, DatabaseVoterDriver {
+public final class VoterDriver {
 
 	private static final Logger logger = Loggers.get(VoterDriver.class);
 
@@ -60,14 +54,6 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-	/**
-	 * The age from which the leader of a {@linkplain #isQuiet quiet} cluster requests a
-	 * voter's report again, which happens in every second round. An unchanged report must
-	 * be confirmed before it expires, because the response is the only proof that the
-	 * same process still runs at that address.
-	 */
-	private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
-
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
 	/**
@@ -77,6 +63,8 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	private static final int RECOVERY_ROUNDS = 5;
 
 	private final Run run;
+
+	private final VoterMachine machine;
 
 	private final NodeAccess node;
 
@@ -118,22 +106,21 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 */
 	private volatile boolean undecided;
 
-	private volatile long decidedNanos;
-
 	private long roundNanos;
-
-	private long askedAllNanos;
 
 	/**
 	 * Creates a driver that has not been started yet.
+	 * @param knowsData the value that {@link StorageAccess#rememberData} last stored
 	 * @param loop the executor for decisions, which write files and must run one at a
 	 * time
 	 * @param blocking the executor for tasks that may block until JRaft releases the lock
 	 * of the Raft node
 	 */
-	<H extends NodeAccess & TransportAccess & StorageAccess & StatusAccess> VoterDriver(Run run, H host,
-			ServerReports reports, Executor loop, Executor blocking, Clock clock, RandomGenerator random) {
+	public <H extends NodeAccess & TransportAccess & StorageAccess & StatusAccess> VoterDriver(Run run,
+			IdentityFile identity, boolean knowsData, H host, ServerReports reports, Executor loop, Executor blocking,
+			Clock clock, RandomGenerator random) {
 		this.run = run;
+		this.machine = new VoterMachine(VoterState.initial(run, identity, knowsData));
 		this.node = host;
 		this.transport = host;
 		this.storage = host;
@@ -146,21 +133,10 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 		this.overviews = new Overviews("The instance of cluster '" + run.displayName() + "' at " + run.address(), host,
 				host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
-		this.decidedNanos = run.createdNanos();
-		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 	}
 
-	/**
-	 * Returns the holder of the state, which the subclass creates for its mode.
-	 */
-	abstract VoterMachine<?> machine();
-
-	private VoterState<?> state() {
-		return machine().state();
-	}
-
-	private VoterStep<?> rules() {
-		return machine().rules(this.clock);
+	private VoterState state() {
+		return this.machine.state();
 	}
 
 	/**
@@ -175,161 +151,32 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	/**
 	 * Polls the other servers and schedules a decision when a round is due. Must be
 	 * called periodically, always by the same thread. A follower does not poll while it
-	 * knows a leader, because the leader makes the membership decisions. In database
-	 * mode, a follower sends its report to the leader when the report has changed.
+	 * knows a leader, because the leader makes the membership decisions.
 	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		VoterStep<?> rules = rules();
-		if (this.run.hasFreePort() || (rules.isAlone() && rules.leadership.confirmed().size() == 1)) {
+		VoterState state = state();
+		if (this.run.hasFreePort() || (state.others().isEmpty() && state.leadership().confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
 		StatusAccess.Status status = this.server.status();
-		boolean stable = rules.isStable(status);
+		boolean stable = state.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
-		if (onTick() && stable && state().others().isEmpty() && !needsDecision()) {
-			return Long.MAX_VALUE;
-		}
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
-			round(rules.polling(stable, status.leading()), stable ? status.leader() : null, now);
+			// A leader must poll in every round, because a new server bootstraps a
+			// cluster unless a leader calls it in time.
+			if (!stable || status.leading() || !state.hasVote()
+					|| !this.run.listed().contains(state.identity().server())) {
+				askOthers();
+			}
+			decideSoon();
 		}
 		else if (needsDecision()) {
 			decideSoon();
 		}
 		return stable ? this.roundNanos + STABLE_NANOS - now : 0;
-	}
-
-	/**
-	 * Performs the mode's part of a tick, and returns whether the ticks may pause while
-	 * this server is stable and knows of no other server.
-	 */
-	boolean onTick() {
-		return false;
-	}
-
-	/**
-	 * Exchanges the reports that are due, and schedules a decision if one is needed.
-	 * @param leader the Raft leader, or {@code null} if this server is not stable
-	 */
-	private void round(VoterStep.Polling polling, @Nullable ServerAddress leader, long now) {
-		List<ServerAddress> voters = polling.voters() ? state().otherVoters() : List.of();
-		List<ServerAddress> due = voters;
-		if (now - this.askedAllNanos >= polling.allNanos()) {
-			this.askedAllNanos = now;
-			due = state().others();
-		}
-		boolean quiet = false;
-		// A standby needs each decision to notice the loss of its leader.
-		if (polling.onChange() && leader != null && state().hasVote()) {
-			if (this.reports.noticeOwnChange() && due.isEmpty() && !leader.equals(this.run.address())) {
-				due = List.of(leader);
-			}
-			quiet = isQuiet(voters);
-		}
-		if (quiet) {
-			due = new ArrayList<>(due);
-			due.removeIf((server) -> voters.contains(server) && this.reports.hasRespondedWithin(server, CONFIRM_NANOS));
-		}
-		this.reports.ask(due, this::decideSoon);
-		// Each poll of the database triggers a decision, but a poll can hang.
-		if (!quiet || needsDecision() || now - this.decidedNanos >= ServerReports.VALID_NANOS) {
-			decideSoon();
-		}
-	}
-
-	/**
-	 * Returns whether no report has changed recently, this server is not waiting for
-	 * anything, and the voters that it polls are responding.
-	 */
-	private boolean isQuiet(List<ServerAddress> polled) {
-		for (ServerAddress voter : polled) {
-			if (this.transport.isDown(voter) || !this.reports.hasRespondedWithin(voter, 2 * CONFIRM_NANOS)) {
-				return false;
-			}
-		}
-		return this.reports.haveSettled() && state().leadership().attempt() == null
-				&& this.overviews.current().getWaitingFor().isEmpty();
-	}
-
-	/**
-	 * Notifies the driver that a connection to another server has been established.
-	 */
-	public void connected(ServerAddress other) {
-		if (rules().pollsOnConnect(other)) {
-			this.blocking.execute(() -> this.reports.ask(List.of(other), this::decideSoon));
-		}
-	}
-
-	/**
-	 * Notifies the driver that the application has finished starting. In database mode,
-	 * that makes this instance eligible for promotion to voter.
-	 */
-	public void applicationReady() {
-	}
-
-	/**
-	 * Notifies the driver that a graceful shutdown started at the given time, which may
-	 * be earlier than the last internal restart of the server. In database mode, the
-	 * instance remains a voter until other instances have taken over.
-	 */
-	public void applicationStopping(long sinceNanos) {
-	}
-
-	/**
-	 * Notifies the driver, in database mode, that the application no longer uses the
-	 * cluster.
-	 */
-	public void applicationStopped(long leavingNanos) {
-	}
-
-	/**
-	 * Describes this server to the {@link DatabaseDriver}. Never blocks.
-	 * @throws IllegalStateException if the server uses a server list
-	 */
-	public ServerState serverState() {
-		throw new IllegalStateException("A server with a server list has no database");
-	}
-
-	/** Returns, in database mode, whether a graceful shutdown has started. */
-	public boolean isLeaving() {
-		return false;
-	}
-
-	/**
-	 * Returns whether the process may exit after {@link #applicationStopping} has been
-	 * called. Always {@code true} with a server list.
-	 */
-	public boolean mayStop() {
-		return true;
-	}
-
-	/**
-	 * Returns for how much longer the last voter must be allowed to wait for other
-	 * instances, even if the usual timeout of a handover has elapsed. The result is
-	 * negative or zero if there is no such need.
-	 */
-	public Duration remainingHandoverExtension() {
-		return Duration.ZERO;
-	}
-
-	/**
-	 * Returns whether this instance must not report readiness yet, because the Raft
-	 * leader is about to promote it. Always {@code false} with a server list.
-	 */
-	public boolean awaitsPromotion() {
-		return false;
-	}
-
-	/**
-	 * Returns the highest format level that all instances support, including the
-	 * standbys, because a standby that runs an older release must remain able to take
-	 * over. Returns the given current level if an instance is not responding or is not
-	 * ready. With a server list, returns {@link Integer#MAX_VALUE}.
-	 */
-	public int formatLevelOfInstances(int present) {
-		return Integer.MAX_VALUE;
 	}
 
 	private boolean needsDecision() {
@@ -342,17 +189,11 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 
 	/**
 	 * Handles a request from another server and returns this server's report. The report
-	 * that the caller sent is generally not stored, because only responses are trusted.
-	 * If that report shows progress, this server therefore polls the caller immediately.
+	 * that the caller sent is not stored, because only responses are trusted. If that
+	 * report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
-		if (!this.reports.accepts(caller)) {
-			return this.reports.own();
-		}
 		step(new Observation.Asked(caller));
-		if (rules().storesRequestOf(caller) && this.reports.receiveQuestion(caller)) {
-			decideSoon();
-		}
 		for (ServerAddress other : state().others()) {
 			if (other.toString().equals(caller.getAddress()) && this.reports.isNews(other, caller)
 					&& this.askedBack.add(other)) {
@@ -389,9 +230,7 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 				show(this.overviews.current(),
 						Reason.STEP_FAILED.with(String.valueOf((ex.getCause() != null) ? ex.getCause() : ex)));
 			}
-			this.decidedNanos = this.clock.nanoTime();
 			this.deciding.set(false);
-			afterDecision();
 			if (needsDecision() || !state().isStable(this.server.status())) {
 				this.server.tickSoon();
 			}
@@ -403,40 +242,18 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 		// in the survey is derived from them.
 		step(new Observation.Leadership(this.node.isLeader()));
 		readVoters();
-		beforeSurvey();
 		// Read the clock before the reports, so that the survey contains every response
 		// that had arrived by the time of the decision.
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = state().others().stream().filter(this.transport::isAbsent).toList();
-		List<ServerAddress> closed = absent.stream().filter(this.transport::isPortClosed).toList();
-		step(new Observation.Survey(down, absent, closed, this.reports.answers(), this.storage.data(),
-				this.storage.store(), this.server.status(), this.transport.connected(), this.reports.unlistedCaller(),
-				Duration.ofMillis(this.server.leaderlessMillis()), this.node.timeoutExtension(), this.random.nextInt(),
-				databaseStatus()), now);
-	}
-
-	/**
-	 * Passes the observations of the mode to the rules, before the reports are read.
-	 */
-	void beforeSurvey() {
-	}
-
-	/**
-	 * Returns what is known about the database, or {@code null} with a server list.
-	 */
-	@Nullable DatabaseStatus databaseStatus() {
-		return null;
-	}
-
-	/**
-	 * Called after each decision, unless the decision has made the server fail.
-	 */
-	void afterDecision() {
+		step(new Observation.Survey(down, absent, this.reports.answers(), this.storage.data(), this.storage.store(),
+				this.server.status(), this.transport.connected(), this.reports.unlistedCaller(), this.random.nextInt()),
+				now);
 	}
 
 	private List<ServerAddress> down() {
-		VoterState<?> present = state();
+		VoterState present = state();
 		return Stream.concat(present.others().stream(), present.otherVoters().stream())
 			.filter(this.transport::isDown)
 			.toList();
@@ -461,24 +278,20 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 * {@link #readVoters} to avoid publishing outdated voters.
 	 */
 	private synchronized void voteWithLogged() {
-		VoterState<?> present = state();
-		this.server.voteWith(present.addresses(present.voters().all()));
+		this.server.voteWith(PeerIds.addresses(state().voters().all()));
 	}
 
-	final void step(Observation observation) {
+	private void step(Observation observation) {
 		step(observation, this.clock.now());
 	}
 
 	private void step(Observation observation, Moment now) {
-		for (Action action : machine().step(observation, now)) {
+		for (Action action : this.machine.step(observation, now)) {
 			perform(action);
 		}
 	}
 
-	/**
-	 * Executes an action that both modes use. Subclasses handle their own actions first.
-	 */
-	void perform(Action action) {
+	private void perform(Action action) {
 		if (action instanceof Action.SetVoters set) {
 			this.node.setVoters(set.voters());
 		}
@@ -503,10 +316,17 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 			// node on this thread.
 			this.blocking.execute(this::askOthers);
 			logger.info("A membership change has completed. The servers of cluster '{}' are now {}.",
-					this.run.displayName(), state().addresses(announce.voters()));
+					this.run.displayName(), PeerIds.addresses(announce.voters()));
 		}
-		else if (action instanceof Action.TransferLeadership transfer) {
-			this.node.transferLeadership(transfer.successor());
+		else if (action instanceof Action.Bootstrap bootstrap) {
+			step(new Observation.Bootstrapped(this.storage.bootstrap(bootstrap.identity())));
+		}
+		else if (action instanceof Action.RememberData data) {
+			this.storage.rememberData(data.known());
+			step(new Observation.DataRemembered(data.known()));
+		}
+		else if (action instanceof Action.ReportDataLoss report) {
+			this.server.reportDataLoss(Messages.of(report.loss()));
 		}
 		else if (action instanceof Action.Connect connect) {
 			this.transport.keepConnected(connect.others());
@@ -525,29 +345,32 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 			show(Overviews.withLag(show.overview(), this.node.replicationLag(state().leadership().proposed())),
 					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
-		else if (action == Action.Plain.ASK_OTHERS) {
-			askOthers();
-		}
-		else if (action == Action.Plain.DECIDE_AGAIN) {
-			decideSoon();
-		}
-		else if (action == Action.Plain.CHECK_BACKUP) {
-			this.storage.checkBackup();
-		}
-		else if (action == Action.Plain.VOTE_WITH_LOGGED) {
-			voteWithLogged();
-		}
-		else if (action == Action.Plain.STORE_IDENTITY) {
-			this.storage.storeIdentity(state().identity());
-		}
 		else {
-			throw new IllegalStateException("This mode does not support the action " + action);
+			perform((Action.Plain) action);
+		}
+	}
+
+	private void perform(Action.Plain action) {
+		switch (action) {
+			case ASK_OTHERS -> askOthers();
+			case DECIDE_AGAIN -> decideSoon();
+			case CHECK_BACKUP -> this.storage.checkBackup();
+			case REFUSE_EMPTY_START -> throw this.storage.dataIsKnown();
+			case RESTART_AS_NEW -> {
+				logger.info("The cluster that this server was about to join no longer exists. The server is looking "
+						+ "for another cluster to join.");
+				this.storage.restartAsNew();
+			}
+			case ELECT_NOW -> this.node.electNow();
+			case RETIRE -> this.storage.retire();
+			case TRANSFER_LEADERSHIP -> this.node.transferLeadership();
+			case VOTE_WITH_LOGGED -> voteWithLogged();
+			case STORE_IDENTITY -> this.storage.storeIdentity(state().identity());
 		}
 	}
 
 	private void show(Overview overview, Decision waitingFor) {
-		VoterStep<?> rules = rules();
-		this.overviews.show(overview, waitingFor, rules, this.reports.configurationHints(rules.reportsAliases()));
+		this.overviews.show(overview, waitingFor, state(), this.reports.configurationHints(), this.clock.nanoTime());
 	}
 
 	public long dataSet() {
@@ -602,8 +425,7 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 * its leader.
 	 */
 	public ServerReport.Builder report() {
-		VoterStep<?> rules = rules();
-		VoterState<?> present = rules.before;
+		VoterState present = state();
 		IdentityFile identity = present.identity();
 		StatusAccess.Status status = this.server.status();
 		StorageAccess.Data data = this.storage.data();
@@ -618,21 +440,18 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
 			.setBootstrapped(this.storage.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
+			.setKnowsData(present.startup().knowsData() || present.startup().askedByVoter())
 			.setRestores(this.run.restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
-		rules.describe(report, data, this.storage.store());
-		describeDatabase(report, identity.dataSet());
 		if (this.node.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
 			// Report the voters only when the server is serving as leader. Until then,
 			// the term and the voters may be left over from an earlier term in which it
 			// was the leader.
 			if (status.leading()) {
-				VoterStep<?> leader = rules();
-				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership.confirmed()))
-					.addAllReleased(leader.released());
+				report.addAllConfirmedVoters(VoterStep.texts(state().leadership().confirmed()));
 			}
 		}
 		else if (status.leader() != null) {
@@ -646,23 +465,17 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	}
 
 	/**
-	 * Adds the fields to this server's report that come from its database connection.
-	 */
-	void describeDatabase(ServerReport.Builder report, long dataSet) {
-	}
-
-	/**
 	 * Returns the servers of the cluster as the leader last reported them. Falls back to
 	 * this server's own view if no overview from the leader applies.
 	 */
 	public VotersView view() {
-		VoterStep<?> rules = rules();
-		if (rules.isAlone()) {
+		VoterState state = state();
+		if (state.others().isEmpty()) {
 			return new VotersView(
-					List.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L)), null);
+					List.of(new VotersView.Server(this.run.address(), state.identity().id(), true, true, 0L)), null);
 		}
 		ServerAddress leader = this.server.status().leader();
-		Overview ofLeader = (leader != null && rules.hearsFromLeader()) ? this.reports.overviewOf(leader) : null;
+		Overview ofLeader = (leader != null && state.hasVote()) ? this.reports.overviewOf(leader) : null;
 		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
 	}
 
@@ -673,7 +486,7 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
 		if (this.storage.data().replaced()) {
-			return Messages.of(ServerListStep.REPLACED);
+			return Messages.of(VoterStep.REPLACED);
 		}
 		String diskProblem = this.reports.disk().problem();
 		if (diskProblem != null) {
@@ -689,7 +502,9 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 
 	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent) {
 		readVoters();
-		Decision decision = rules().mayRecover(lost, recent, this.storage.store());
+		VoterState state = state();
+		Decision decision = Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
+				state.rules(state.voters(), this.storage.store(), recent), recent.values(), lost);
 		return (decision instanceof Wait refusal) ? Messages.of(refusal) : null;
 	}
 
@@ -716,8 +531,7 @@ public abstract sealed class VoterDriver permits ServerListVoterDriver, Database
 	 *
 	 * @param displayName the name that identifies the cluster in messages
 	 * @param address the address of the server, with the port that is actually in use
-	 * @param listed the sorted server list. In database mode, it contains only this
-	 * server
+	 * @param listed the sorted server list
 	 * @param hasFreePort whether the server binds to an arbitrary free port, in which
 	 * case it always remains a single-server cluster
 	 * @param restores whether the server is configured to restore a backup

@@ -2,33 +2,22 @@ package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
 
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Moment;
 
 /**
  * Holds the current {@link VoterState} of a server, and advances that state by one step
  * at a time. This class is thread-safe.
- *
- * @param <M> the type of the state that depends on the mode
  */
-final class VoterMachine<M extends VoterState.Mode<M>> {
+final class VoterMachine {
 
-	private volatile VoterState<M> state;
+	private volatile VoterState state;
 
-	VoterMachine(VoterState<M> initial) {
+	VoterMachine(VoterState initial) {
 		this.state = initial;
 	}
 
-	VoterState<M> state() {
+	VoterState state() {
 		return this.state;
-	}
-
-	/**
-	 * Returns the rules for the current state, for queries that do not change the state.
-	 */
-	VoterStep<M> rules(Clock clock) {
-		VoterState<M> present = this.state;
-		return present.mode().newStep(present, clock.now());
 	}
 
 	/**
@@ -38,7 +27,7 @@ final class VoterMachine<M extends VoterState.Mode<M>> {
 	 * held could deadlock.
 	 */
 	synchronized List<Action> step(Observation observation, Moment now) {
-		VoterStep.Result<M> result = VoterStep.step(this.state, observation, now);
+		VoterStep.Result result = VoterStep.step(this.state, observation, now);
 		this.state = result.state();
 		return result.actions();
 	}

@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -17,20 +16,19 @@ import org.jspecify.annotations.Nullable;
  * The membership state of a server, which is kept from the start of the server until it
  * stops or restarts. It is immutable, and only {@link VoterStep} computes the next state.
  *
- * @param <M> the type of the state that depends on the mode
  * @param run the values that do not change until the server stops
  * @param membership the identity and the role of this server
  * @param leadership the progress of this server as the Raft leader
- * @param mode the state that depends on how the servers find each other
+ * @param startup what this server has learned while it starts
  */
-record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership membership, Leadership leadership,
-		M mode) {
+record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, StartupState startup) {
 
-	static <M extends Mode<M>> VoterState<M> initial(VoterDriver.Run run, IdentityFile identity, M mode) {
-		return new VoterState<>(
-				run, new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING,
-						Voters.of(identity.voters()), List.of()),
-				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), mode);
+	static VoterState initial(VoterDriver.Run run, IdentityFile identity, boolean knowsData) {
+		return new VoterState(run,
+				new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING, Voters.of(identity.voters()),
+						List.of()),
+				new Leadership(false, List.of(), List.of(), null, run.createdNanos()),
+				new StartupState(knowsData, false, 0, true));
 	}
 
 	IdentityFile identity() {
@@ -58,7 +56,7 @@ record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership 
 		return Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
 			.flatMap(List::stream)
 			.filter((voter) -> !voter.equals(self))
-			.map((voter) -> PeerIds.address(voter, this.mode.addresses()))
+			.map(PeerIds::address)
 			.distinct()
 			.toList();
 	}
@@ -69,14 +67,6 @@ record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership 
 	 */
 	List<PeerId> newcomers() {
 		return this.leadership.proposed().stream().filter((server) -> !voters().all().contains(server)).toList();
-	}
-
-	/**
-	 * Returns the sorted addresses of the given servers. In database mode, the addresses
-	 * are looked up by server ID.
-	 */
-	List<ServerAddress> addresses(List<PeerId> peers) {
-		return PeerIds.addresses(peers, this.mode.addresses());
 	}
 
 	/**
@@ -99,24 +89,6 @@ record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership 
 
 	VoterRules rules(Voters known, StorageAccess.Store store, Map<ServerAddress, ServerReport> reports) {
 		return new VoterRules(known, identity().dataSet(), store.formatLevel(), store.neededBytes(), reports);
-	}
-
-	/**
-	 * The part of the state that depends on how the servers find each other.
-	 */
-	sealed interface Mode<M extends Mode<M>> permits ServerListState, DatabaseState {
-
-		/**
-		 * Creates a step that applies the rules of this mode to the given state.
-		 */
-		VoterStep<M> newStep(VoterState<M> state, Moment now);
-
-		/**
-		 * Returns the address of each server ID, for servers that Raft identifies only by
-		 * ID.
-		 */
-		Map<Integer, ServerAddress> addresses();
-
 	}
 
 	/**
@@ -159,33 +131,31 @@ record VoterState<M extends VoterState.Mode<M>>(VoterDriver.Run run, Membership 
 	 * the leader has confirmed them
 	 * @param proposed the target voters of the membership change in progress; empty if no
 	 * change is in progress
-	 * @param proposedNanos when the membership change in progress started
 	 * @param attempt the membership change that the leader is attempting, if any
 	 * @param changedNanos when this server last joined a cluster, gained or lost
 	 * leadership, or completed a membership change
 	 */
-	record Leadership(boolean leading, List<PeerId> confirmed, List<PeerId> proposed, long proposedNanos,
-			@Nullable Attempt attempt, long changedNanos) {
+	record Leadership(boolean leading, List<PeerId> confirmed, List<PeerId> proposed, @Nullable Attempt attempt,
+			long changedNanos) {
 
 		Leadership withLeading(boolean leader) {
-			return new Leadership(leader, List.of(), this.proposed, this.proposedNanos, null, this.changedNanos);
+			return new Leadership(leader, List.of(), this.proposed, null, this.changedNanos);
 		}
 
-		Leadership changeBegun(List<PeerId> voters, long nanos) {
-			return new Leadership(this.leading, this.confirmed, voters, nanos, this.attempt, this.changedNanos);
+		Leadership changeBegun(List<PeerId> voters) {
+			return new Leadership(this.leading, this.confirmed, voters, this.attempt, this.changedNanos);
 		}
 
 		Leadership changeEnded(List<PeerId> voters, @Nullable Attempt failed) {
-			return new Leadership(this.leading, voters, List.of(), this.proposedNanos, failed, this.changedNanos);
+			return new Leadership(this.leading, voters, List.of(), failed, this.changedNanos);
 		}
 
 		Leadership withAttempt(@Nullable Attempt changed) {
-			return new Leadership(this.leading, this.confirmed, this.proposed, this.proposedNanos, changed,
-					this.changedNanos);
+			return new Leadership(this.leading, this.confirmed, this.proposed, changed, this.changedNanos);
 		}
 
 		Leadership changedAt(long nanos) {
-			return new Leadership(this.leading, this.confirmed, this.proposed, this.proposedNanos, this.attempt, nanos);
+			return new Leadership(this.leading, this.confirmed, this.proposed, this.attempt, nanos);
 		}
 
 	}

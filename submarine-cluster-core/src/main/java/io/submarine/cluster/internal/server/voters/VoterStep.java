@@ -5,16 +5,19 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.Bootstrapping.Start;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
@@ -27,131 +30,51 @@ import org.jspecify.annotations.Nullable;
  * state and an observation, and returns the next state and the actions to execute. An
  * object of this class is the mutable working copy of the state during one such call.
  * <p>
- * This base class contains the logic that does not depend on how servers find each other.
- * It tracks the voters in the log and the leadership, and it carries out membership
- * changes. The subclasses {@link ServerListStep} and {@link DatabaseStep} decide which
- * servers should be voters.
+ * A step applies {@link Bootstrapping} while the server has no data, {@link VoterRules}
+ * to change the voters, and {@link Recovery} to detect that a recovery has replaced the
+ * local data.
  * <p>
  * A server that has been removed keeps its files and its running Raft node, and only
  * rejects client requests. Raft remains safe when a removed node keeps running, so no
  * harm is done if a server wrongly concludes from an outdated report that it has been
  * removed.
- *
- * @param <M> the type of the state that the subclass maintains
  */
-abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerListStep, DatabaseStep {
+final class VoterStep {
 
-	final VoterState<M> before;
+	static final Decision REPLACED = Reason.DATA_REPLACED.with();
 
-	final VoterDriver.Run run;
+	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
 
-	final Moment now;
+	private final VoterState before;
 
-	final List<Action> actions = new ArrayList<>();
+	private final VoterDriver.Run run;
 
-	VoterState.Membership membership;
+	private final Moment now;
 
-	VoterState.Leadership leadership;
+	private final List<Action> actions = new ArrayList<>();
 
-	VoterStep(VoterState<M> state, Moment now) {
+	private VoterState.Membership membership;
+
+	private VoterState.Leadership leadership;
+
+	private StartupState startup;
+
+	private VoterStep(VoterState state, Moment now) {
 		this.before = state;
 		this.run = state.run();
 		this.now = now;
 		this.membership = state.membership();
 		this.leadership = state.leadership();
+		this.startup = state.startup();
 	}
 
-	static <M extends VoterState.Mode<M>> Result<M> step(VoterState<M> state, Observation observation, Moment now) {
-		VoterStep<M> step = state.mode().newStep(state, now);
+	static Result step(VoterState state, Observation observation, Moment now) {
+		VoterStep step = new VoterStep(state, now);
 		step.observe(observation);
-		return new Result<>(new VoterState<>(step.run, step.membership, step.leadership, step.mode()), step.actions);
+		return new Result(new VoterState(step.run, step.membership, step.leadership, step.startup), step.actions);
 	}
 
-	/**
-	 * Handles the start of the server. Starts the Raft node, unless the reports of other
-	 * servers must be checked first.
-	 */
-	abstract void start(StorageAccess.Data data);
-
-	/**
-	 * Handles a request from another server for this server's report.
-	 */
-	abstract void asked(ServerReport caller);
-
-	abstract void decide(Survey survey);
-
-	/**
-	 * Returns the part of the next state that the subclass maintains.
-	 */
-	abstract M mode();
-
-	// The driver calls the following queries on a step that it then discards.
-
-	/**
-	 * Returns how often the other servers are polled in the current state.
-	 * @param stable the result of {@link #isStable}
-	 * @param serving whether this server is the leader and is ready to serve clients
-	 */
-	abstract Polling polling(boolean stable, boolean serving);
-
-	/**
-	 * Returns whether nothing is expected to change soon, so that the server can poll
-	 * less often.
-	 */
-	abstract boolean isStable(StatusAccess.Status status);
-
-	/**
-	 * Returns whether this server knows of no other server and cannot discover one.
-	 */
-	abstract boolean isAlone();
-
-	/**
-	 * Returns whether a server is polled as soon as a connection to it is established.
-	 */
-	abstract boolean pollsOnConnect(ServerAddress other);
-
-	/**
-	 * Returns whether the report that a caller sent with its request is stored like a
-	 * response.
-	 */
-	abstract boolean storesRequestOf(ServerReport caller);
-
-	/**
-	 * Returns whether the leader keeps sending its overview to this server.
-	 */
-	abstract boolean hearsFromLeader();
-
-	/**
-	 * Returns whether it is a mistake to reach a server under an address other than its
-	 * own.
-	 */
-	abstract boolean reportsAliases();
-
-	/**
-	 * Returns how long the server may wait for the same reason before it logs a warning.
-	 */
-	abstract long quietNanos();
-
-	/**
-	 * Adds the fields to this server's report that depend on how servers find each other.
-	 */
-	abstract void describe(ServerReport.Builder report, StorageAccess.Data data, StorageAccess.Store store);
-
-	/**
-	 * Returns, on the leader, the IDs of the instances that are shutting down and may
-	 * exit now. These instances are not voters and are not being added as voters.
-	 */
-	abstract List<Integer> released();
-
-	/**
-	 * Checks whether an operator may recover the cluster on this server.
-	 * @param lost the addresses that the operator has declared lost
-	 * @param recent the reports that were collected for the request
-	 */
-	abstract Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
-			StorageAccess.Store store);
-
-	void observe(Observation observation) {
+	private void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
 			decide(survey);
 		}
@@ -173,8 +96,11 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 		else if (observation instanceof Observation.Joined joined) {
 			joined(joined.identity());
 		}
+		else if (observation instanceof Observation.DataRemembered remembered) {
+			this.startup = this.startup.withKnowsData(remembered.known());
+		}
 		else if (observation instanceof Observation.ChangeBegins begins) {
-			this.leadership = this.leadership.changeBegun(begins.change().after(), this.now.nanos());
+			this.leadership = this.leadership.changeBegun(begins.change().after());
 		}
 		else if (observation instanceof Observation.ChangeEnded ended) {
 			changeEnded(ended.change(), ended.failure());
@@ -243,18 +169,290 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	}
 
 	/**
+	 * Starts the Raft node, unless the reports of other servers must be checked first.
+	 */
+	private void start(StorageAccess.Data data) {
+		this.actions.add(new Action.SetVoters(identity().voters()));
+		connectToNamed(List.of());
+		boolean alone = others().isEmpty();
+		this.actions.add(new Action.HoldElections(!alone));
+		if (data.replaced()) {
+			becomeClient(REPLACED, null);
+		}
+		else if (data.stored()) {
+			ignoreBackup("this server already has data");
+			// If this server is the only voter, it would become the leader immediately,
+			// possibly alongside another cluster. In that case resume() starts the node
+			// later, after checking the other listed servers.
+			if (alone || !identity().isOnlyVoter()) {
+				this.actions.add(new Action.StartNode(null));
+			}
+		}
+		else if (alone) {
+			this.actions.add((this.startup.knowsData() && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
+					: new Action.Bootstrap(identity()));
+		}
+		else if (this.run.restores()) {
+			// Validate the backup now, so that a corrupt file fails the startup instead
+			// of the bootstrap, which may happen much later.
+			this.actions.add(Plain.CHECK_BACKUP);
+		}
+	}
+
+	/**
+	 * Records that the cluster has data if the caller is a voter of a bootstrapped
+	 * cluster with the same server list. The listed host names may all resolve to new,
+	 * empty servers while the old servers are still running. A request from an old server
+	 * is then the only evidence that data exists, and it prevents the bootstrap of an
+	 * empty cluster.
+	 */
+	private void asked(ServerReport caller) {
+		if (dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
+				&& caller.getListedList().equals(texts(this.run.listed()))) {
+			this.startup = this.startup.withAskedByVoter();
+		}
+	}
+
+	private void decide(Survey survey) {
+		boolean informed = leading() ? survey.answers()
+			.areComplete(this.before.otherVoters(), survey.down(), this.leadership.changedNanos(), this.now.nanos())
+				: survey.answers().areComplete(others(), survey.down(), this.run.createdNanos(), this.now.nanos());
+		Map<ServerAddress, ServerReport> reports = survey.answers().since(this.run.createdNanos());
+		connectToNamed(reports.values());
+		ServerReport leader = leader(reports.values());
+		Voters known = (leader != null && !leading()) ? Voters.of(peers(leader.getConfirmedVotersList())) : voters();
+		VoterRules rules = this.before.rules(known, survey.store(), reports);
+		boolean hasData = this.before.hasData(survey.data());
+		rememberData(hasData, reports.values());
+		Decision waitingFor;
+		ServerReport recovered = hasData ? Recovery.replacing(dataSet(), reports.values()) : null;
+		if (survey.data().replaced() || recovered != null) {
+			if (recovered != null && survey.status().leader() != null) {
+				this.actions
+					.add(new Action.ReportDataLoss(Reason.RECOVERED_WHILE_RUNNING.with(recovered.getAddress())));
+			}
+			becomeClient(REPLACED, null);
+			this.actions.add(Plain.RETIRE);
+			waitingFor = REPLACED;
+		}
+		else if (leading()) {
+			lead(survey, informed);
+			waitingFor = withAttempt(rules.waitingFor());
+		}
+		else {
+			waitingFor = hasData ? resume(survey, rules, reports)
+					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
+			if (waitingFor.proceeds()) {
+				waitingFor = follow(survey, leader, rules);
+			}
+			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
+					|| (leader != null && role() == Role.CLIENT)));
+			electAfterRestart(survey, reports);
+		}
+		this.actions.add(new Action.Show(
+				Overviews.of(known.all(), leading() ? rules.listed() : this.run.listed(), reports), waitingFor));
+		this.actions.add(Plain.STORE_IDENTITY);
+	}
+
+	/**
+	 * Connects to the listed servers and the voters, and also to the servers and voters
+	 * that those servers report. The reported servers are needed while a new server list
+	 * is being rolled out. The leader may be the last server to receive the new list, and
+	 * the list of a new server may not contain the leader.
+	 */
+	private void connectToNamed(Collection<ServerReport> reports) {
+		Set<ServerAddress> near = new TreeSet<>(this.run.listed());
+		near.addAll(this.before.otherVoters());
+		// Most servers report the same addresses. Remove the duplicates first, so that
+		// each address is parsed only once.
+		Set<String> listed = new LinkedHashSet<>();
+		Set<String> voting = new LinkedHashSet<>();
+		for (ServerReport report : reports) {
+			if (report.getHasVote() && report.getDataSet() == dataSet()
+					&& near.contains(ServerAddress.parse(report.getAddress()))) {
+				listed.addAll(report.getListedList());
+				voting.addAll(report.getVotersList());
+			}
+		}
+		Set<ServerAddress> all = new TreeSet<>(near);
+		listed.forEach((other) -> all.add(ServerAddress.parse(other)));
+		all.addAll(PeerIds.addresses(peers(voting)));
+		connect(all);
+	}
+
+	/**
+	 * Persists the fact that the cluster has data for as long as this server has none
+	 * itself. The flag survives restarts and prevents the bootstrap of an empty cluster.
+	 * It is cleared when this server has received the data.
+	 */
+	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
+		boolean knows = !hasData && (this.startup.knowsData() || this.startup.askedByVoter()
+				|| reports.stream().anyMatch((report) -> report.getBootstrapped() && report.getDataSet() == dataSet()));
+		if (knows != this.startup.knowsData()) {
+			this.actions.add(new Action.RememberData(knows));
+		}
+	}
+
+	/**
+	 * Carries out the {@link Bootstrapping} decision for a server without data. Proceeds
+	 * if it has already joined a cluster and its Raft node is running.
+	 */
+	private Decision begin(Survey survey, Start start) {
+		if (start instanceof Start.Wait wait) {
+			return wait.reason();
+		}
+		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
+			if (!survey.data().nodeStarted()) {
+				ignoreBackup("this server receives its data from the other listed servers");
+				this.actions.add(new Action.Join(identity().joining(join.dataSet(), join.replaces())));
+				// The server adopts its role in the next decision, when its Raft node is
+				// running.
+				return NO_VOTE;
+			}
+			return Decision.proceed();
+		}
+		if (dataSet() != 0) {
+			// This server had started to join a different data set. Restart with a new
+			// server ID, because the servers of that cluster may know the current ID.
+			this.actions.add(Plain.RESTART_AS_NEW);
+			return Reason.RESTARTING_AS_NEW.with();
+		}
+		if (survey.unlistedCaller() != null) {
+			return Reason.CALLER_NOT_LISTED.with(survey.unlistedCaller());
+		}
+		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
+			this.actions.add(new Action.Bootstrap(identity()));
+		}
+		return Reason.BOOTSTRAPPING.with();
+	}
+
+	/**
+	 * Starts the Raft node of a server that was the only voter before its restart.
+	 * Proceeds if the node is running or being started.
+	 * <p>
+	 * A single voter becomes the leader immediately, so the server first checks that no
+	 * other listed server holds data of another cluster. It waits without a timeout for
+	 * every server that may be running but has not responded.
+	 */
+	private Decision resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
+		if (survey.data().nodeStarted()) {
+			return Decision.proceed();
+		}
+		List<ServerAddress> silent = others().stream()
+			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
+			.toList();
+		Decision reason = rules.checkForeignData()
+			.then(() -> silent.isEmpty() ? Decision.proceed() : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
+		if (reason.proceeds()) {
+			this.actions.add(new Action.StartNode(null));
+		}
+		return reason;
+	}
+
+	/**
+	 * Adopts the role (voter, joining or client) that the leader's report implies.
+	 * Proceeds if there is nothing to wait for.
+	 */
+	private Decision follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
+		ServerAddress self = identity().server();
+		if (leader != null && leader.getConfirmedVotersList().contains(identity().peer().toString())) {
+			vote(isLoggedVoter() ? identity().voters() : peers(leader.getConfirmedVotersList()));
+			return Decision.proceed();
+		}
+		if (leader == null && role() == Role.VOTER) {
+			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.proceed();
+		}
+		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
+		if (unwanted && identity().isVoter()) {
+			this.membership = this.membership.withRemoved(true);
+		}
+		if (!this.run.listed().contains(self)) {
+			becomeClient(Reason.REMOVED.with(), leader);
+			return Decision.proceed();
+		}
+		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
+		Decision reason = ((leader != null) ? rules.mayAdd(self) : rules.withoutLeader()).then(() -> ofLeader.isEmpty()
+				? NO_VOTE : Decision.all(List.of(NO_VOTE, Reason.LEADER_REPORTS.with(ofLeader))));
+		// A server that acts as a client keeps that role until it can serve requests as
+		// a voter. Switching to JOINING in between would make a ready application report
+		// that it is not ready.
+		if (role() == Role.CLIENT || unwanted) {
+			becomeClient(reason, leader);
+		}
+		else {
+			this.membership = this.membership.withRole(Role.JOINING);
+		}
+		return reason;
+	}
+
+	/**
+	 * Returns whether this server should keep waiting for outstanding reports before it
+	 * takes part in an election as a candidate. A server that has not responded yet may
+	 * have recovered the cluster, in which case the local data is obsolete.
+	 * <p>
+	 * However, a server that is still not connected half an election timeout after a
+	 * majority has responded is assumed to be powered off. Such a server must not delay
+	 * the election.
+	 */
+	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
+		if (this.startup.quorumNanos() == 0 && rules.hasQuorum()) {
+			this.startup = this.startup.withQuorumAt(this.now.nanos());
+		}
+		int answered = reports.size() - 1;
+		return this.startup.quorumNanos() == 0 || survey.connected() > answered
+				|| this.now.nanos() - this.startup.quorumNanos() < this.run.electionTimeout().toNanos() / 2;
+	}
+
+	/**
+	 * Starts an election early after a restart of all servers. No leader can exist in
+	 * that case, so there is no need to wait for the election timeout. Only the server
+	 * with the most up-to-date log starts the early election, which avoids a split vote.
+	 */
+	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
+		if (survey.status().leader() != null) {
+			this.startup = this.startup.withoutEarlyElection();
+		}
+		// A server reports its last log index only if its Raft node is running and knows
+		// no leader.
+		if (this.startup.mayElectEarly() && role() == Role.VOTER && reports.keySet().containsAll(others())
+				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
+				&& Recovery.withMostRecentLog(reports.values()).equals(survey.answers().own())) {
+			this.startup = this.startup.withoutEarlyElection();
+			this.actions.add(Plain.ELECT_NOW);
+		}
+	}
+
+	private void lead(Survey survey, boolean informed) {
+		if (mayChangeVoters()) {
+			// Use only reports that were requested after the last change. An older
+			// report may carry the server ID of a disk that has since been replaced.
+			VoterRules rules = this.before.rules(voters(), survey.store(),
+					survey.answers().since(this.leadership.changedNanos()));
+			changeTo(informed ? rules.next(identity().peer(), survey.random()) : null);
+		}
+	}
+
+	private void becomeClient(Decision reason, @Nullable ServerReport leader) {
+		this.membership = this.membership.withRole(Role.CLIENT);
+		this.actions.add((leader != null)
+				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(),
+						PeerIds.addresses(peers(leader.getConfirmedVotersList())))
+				: new Action.BecomeClient(reason, null, 0, this.run.listed()));
+	}
+
+	/**
 	 * Returns the report of the leader of this data set, or {@code null} if none has
 	 * reported. Only leaders that have confirmed their voters are considered. If there
 	 * are several, the one with the highest term is returned.
 	 */
-	@Nullable ServerReport leader(Collection<ServerReport> reports) {
+	private @Nullable ServerReport leader(Collection<ServerReport> reports) {
 		return reports.stream()
 			.filter((report) -> report.getDataSet() == dataSet() && report.getConfirmedVotersCount() > 0)
 			.max(Comparator.comparingLong(ServerReport::getTerm))
 			.orElse(null);
 	}
 
-	void ignoreBackup(String reason) {
+	private void ignoreBackup(String reason) {
 		if (this.run.restores()) {
 			this.actions.add(new Action.IgnoreBackup(reason));
 		}
@@ -263,7 +461,7 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	/**
 	 * Sets the servers that this server stays connected to and polls for reports.
 	 */
-	void connect(Set<ServerAddress> servers) {
+	private void connect(Set<ServerAddress> servers) {
 		List<ServerAddress> sorted = servers.stream()
 			.filter((server) -> !server.equals(identity().server()))
 			.sorted()
@@ -279,7 +477,7 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	 * may start a membership change. It may do so only if no change is in progress and
 	 * the current voters have been confirmed.
 	 */
-	boolean mayChangeVoters() {
+	private boolean mayChangeVoters() {
 		this.membership = this.membership.withRole(Role.VOTER);
 		this.membership = this.membership.withRemoved(false);
 		this.actions.add(new Action.HoldElections(false));
@@ -302,10 +500,8 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	 * Starts a membership change. If the change would remove this server, leadership is
 	 * transferred instead, and the next leader performs the removal.
 	 * @param next the new voters, or {@code null} if no change is needed
-	 * @param successor the server to transfer leadership to, or {@code null} for the
-	 * voter with the most up-to-date log
 	 */
-	void changeTo(@Nullable List<PeerId> next, @Nullable ServerAddress successor) {
+	private void changeTo(@Nullable List<PeerId> next) {
 		if (next == null) {
 			this.leadership = this.leadership.withAttempt(null);
 		}
@@ -314,7 +510,7 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 		}
 		else {
 			// If the transfer fails, the next decision requests it again.
-			this.actions.add(new Action.TransferLeadership(successor));
+			this.actions.add(Plain.TRANSFER_LEADERSHIP);
 		}
 	}
 
@@ -322,7 +518,7 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	 * Appends the start time and the last failure of the current membership change, if
 	 * there is one, to the leader's reason for waiting.
 	 */
-	Decision withAttempt(Decision waitingFor) {
+	private Decision withAttempt(Decision waitingFor) {
 		Attempt attempt = this.leadership.attempt();
 		if (waitingFor.proceeds() || attempt == null) {
 			return waitingFor;
@@ -339,55 +535,44 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 		this.actions.add(new Action.ChangeVoters(from, to, attempt.since()));
 	}
 
-	boolean isLoggedVoter() {
+	private boolean isLoggedVoter() {
 		return identity().voters().contains(identity().peer());
 	}
 
 	/**
 	 * Adopts the voter role after the leader has confirmed that this server is a voter.
 	 */
-	void vote(List<PeerId> peers) {
+	private void vote(List<PeerId> peers) {
 		this.membership = this.membership.withRole(Role.VOTER);
 		this.membership = this.membership.withRemoved(false);
 		voteWith(peers);
 	}
 
-	void voteWith(List<PeerId> peers) {
-		this.actions.add(new Action.VoteWith(addresses(peers)));
+	private void voteWith(List<PeerId> peers) {
+		this.actions.add(new Action.VoteWith(PeerIds.addresses(peers)));
 	}
 
-	void becomeClient(Decision reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
-		this.membership = this.membership.withRole(Role.CLIENT);
-		this.actions.add((leader != null)
-				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(), voting)
-				: new Action.BecomeClient(reason, null, 0, voting));
-	}
-
-	List<ServerAddress> addresses(List<PeerId> peers) {
-		return PeerIds.addresses(peers, mode().addresses());
-	}
-
-	long dataSet() {
+	private long dataSet() {
 		return identity().dataSet();
 	}
 
-	IdentityFile identity() {
+	private IdentityFile identity() {
 		return this.membership.identity();
 	}
 
-	Role role() {
+	private Role role() {
 		return this.membership.role();
 	}
 
-	Voters voters() {
+	private Voters voters() {
 		return this.membership.voters();
 	}
 
-	List<ServerAddress> others() {
+	private List<ServerAddress> others() {
 		return this.membership.others();
 	}
 
-	boolean leading() {
+	private boolean leading() {
 		return this.leadership.leading();
 	}
 
@@ -402,21 +587,7 @@ abstract sealed class VoterStep<M extends VoterState.Mode<M>> permits ServerList
 	/**
 	 * The result of a step: the next state, and the actions to execute in list order.
 	 */
-	record Result<M extends VoterState.Mode<M>>(VoterState<M> state, List<Action> actions) {
-	}
-
-	/**
-	 * The work of a polling round.
-	 *
-	 * @param allNanos the minimum interval at which all other servers are polled
-	 * @param voters whether the voters are polled in the remaining rounds
-	 * @param onChange whether a voter sends its report to the leader when the report has
-	 * changed, so that a quiet cluster can skip requests and decisions
-	 */
-	record Polling(long allNanos, boolean voters, boolean onChange) {
-
-		static final long NEVER = Long.MAX_VALUE;
-
+	record Result(VoterState state, List<Action> actions) {
 	}
 
 }

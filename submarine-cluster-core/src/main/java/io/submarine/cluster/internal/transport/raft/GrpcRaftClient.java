@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.transport.raft;
 
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -66,7 +65,8 @@ final class GrpcRaftClient implements RpcClient {
 	@Override
 	public boolean checkConnection(Endpoint endpoint) {
 		RaftTransport present = this.transport;
-		return checkConnection(endpoint, false) || (present != null && present.isAbsentFollower(address(endpoint)));
+		return checkConnection(endpoint, false)
+				|| (present != null && present.isAbsentFollower(PeerIds.address(endpoint)));
 	}
 
 	@Override
@@ -75,7 +75,7 @@ final class GrpcRaftClient implements RpcClient {
 		if (present == null) {
 			return false;
 		}
-		ServerAddress peer = address(endpoint);
+		ServerAddress peer = PeerIds.address(endpoint);
 		PeerLink link = createIfAbsent ? present.link(peer) : present.present(peer);
 		return link != null && link.isUp();
 	}
@@ -84,7 +84,7 @@ final class GrpcRaftClient implements RpcClient {
 	public void closeConnection(Endpoint endpoint) {
 		RaftTransport present = this.transport;
 		if (present != null) {
-			present.disconnect(address(endpoint));
+			present.disconnect(PeerIds.address(endpoint));
 		}
 	}
 
@@ -109,7 +109,7 @@ final class GrpcRaftClient implements RpcClient {
 	public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
 			throws InterruptedException, RemotingException {
 		CompletableFuture<Object> response = new CompletableFuture<>();
-		link(address(endpoint)).awaitFirstAttempt();
+		link(PeerIds.address(endpoint)).awaitFirstAttempt();
 		invoke(endpoint, request, (result, failure) -> {
 			if (failure != null) {
 				response.completeExceptionally(failure);
@@ -165,7 +165,7 @@ final class GrpcRaftClient implements RpcClient {
 		if (present != null && request instanceof InstallSnapshotRequest snapshot) {
 			present.offerSnapshot(endpoint, snapshot.getUri());
 		}
-		link(address(endpoint)).invoke(type, (Message) request,
+		link(PeerIds.address(endpoint)).invoke(type, (Message) request,
 				(type == RaftRequestType.APPEND_ENTRIES) ? notifying(callback) : callback, executor, timeoutMillis);
 	}
 
@@ -179,21 +179,11 @@ final class GrpcRaftClient implements RpcClient {
 		};
 	}
 
-	private ServerAddress address(Endpoint endpoint) {
-		RaftTransport present = this.transport;
-		return PeerIds.address(endpoint, (present != null) ? present.instances() : Map.of());
-	}
-
 	private PeerLink link(ServerAddress peer) throws ConnectionFailureException {
 		RaftTransport present = this.transport;
 		if (present != null && present.isSuspended(peer)) {
 			throw new ConnectionFailureException(
 					"Raft requests to %s are suspended to cancel the server's catch-up with the leader"
-						.formatted(peer));
-		}
-		if (!PeerIds.isKnown(peer)) {
-			throw new ConnectionFailureException(
-					"Cannot send a Raft request to %s because the address of that server has not been discovered yet"
 						.formatted(peer));
 		}
 		PeerLink link = (present != null) ? present.link(peer) : null;

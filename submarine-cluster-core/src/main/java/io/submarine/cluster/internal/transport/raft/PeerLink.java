@@ -128,10 +128,6 @@ final class PeerLink {
 		return this.channel.hasFailed() && isDown();
 	}
 
-	boolean isPortClosed() {
-		return this.channel.isRefused();
-	}
-
 	/**
 	 * Returns the address of the server that was reached instead of the intended peer, or
 	 * {@code null} if no other server was reached.

@@ -99,11 +99,6 @@ public final class RaftTransport {
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
 
-	private volatile Map<Integer, ServerAddress> instances = Map.of();
-
-	private volatile Consumer<ServerAddress> onConnected = (peer) -> {
-	};
-
 	private volatile BiConsumer<ServerAddress, Boolean> onFailure = (peer, wasUp) -> {
 	};
 
@@ -278,35 +273,6 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Updates the addresses to which Raft messages are sent in database mode. JRaft's
-	 * replicators retry continuously, so they automatically resume at a server's new
-	 * address.
-	 * @param addresses the addresses keyed by server ID, which replace any that were set
-	 * earlier
-	 */
-	public void locate(Map<Integer, ServerAddress> addresses) {
-		this.instances = addresses;
-	}
-
-	/**
-	 * Returns the current addresses of the servers in database mode.
-	 * @return the addresses keyed by server ID, or an empty map if the cluster uses a
-	 * server list
-	 */
-	public Map<Integer, ServerAddress> instances() {
-		return this.instances;
-	}
-
-	/**
-	 * Sets a callback that runs each time a connection to another server is established.
-	 * @param task the callback, which receives the server's address. It runs on an event
-	 * loop and must not block
-	 */
-	public void whenConnected(Consumer<ServerAddress> task) {
-		this.onConnected = task;
-	}
-
-	/**
 	 * Sets a callback that runs each time a connection to another server is lost or a
 	 * connection attempt fails.
 	 * @param task the callback, which receives the server's address and whether the
@@ -362,12 +328,12 @@ public final class RaftTransport {
 	/**
 	 * Returns whether a server is known to be down or unreachable.
 	 * @param peer the address of the server
-	 * @return {@code true} if the connection is down or the server's address is unknown;
-	 * {@code false} otherwise, including during the first connection attempt
+	 * @return {@code true} if the connection is down; {@code false} otherwise, including
+	 * during the first connection attempt
 	 */
 	public boolean isDown(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
-		return (link != null) ? link.isDown() : !PeerIds.isKnown(peer);
+		return link != null && link.isDown();
 	}
 
 	/**
@@ -380,17 +346,6 @@ public final class RaftTransport {
 	public boolean isAbsent(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		return link != null && link.isAbsent();
-	}
-
-	/**
-	 * Returns whether a server's machine is reachable but refuses connections to the
-	 * cluster port. This check is stricter than {@link #isAbsent}.
-	 * @param peer the address of the server
-	 * @return {@code true} if the last connection attempt was refused
-	 */
-	public boolean isPortClosed(ServerAddress peer) {
-		PeerLink link = this.links.get(peer);
-		return link != null && link.isPortClosed();
 	}
 
 	/**
@@ -558,11 +513,11 @@ public final class RaftTransport {
 
 	/**
 	 * Returns the connection to a peer, opening it if necessary. Returns {@code null} if
-	 * the port is closed or the peer's address is unknown.
+	 * the port is closed.
 	 */
 	@Nullable PeerLink link(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
-		if (link == null && !this.closed && PeerIds.isKnown(peer)) {
+		if (link == null && !this.closed) {
 			link = open(peer);
 		}
 		return this.closed ? null : link;
@@ -593,7 +548,6 @@ public final class RaftTransport {
 	 * replicator for that peer if the replicator is missing.
 	 */
 	private void connected(ServerAddress peer) {
-		this.onConnected.accept(peer);
 		ReplicatorGroup group = replicators();
 		PeerId voter = this.voters.apply(peer);
 		if (group != null && voter != null) {

@@ -31,13 +31,10 @@ class SupervisorTests {
 
 	private final List<Long> attemptMillis = new ArrayList<>();
 
-	private int notifications;
-
 	private Runnable duringRestart = () -> {
 	};
 
-	private final Supervisor<Server> supervisor = new Supervisor<>("test", this.running, this::restart,
-			() -> this.notifications++, this.clock);
+	private final Supervisor<Server> supervisor = new Supervisor<>("test", this.running, this::restart, this.clock);
 
 	@Test
 	void stalledServerIsRestartedHalfASecondAfterItHasClosed() {
@@ -52,7 +49,6 @@ class SupervisorTests {
 		run(Duration.ofSeconds(10));
 		assertThat(this.attemptMillis).containsExactly(100_500L);
 		assertThat(this.started).containsExactly(this.running.get());
-		assertThat(this.notifications).isOne();
 	}
 
 	@Test
@@ -112,7 +108,6 @@ class SupervisorTests {
 		this.supervisor.step();
 		assertThat(this.running).hasValue(this.first);
 		assertThat(this.started).singleElement().matches((server) -> server.stopped);
-		assertThat(this.notifications).isZero();
 	}
 
 	@Test

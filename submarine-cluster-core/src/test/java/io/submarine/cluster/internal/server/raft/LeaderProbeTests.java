@@ -43,7 +43,6 @@ class LeaderProbeTests {
 	@BeforeEach
 	void followLeaderWhosePortIsClosed() {
 		given(this.node.peer()).willReturn(this.own);
-		given(this.node.address(PeerIds.of(this.leader))).willReturn(this.leader);
 		given(this.own.getLeaderId()).willReturn(PeerIds.of(this.leader));
 		receiveHeartbeat();
 	}

@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.server.raft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
-import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
 import io.submarine.cluster.internal.server.storage.StartupConfiguration;
-import io.submarine.cluster.internal.server.voters.Voters;
 
 /**
  * The decisions that {@link RaftModel} leaves to the library. Each method calls the real
@@ -37,18 +35,6 @@ class ModelRules {
 	/** Returns the configuration that JRaft sees when a server starts with the log. */
 	Configuration configurationAtStartup(ModelLog log) {
 		return new StartupConfiguration(log.summary.newest().getConf(), null);
-	}
-
-	/** Returns whether database mode lets the server take over with its log alone. */
-	boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
-		return new Voters(log.summary.newest().getConf().listPeers(), log.summary.newest().getOldConf().listPeers())
-			.describe(ModelLog.id(server), new LogPosition(1, log.term, log.length), abandonedChange ? log.term : 0)
-			.inEveryQuorum();
-	}
-
-	/** Returns whether a leader that loses its quorum knows that its change is over. */
-	boolean abandonsChange(ModelLog log) {
-		return log.summary.startsChange();
 	}
 
 	/** JRaft's new leader appends its newest configuration again, even a joint one. */

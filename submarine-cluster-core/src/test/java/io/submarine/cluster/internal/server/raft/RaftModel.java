@@ -43,7 +43,7 @@ final class RaftModel {
 		for (int server = 1; server < this.bounds.servers(); server++) {
 			servers.add(log.hasVoter(server) ? Server.follower(1, true, log) : Server.follower(0, false, this.empty));
 		}
-		return new State(servers, new History(log, 1 << 1, 0, 0, false, false, 0));
+		return new State(servers, new History(log, 1 << 1, 0, 0, false, false));
 	}
 
 	// The steps
@@ -113,10 +113,7 @@ final class RaftModel {
 		ModelLog log = leader.log();
 		// JRaft stops the election timer of a leader that is the only old voter.
 		boolean stuck = log.oldVoters == (1 << id) && !this.rules.needsNewTermAfterQuorumLoss(log);
-		// Only a change from two voters can affect a takeover.
-		boolean abandons = Integer.bitCount(log.oldVoters) == 2 && this.rules.abandonsChange(log);
-		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck))
-			.with(abandons ? state.history().withAbandonedChange(id, leader.term()) : state.history()));
+		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck)));
 		for (int kept = leader.durable(); kept <= log.length; kept++) {
 			steps.add(id, "crashes", state.with(id, Server.follower(leader.term(), true, log.prefix(kept))));
 		}
@@ -196,10 +193,7 @@ final class RaftModel {
 					&& state.server(id).log().isQuorum(votesFor(state, id))) == 0;
 			case LINEARIZABLE_READS -> select((id) -> state.server(id).leads()
 					&& state.server(id).commitIndex() < state.history().committed().length
-					&& confirmsReads(state, id, this.everyone)) == 0;
-			case SAFE_TAKEOVER -> select((id) -> !state.server(id).leads() && !isInEveryQuorum(state, id)
-					&& this.rules.mayTakeOver(id, state.server(id).log(),
-							state.history().hasAbandonedChange(id, state.server(id).log().term))) == 0;
+					&& confirmsReads(state, id)) == 0;
 			case ELECTABILITY -> select((id) -> state.server(id).leads()) != 0 || everyQuorumCanElect(state);
 			case LEADER_STABILITY -> select((id) -> state.server(id).leads() && canBeDisrupted(state, id)) == 0;
 		};
@@ -212,10 +206,10 @@ final class RaftModel {
 	}
 
 	/**
-	 * Returns whether the leader confirms a read if only the given servers respond. After
-	 * the library's rules, this method follows {@code NodeImpl.readLeader}.
+	 * Returns whether the leader confirms a read if all servers respond. After the
+	 * library's rules, this method follows {@code NodeImpl.readLeader}.
 	 */
-	private boolean confirmsReads(State state, int id, int responding) {
+	private boolean confirmsReads(State state, int id) {
 		Server leader = state.server(id);
 		ModelLog log = leader.log();
 		if (this.rules.leadsAlone(id, log, leader.commitIndex())) {
@@ -225,15 +219,9 @@ final class RaftModel {
 			return false;
 		}
 		int voters = Integer.bitCount(log.voters);
-		int followers = responding & log.voters
-				& select((other) -> other != id && state.server(other).term() <= leader.term());
+		int followers = log.voters & select((other) -> other != id && state.server(other).term() <= leader.term());
 		return voters == 1 || (log.prefix(leader.commitIndex()).term == leader.term()
 				&& 2 * (Integer.bitCount(followers) + 1) > voters);
-	}
-
-	private boolean isInEveryQuorum(State state, int id) {
-		return state.hasAllCommits(id) && select((leader) -> state.server(leader).leads()
-				&& confirmsReads(state, leader, this.everyone & ~(1 << id))) == 0;
 	}
 
 	/**
@@ -332,12 +320,6 @@ final class RaftModel {
 		/** A leader that can confirm a read knows of all committed entries. */
 		LINEARIZABLE_READS,
 
-		/**
-		 * A server that may take over in database mode has all committed entries, and no
-		 * leader confirms a read without that server.
-		 */
-		SAFE_TAKEOVER,
-
 		/** If there is no leader, every running quorum can elect one. */
 		ELECTABILITY,
 
@@ -394,40 +376,23 @@ final class RaftModel {
 	 *
 	 * @param committed the longest log that any server has treated as committed
 	 * @param termsWithLeader a bit for each term in which a leader was elected
-	 * @param abandonedChanges a bit for each server and term in which that server has
-	 * abandoned a membership change
 	 */
 	record History(ModelLog committed, int termsWithLeader, int changes, int writes, boolean twoLeadersInOneTerm,
-			boolean conflictingCommits, long abandonedChanges) {
+			boolean conflictingCommits) {
 
 		History withLeaderIn(int term) {
 			return new History(this.committed, this.termsWithLeader | (1 << term), this.changes, this.writes,
-					this.twoLeadersInOneTerm || (this.termsWithLeader & (1 << term)) != 0, this.conflictingCommits,
-					this.abandonedChanges);
+					this.twoLeadersInOneTerm || (this.termsWithLeader & (1 << term)) != 0, this.conflictingCommits);
 		}
 
 		History withProposals(int moreChanges, int moreWrites) {
 			return new History(this.committed, this.termsWithLeader, this.changes + moreChanges,
-					this.writes + moreWrites, this.twoLeadersInOneTerm, this.conflictingCommits, this.abandonedChanges);
+					this.writes + moreWrites, this.twoLeadersInOneTerm, this.conflictingCommits);
 		}
 
 		History withCommitted(ModelLog log) {
-			return this.committed.startsWith(log) ? this
-					: new History(log, this.termsWithLeader, this.changes, this.writes, this.twoLeadersInOneTerm,
-							this.conflictingCommits || !log.startsWith(this.committed), this.abandonedChanges);
-		}
-
-		History withAbandonedChange(int server, int term) {
-			return new History(this.committed, this.termsWithLeader, this.changes, this.writes,
-					this.twoLeadersInOneTerm, this.conflictingCommits, this.abandonedChanges | bit(server, term));
-		}
-
-		boolean hasAbandonedChange(int server, int term) {
-			return (this.abandonedChanges & bit(server, term)) != 0;
-		}
-
-		private static long bit(int server, int term) {
-			return 1L << (Byte.SIZE * server + term);
+			return this.committed.startsWith(log) ? this : new History(log, this.termsWithLeader, this.changes,
+					this.writes, this.twoLeadersInOneTerm, this.conflictingCommits || !log.startsWith(this.committed));
 		}
 
 	}

@@ -133,8 +133,6 @@ class RaftSearchTests {
 						Property.LINEARIZABLE_READS,
 						readsAlsoIf((leader, log, commitIndex) -> ModelLog.contains(log.voters, leader)
 								&& Integer.bitCount(log.voters) == 3 && Integer.bitCount(log.oldVoters) == 3)),
-				argumentSet("a leader confirms reads while it adds a third voter", TWO_VOTERS, Property.SAFE_TAKEOVER,
-						readsAlsoIf((leader, log, commitIndex) -> log.voters == ModelLog.setOf("abc"))),
 				argumentSet("a leader acts alone while it removes the other voters", THREE_VOTERS,
 						Property.LINEARIZABLE_READS, new ModelRules() {
 							@Override
@@ -166,24 +164,6 @@ class RaftSearchTests {
 				return log.summary.newest().getConf();
 			}
 		};
-		ModelRules ignoresOldVoters = new ModelRules() {
-			@Override
-			boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
-				return super.mayTakeOver(server, log.withConfiguration(log.term, log.voters, 0), abandonedChange);
-			}
-		};
-		ModelRules ignoresNewVoters = new ModelRules() {
-			@Override
-			boolean mayTakeOver(int server, ModelLog log, boolean abandonedChange) {
-				return super.mayTakeOver(server, log, true);
-			}
-		};
-		ModelRules abandonsAnyChange = new ModelRules() {
-			@Override
-			boolean abandonsChange(ModelLog log) {
-				return true;
-			}
-		};
 		ModelRules leavesJointConfiguration = new ModelRules() {
 			@Override
 			ModelLog withFirstEntryOfTerm(ModelLog log, int term) {
@@ -200,10 +180,6 @@ class RaftSearchTests {
 				argumentSet("a former only voter keeps its term", ONE_VOTER, Property.ELECTABILITY, keepsItsTerm),
 				argumentSet("a starting server trusts a log with one voter", THREE_VOTERS,
 						Property.STATE_MACHINE_SAFETY, trustsItsLog),
-				argumentSet("a takeover ignores the old voters", ONE_VOTER, Property.SAFE_TAKEOVER, ignoresOldVoters),
-				argumentSet("a takeover ignores the new voters", TWO_VOTERS, Property.SAFE_TAKEOVER, ignoresNewVoters),
-				argumentSet("a leader abandons the change of its predecessor", TWO_VOTERS, Property.SAFE_TAKEOVER,
-						abandonsAnyChange),
 				argumentSet("a new leader leaves the joint configuration immediately", THREE_TERMS,
 						Property.LEADER_COMPLETENESS, leavesJointConfiguration),
 				argumentSet("a server that keeps its ID forgets a log entry", THREE_VOTERS,

@@ -225,7 +225,7 @@ class DataDirectoryCorruptionTests {
 	void serverThatDiscardsItsDataSetRestartsWithANewIdAndNoArchive() throws IOException {
 		IdentityFile first = open().identity();
 		try (DataDirectory directory = DataDirectory.open(this.copy, 0)) {
-			directory.switchDataSet(0, false);
+			directory.renewIfEmpty();
 		}
 		assertThat(open().identity().id()).isNotEqualTo(first.id());
 		assertThat(read(this.copy).keySet()).noneMatch((file) -> file.startsWith("before-"));
@@ -283,13 +283,13 @@ class DataDirectoryCorruptionTests {
 	private Content open() throws IOException {
 		try (DataDirectory directory = DataDirectory.open(this.copy, 0)) {
 			SnapshotFiles snapshots = new SnapshotFiles(TestCluster.NAME);
-			IdentityFile identity = directory.check(TestCluster.NAME, SELF, List.of(SELF), false, SELF, snapshots);
+			IdentityFile identity = directory.check(TestCluster.NAME, SELF, List.of(SELF), SELF, snapshots);
 			Path snapshot = SnapshotFiles.newest(directory.snapshotDirectory());
 			LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
 			if (snapshot != null) {
 				table.loadFromFile(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString());
 			}
-			byte[] state = SnapshotWriter.stream(LogReplay.read(identity, directory, snapshots, null)).readAllBytes();
+			byte[] state = SnapshotWriter.stream(LogReplay.read(identity, directory, snapshots)).readAllBytes();
 			return new Content(identity, RaftMetaFile.read(directory.metaDirectory()), directory.lastIndex(),
 					table.getMeta(), table.listFiles().stream().sorted().toList(),
 					new String(state, StandardCharsets.ISO_8859_1));

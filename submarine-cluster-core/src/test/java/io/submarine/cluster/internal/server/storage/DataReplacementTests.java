@@ -34,7 +34,7 @@ class DataReplacementTests {
 	private static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
 			IdentityFile.NAME);
 
-	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF, false).bootstrapping();
+	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF).bootstrapping();
 
 	private final IdentityFile next = this.old.recovered(List.of(this.old.dataSet()));
 
@@ -57,8 +57,8 @@ class DataReplacementTests {
 	private static void assertHolds(Path folder, IdentityFile identity) throws IOException {
 		try (DataDirectory directory = DataDirectory.open(folder, 0)) {
 			SnapshotFiles snapshots = new SnapshotFiles(CLUSTER);
-			assertThat(directory.check(CLUSTER, SELF, List.of(SELF), false, SELF, snapshots)).isEqualTo(identity);
-			assertThat(LogReplay.read(identity, directory, snapshots, null).history()).isEqualTo(identity.dataSet());
+			assertThat(directory.check(CLUSTER, SELF, List.of(SELF), SELF, snapshots)).isEqualTo(identity);
+			assertThat(LogReplay.read(identity, directory, snapshots).history()).isEqualTo(identity.dataSet());
 		}
 		assertThat(folder.resolve(DataReplacement.FOLDER)).doesNotExist();
 	}
@@ -101,7 +101,7 @@ class DataReplacementTests {
 		for (int port = 2; port <= 4; port++) {
 			ServerAddress self = new ServerAddress("a", port);
 			try (DataDirectory directory = DataDirectory.open(this.root, 0)) {
-				directory.check(CLUSTER, self, List.of(self), false, self, new SnapshotFiles(CLUSTER));
+				directory.check(CLUSTER, self, List.of(self), self, new SnapshotFiles(CLUSTER));
 			}
 		}
 		assertThat(IdentityFile.read(this.root.resolve("before-move")).server().port()).isEqualTo(3);

@@ -25,7 +25,6 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
-import io.submarine.cluster.internal.server.storage.Archives.Content;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.testing.SimulatedDisk;
@@ -61,8 +60,6 @@ class PowerFailureTests {
 	private Server server;
 
 	private ServerAddress address = SELF;
-
-	private boolean databaseMode;
 
 	private String environment;
 
@@ -196,30 +193,6 @@ class PowerFailureTests {
 	}
 
 	@Test
-	void discardedDataIsArchivedCompletely() throws Exception {
-		this.databaseMode = true;
-		bootstrap("ab");
-		this.disk.verifyPowerFailures(() -> this.server.directory.switchDataSet(7, true),
-				restart(Server::describeArchives), "ab up to 2@1, archives []", " up to 0@0, archives [ab]");
-	}
-
-	@Test
-	void takeoverMarksTheOnlyCopyAndLeavesNoPartOfADisplacedArchive() throws Exception {
-		this.databaseMode = true;
-		bootstrap("a");
-		takeOver(Content.APPLICATION_DATA, "b");
-		this.disk.syncAll();
-		this.disk.verifyPowerFailures(() -> takeOver(Content.ONLY_COPY, "c"), restart(Server::describeArchives),
-				"b up to 10000@1, archives [a]", "c up to 10000@1, archives [a, b (only copy)]",
-				"c up to 10000@1, archives [b (only copy)]");
-	}
-
-	private void takeOver(Content archived, String keys) {
-		Archives.add(this.server.directory.root(), archived,
-				() -> this.server.directory.takeOver(keys.charAt(0), state(keys).restored(keys.charAt(0), 1)));
-	}
-
-	@Test
 	void markerOfReplacedDataSurvives() throws Exception {
 		bootstrap("a");
 		this.disk.verifyCrashes(this.server.directory::markReplaced,
@@ -331,8 +304,7 @@ class PowerFailureTests {
 			this.directory = DataDirectory.open(root, 0);
 			try {
 				EnvironmentFile.check(root, PowerFailureTests.this.environment);
-				this.identity = this.directory.check(CLUSTER, self, List.of(self), PowerFailureTests.this.databaseMode,
-						self, this.files);
+				this.identity = this.directory.check(CLUSTER, self, List.of(self), self, this.files);
 				EnvironmentFile.write(root, PowerFailureTests.this.environment);
 			}
 			catch (RuntimeException ex) {
@@ -360,9 +332,9 @@ class PowerFailureTests {
 		}
 
 		void saveSnapshot() throws IOException {
-			SnapshotMeta description = description(StoredLog.read(this.directory).end());
+			SnapshotMeta description = description(end());
 			SnapshotWriter writer = Objects.requireNonNull(this.snapshots.create());
-			this.files.write(this.directory.replay(null), this.directory.root().resolve(writer.getPath()), description,
+			this.files.write(replay(), this.directory.root().resolve(writer.getPath()), description,
 					this.identity.dataSet());
 			SnapshotFiles.NAMES.forEach(writer::addFile);
 			writer.saveMeta(description);
@@ -377,20 +349,33 @@ class PowerFailureTests {
 				.build();
 		}
 
+		private ClusterState replay() throws IOException {
+			return LogReplay.read(this.identity, this.directory, this.files);
+		}
+
+		private LogId end() throws IOException {
+			Path snapshot = SnapshotFiles.newest(this.directory.snapshotDirectory());
+			return this.directory.log()
+				.endAfter(
+						(snapshot != null)
+								? SnapshotFiles.lastIncluded(
+										SnapshotManifest.read(snapshot, this.identity.dataSet()).description())
+								: new LogId());
+		}
+
 		String describeVote() {
 			PeerId candidate = this.votes.getVotedFor();
 			return (candidate.isEmpty() ? "no vote" : candidate.toString()) + " in term " + this.votes.getTerm();
 		}
 
-		/** Describes the data as a takeover or a recovery would find it. */
-		String describeData() {
-			LogId end = StoredLog.read(this.directory).end();
-			return "%s up to %s@%s".formatted(keys(this.directory.replay(null)), end.getIndex(), end.getTerm());
+		/** Describes the data as a recovery would find it. */
+		String describeData() throws IOException {
+			LogId end = end();
+			return "%s up to %s@%s".formatted(keys(replay()), end.getIndex(), end.getTerm());
 		}
 
-		String describeSnapshot() {
-			assertThat(new LogId(this.directory.lastIndex(), this.directory.lastTerm()))
-				.isEqualTo(StoredLog.read(this.directory).end());
+		String describeSnapshot() throws IOException {
+			assertThat(new LogId(this.directory.lastIndex(), this.directory.lastTerm())).isEqualTo(end());
 			return describeData() + ", snapshot " + this.snapshots.getLastSnapshotIndex();
 		}
 
@@ -399,8 +384,7 @@ class PowerFailureTests {
 			List<String> archives = new ArrayList<>();
 			try (DirectoryStream<Path> found = Files.newDirectoryStream(this.directory.root(), "before-*")) {
 				for (Path archive : found) {
-					archives.add(keys(OldDirectory.state(archive, CLUSTER, PowerFailureTests.this.databaseMode))
-							+ (Files.exists(archive.resolve("only-copy")) ? " (only copy)" : ""));
+					archives.add(keys(OldDirectory.state(archive, CLUSTER, false)));
 				}
 			}
 			return describeData() + ", archives " + archives.stream().sorted().toList();

@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SmallFilesFuzzTests {
 
-	private static final IdentityFile IDENTITY = new IdentityFile("test", new ServerAddress("127.0.0.1", 1), false, 5,
-			6, List.of(3L, 4L), List.of(new PeerId("127.0.0.1", 1, 5)), true);
+	private static final IdentityFile IDENTITY = new IdentityFile("test", new ServerAddress("127.0.0.1", 1), 5, 6,
+			List.of(3L, 4L), List.of(new PeerId("127.0.0.1", 1, 5)), true);
 
 	private static final RaftMetaFile VOTE = new RaftMetaFile(5, 7, new PeerId("127.0.0.1", 1));
 

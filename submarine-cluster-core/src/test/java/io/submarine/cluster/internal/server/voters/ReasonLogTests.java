@@ -32,8 +32,7 @@ class ReasonLogTests {
 
 	@Test
 	void problemNextToARoutineStepIsLoggedAsAWarning(CapturedOutput output) {
-		Decision both = Decision
-			.all(List.of(Reason.JOINING_CLUSTER.with(), Reason.DATABASE_UNAVAILABLE.with("timeout")));
+		Decision both = Decision.all(List.of(Reason.NOT_A_VOTER_YET.with(), Reason.STEP_FAILED.with("timeout")));
 		waitFor(both, QUIET);
 		assertThat(lines(output)).isEmpty();
 		waitFor(both, 1);

@@ -40,7 +40,7 @@ final class ServerListCluster extends VoterNetwork<ServerListNode> {
 	}
 
 	private IdentityFile newIdentity(ServerAddress address) {
-		return new IdentityFile("test", address, false, ++this.lastId, 0, List.of(), List.of(), false);
+		return new IdentityFile("test", address, ++this.lastId, 0, List.of(), List.of(), false);
 	}
 
 	void note(ServerAddress server, String event) {

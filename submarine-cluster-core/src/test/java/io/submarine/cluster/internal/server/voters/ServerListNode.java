@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
 
 /** Simulates a server with a fixed server list, from startup to shutdown. */
-final class ServerListNode extends VoterNode implements ServerListHost {
+final class ServerListNode extends VoterNode {
 
 	final List<ServerAddress> listed;
 
@@ -34,7 +34,7 @@ final class ServerListNode extends VoterNode implements ServerListHost {
 		super(cluster, address, cluster.disk(address), listed);
 		this.cluster = cluster;
 		this.listed = listed;
-		this.driver = new ServerListVoterDriver(this.run, this.disk.identity, this.disk.knowsDataNanos != null, this,
+		this.driver = new VoterDriver(this.run, this.disk.identity, this.disk.knowsDataNanos != null, this,
 				this.reports, this.loop::add, this.loop::add, cluster, cluster.random);
 	}
 
@@ -55,11 +55,6 @@ final class ServerListNode extends VoterNode implements ServerListHost {
 			this.sawOwnCluster = report.getListedList().equals(VoterStep.texts(this.listed))
 					|| 2 * voters.stream().filter(this.listed::contains).count() > voters.size();
 		}
-	}
-
-	@Override
-	ServerAddress addressOf(PeerId id) {
-		return PeerIds.address(id);
 	}
 
 	@Override
@@ -148,8 +143,7 @@ final class ServerListNode extends VoterNode implements ServerListHost {
 	}
 
 	@Override
-	public void switchDataSet(long dataSet, @Nullable String reason) {
-		require(dataSet == 0 && reason == null, () -> this + " discards its data");
+	public void restartAsNew() {
 		note("starts again under a new id");
 		this.loop.add(() -> this.cluster.restartAsNew(this));
 	}

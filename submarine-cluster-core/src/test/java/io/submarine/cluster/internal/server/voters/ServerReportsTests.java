@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -51,18 +50,6 @@ class ServerReportsTests {
 		return this.reports.minimum(List.of(OTHER), ServerReport::getStoreBytes, present);
 	}
 
-	@Test
-	void leaderCountsAsSendingDataToANewServerOnlyUntilItBeginsToShutDown() {
-		ServerReport.Builder leader = report(OTHER, STORE).toBuilder().setOverview(Overview.getDefaultInstance());
-		this.reports.answer(leader.build());
-		assertThat(this.reports.isCopying(OTHER)).isFalse();
-		this.reports.answer(leader.setCopying(true).build());
-		assertThat(this.reports.isCopying(OTHER)).isTrue();
-		assertThat(this.reports.isCopying(SELF)).isFalse();
-		this.reports.answer(leader.setLeaving(true).build());
-		assertThat(this.reports.isCopying(OTHER)).isFalse();
-	}
-
 	/** A server that does not respond may be running an older release. */
 	@Test
 	void clusterWideLimitRisesOnlyAfterAllServersHaveReportedTheirOwnLimits() {
@@ -93,7 +80,7 @@ class ServerReportsTests {
 		this.answers.put(OTHER, ServerReport.getDefaultInstance());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
-		assertThat(this.reports.configurationHints(true)).isEmpty();
+		assertThat(this.reports.configurationHints()).isEmpty();
 	}
 
 	@Test

@@ -27,18 +27,6 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 
 	final Random random;
 
-	/**
-	 * The heap size of the stored entries. Simulated servers have no capacity, so any
-	 * positive value is too large for them.
-	 */
-	long storeBytes;
-
-	/** The number of report requests that all servers have sent. */
-	int reportRequests;
-
-	/** How long every response to a report request is delayed. */
-	Duration responseDelay = Duration.ZERO;
-
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();
 
@@ -91,7 +79,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	/** Makes a server the only voter of a new data set. */
 	IdentityFile newDataSet(IdentityFile server, List<Long> replaces) {
 		this.dataSets.add(new DataSet(!replaces.isEmpty()));
-		return new IdentityFile("test", server.server(), false, server.id(), this.dataSets.size(), replaces,
+		return new IdentityFile("test", server.server(), server.id(), this.dataSets.size(), replaces,
 				List.of(server.peer()), false);
 	}
 
@@ -153,7 +141,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	}
 
 	boolean reaches(ServerAddress from, ServerAddress to) {
-		return isRunning(to) && !this.servers.get(to).paused && isConnected(from, to);
+		return isRunning(to) && isConnected(from, to);
 	}
 
 	boolean isConnected(ServerAddress from, ServerAddress to) {
@@ -169,9 +157,8 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 	 * lost or delayed.
 	 */
 	void exchange(VoterNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
-		this.reportRequests++;
 		send(() -> {
-			if (reaches(from.address, to) && !from.blocked.contains(to)) {
+			if (reaches(from.address, to)) {
 				ServerReport report = this.servers.get(to).driver.answer(own);
 				Runnable response = () -> {
 					if (from.running) {
@@ -181,9 +168,6 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 				};
 				if (mishap(20)) {
 					this.overdue.add(new Overdue(this.millis + this.random.nextInt(3_000, 6_000), response));
-				}
-				else if (!this.responseDelay.isZero()) {
-					this.overdue.add(new Overdue(this.millis + this.responseDelay.toMillis(), response));
 				}
 				else {
 					send(response);
@@ -223,7 +207,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		}
 		for (N server : order) {
 			between.run();
-			if (server.running && !server.paused) {
+			if (server.running) {
 				server.turn();
 			}
 		}
@@ -240,15 +224,7 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 		/** The voters of a configuration entry, or {@code null} for a client's write. */
 		final @Nullable Voters voters;
 
-		/** The format level in use, if this log entry is a write. */
-		final int formatLevel;
-
 		Entry(long term, @Nullable Voters voters) {
-			this(term, voters, 0);
-		}
-
-		Entry(long term, @Nullable Voters voters, int formatLevel) {
-			this.formatLevel = formatLevel;
 			this.term = term;
 			this.voters = voters;
 		}
@@ -308,15 +284,6 @@ abstract class VoterNetwork<N extends VoterNode> implements Clock {
 				}
 			}
 			return null;
-		}
-
-		int formatLevel() {
-			for (int i = this.log.size() - 1; i >= 0; i--) {
-				if (this.log.get(i).voters == null) {
-					return this.log.get(i).formatLevel;
-				}
-			}
-			return 0;
 		}
 
 		LogId lastLogId() {

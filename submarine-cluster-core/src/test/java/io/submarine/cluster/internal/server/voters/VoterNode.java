@@ -16,12 +16,11 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.raft.RaftSettings;
-import io.submarine.cluster.internal.server.raft.ReadGuard;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.DataSet;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
@@ -53,28 +52,16 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	final PeerId peer;
 
-	/** The driver for the mode, which the constructor of the subclass creates. */
+	/** The driver, which the constructor of the subclass creates. */
 	VoterDriver driver;
 
 	final VoterDriver.Run run;
 
 	boolean running = true;
 
-	/** Whether the process is paused. A paused process neither runs nor responds. */
-	boolean paused;
-
-	boolean diskStalled;
-
-	long abandonedChangeTerm;
-
-	Duration timeoutExtension = Duration.ZERO;
-
 	List<ServerAddress> others = List.of();
 
 	@Nullable String waitingFor;
-
-	/** The addresses to which a firewall drops the report requests of this server. */
-	List<ServerAddress> blocked = List.of();
 
 	private final VoterNetwork<?> network;
 
@@ -107,12 +94,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	private boolean deciding;
 
-	/** When this node last led a quorum or received a message from a leader. */
-	private long leaderMillis;
-
-	/** Remains set without a leader, until this server becomes a client. */
-	boolean caughtUp;
-
 	VoterNode(VoterNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed) {
 		this.network = network;
 		this.address = address;
@@ -121,18 +102,11 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 		this.stored = !disk.log.isEmpty();
 		this.createdNanos = network.nanoTime();
 		long startedMillis = network.wallMillis();
-		this.leaderMillis = startedMillis;
 		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.run = new VoterDriver.Run("simulation", address, listed, false, false, ELECTION_TIMEOUT,
 				this.createdNanos);
 	}
-
-	/**
-	 * Returns the address to which the transport sends messages for a node, or {@code
-	 * null} if the address is unknown.
-	 */
-	abstract @Nullable ServerAddress addressOf(PeerId id);
 
 	/** Checks a membership change that the Raft node has accepted. */
 	abstract void checkChange(List<PeerId> before, List<PeerId> after);
@@ -147,44 +121,12 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	void checkElection() {
 	}
 
-	/**
-	 * Called when a quorum has confirmed this leader, which can therefore renew locks.
-	 */
-	void confirmed() {
-	}
-
-	/** Returns whether this server may serve as far as the database is concerned. */
-	boolean hasLease() {
-		return true;
-	}
-
-	/** Returns the number of log entries that this node has applied. */
-	int appliedIndex() {
-		return this.commitIndex;
-	}
-
 	/** Called when another server has responded with its report. */
 	void received(ServerReport report) {
 	}
 
-	/**
-	 * Returns whether this leader's log entries are delivered to a reachable follower.
-	 */
-	boolean delivers(VoterNode follower) {
-		return true;
-	}
-
-	/** Returns the newest format level that this server's release supports. */
-	int formatLevel() {
-		return 0;
-	}
-
 	private ServerReport report(long startedMillis) {
-		return this.driver.report()
-			.setStartedMillis(startedMillis)
-			.setFormatLevel(formatLevel())
-			.setDiskStalled(this.diskStalled)
-			.build();
+		return this.driver.report().setStartedMillis(startedMillis).build();
 	}
 
 	void note(String event) {
@@ -270,8 +212,8 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 		if (id.getIdx() == this.peer.getIdx()) {
 			return isNodeRunning() ? this : null;
 		}
-		ServerAddress at = addressOf(id);
-		VoterNode other = (at != null && this.network.reaches(this.address, at)) ? this.network.servers.get(at) : null;
+		ServerAddress at = PeerIds.address(id);
+		VoterNode other = this.network.reaches(this.address, at) ? this.network.servers.get(at) : null;
 		return (other != null && other.peer.getIdx() == id.getIdx() && other.isNodeRunning()) ? other : null;
 	}
 
@@ -292,7 +234,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	private boolean hasLeader() {
 		VoterNode last = this.following;
-		return last != null && last.leader && last.running && !last.paused && last.node(this.peer) == this
+		return last != null && last.leader && last.running && last.node(this.peer) == this
 				&& last.followers().contains(this.peer);
 	}
 
@@ -347,10 +289,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 			}
 			if (follower != null) {
 				alive.add(id);
-				if (follower != this) {
-					follower.leaderMillis = this.network.wallMillis();
-				}
-				if (follower == this || (delivers(follower) && !this.network.mishap(5))) {
+				if (follower == this || !this.network.mishap(5)) {
 					if (follower != this) {
 						follower.copy(this);
 					}
@@ -358,21 +297,9 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 				}
 			}
 		}
-		// JRaft confirms a read with the new voters alone, and can do so before it
-		// notices that the quorum is lost.
-		if (Voters.of(voters.current()).isQuorum(alive::contains)
-				&& ReadGuard.canConfirmReads(this.peer, voters, isConfigurationCommitted())) {
-			confirmed();
-			if (this.status.leading()) {
-				matching.forEach((id) -> Objects.requireNonNull(node(id)).catchUp());
-			}
-		}
 		if (!voters.isQuorum(alive::contains)) {
-			loseQuorum();
+			stepDown();
 			return false;
-		}
-		if (this.status.leading()) {
-			this.leaderMillis = this.network.wallMillis();
 		}
 		if (!voters.isQuorum(matching::contains)) {
 			return false;
@@ -387,25 +314,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 		return this.disk.log.subList(this.commitIndex, this.disk.log.size())
 			.stream()
 			.allMatch((entry) -> entry.voters == null);
-	}
-
-	/**
-	 * Completes the linearizable read with which a voter detects that it has caught up.
-	 */
-	private void catchUp() {
-		this.caughtUp = this.caughtUp || (this.driver.hasVote() && hasLease());
-	}
-
-	/**
-	 * Steps down without the delay of a real leader, which then counts that delay as time
-	 * without a leader. It does not count more than that after a pause.
-	 */
-	private void loseQuorum() {
-		long timeoutMillis = RaftSettings.QUORUM_TIMEOUTS * ELECTION_TIMEOUT.toMillis();
-		long lastQuorumMillis = this.status.leading()
-				? Math.max(this.leaderMillis, this.network.wallMillis() - timeoutMillis) : this.leaderMillis;
-		stepDown();
-		this.leaderMillis = lastQuorumMillis;
 	}
 
 	private void copy(VoterNode from) {
@@ -438,7 +346,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 		while (this.commitIndex < index) {
 			Entry entry = this.disk.log.get(this.commitIndex++);
 			if (entry.voters == null) {
-				require(entry.formatLevel <= formatLevel(), () -> this + " gets an entry that it cannot read");
 				this.appliedWrite = entry;
 			}
 			else {
@@ -454,8 +361,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	private boolean append(Voters voters, List<PeerId> alive, List<PeerId> matching) {
 		if (!this.status.leading() && this.driver.isBootstrapped()) {
 			this.status = new Status(true, this.address, this.disk.term);
-			this.leaderMillis = this.network.wallMillis();
-			this.caughtUp = true;
 			return write();
 		}
 		if (!voters.previous().isEmpty()) {
@@ -488,11 +393,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 		if (!this.status.leading()) {
 			return false;
 		}
-		int level = this.disk.formatLevel();
-		if (level < formatLevel()) {
-			level = Math.max(level, this.driver.formatLevelOfInstances(level));
-		}
-		return this.disk.log.add(new Entry(this.disk.term, null, level));
+		return this.disk.log.add(new Entry(this.disk.term, null));
 	}
 
 	private void endChange(@Nullable String failure) {
@@ -504,12 +405,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	}
 
 	void stepDown() {
-		if (this.change != null && !this.disk.voters().previous().isEmpty()) {
-			this.abandonedChangeTerm = this.disk.lastLogId().getTerm();
-		}
-		if (this.status.leading()) {
-			this.leaderMillis = this.network.wallMillis();
-		}
 		this.leader = false;
 		this.status = new Status(false, null, this.status.term());
 		endChange("the leader has stepped down");
@@ -544,13 +439,13 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	}
 
 	@Override
-	public void transferLeadership(@Nullable ServerAddress successor) {
+	public void transferLeadership() {
 		// The successor does not wait for an election timeout, so it starts its election
 		// before this node can.
 		for (PeerId id : followers()) {
 			VoterNode next = node(id);
-			if (this.leader && next != null && next != this && (successor == null || successor.equals(next.address))
-					&& !next.holdsElections && next.disk.term <= this.disk.term) {
+			if (this.leader && next != null && next != this && !next.holdsElections
+					&& next.disk.term <= this.disk.term) {
 				next.copy(this);
 				note("transfers leadership");
 				stepDown();
@@ -571,7 +466,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 			note("is a client");
 		}
 		this.asClient = new Status(false, reported, term);
-		this.caughtUp = false;
 	}
 
 	@Override
@@ -583,28 +477,17 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	@Override
 	public Status status() {
-		if (this.asClient != null) {
-			return this.asClient;
-		}
-		// An instance may follow a leader before it knows the leader's address.
-		return (this.following != null && this.status.leader() != null)
-				? new Status(false, addressOf(this.following.peer), this.status.term()) : this.status;
+		return (this.asClient != null) ? this.asClient : this.status;
 	}
 
 	@Override
 	public Data data() {
-		return new Data(this.stored, this.disk.replaced, this.nodeStarted, !this.disk.log.isEmpty(), this.disk.term);
+		return new Data(this.stored, this.disk.replaced, this.nodeStarted, !this.disk.log.isEmpty());
 	}
 
 	@Override
 	public Store store() {
-		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
-				(this.appliedWrite != null) ? this.network.storeBytes : 0, 0, 0, 0, 0);
-	}
-
-	@Override
-	public long leaderlessMillis() {
-		return this.status.leading() ? 0 : this.network.wallMillis() - this.leaderMillis;
+		return new Store(this.appliedWrite != null, 0, 0);
 	}
 
 	@Override
@@ -619,7 +502,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	@Override
 	public LogId lastLogId() {
-		return (isNodeRunning() || this.disk.identity.databaseMode()) ? this.disk.lastLogId() : new LogId();
+		return isNodeRunning() ? this.disk.lastLogId() : new LogId();
 	}
 
 	@Override
@@ -630,16 +513,6 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	@Override
 	public boolean isAbsent(ServerAddress server) {
 		return !this.network.reaches(this.address, server);
-	}
-
-	@Override
-	public boolean isPortClosed(ServerAddress server) {
-		return false;
-	}
-
-	@Override
-	public Duration timeoutExtension() {
-		return this.timeoutExtension;
 	}
 
 	@Override
@@ -695,10 +568,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 
 	/** Formats each voter as its name followed by its ID, such as {@code a1 b2}. */
 	static String names(List<PeerId> voters) {
-		return voters.stream()
-			.map((voter) -> voter.getIp().startsWith("@") ? voter.getIp() : voter.getIp() + voter.getIdx())
-			.sorted()
-			.collect(Collectors.joining(" "));
+		return voters.stream().map((voter) -> voter.getIp() + voter.getIdx()).sorted().collect(Collectors.joining(" "));
 	}
 
 	private record Change(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.submarine.cluster.internal.server.voters.InstanceReports.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class VoterRulesTests {
@@ -163,6 +162,10 @@ class VoterRulesTests {
 
 	private List<PeerId> next(List<PeerId> voters) {
 		return rules(voters).next(voters.get(0), this.choices.nextInt());
+	}
+
+	private static String message(Decision decision) {
+		return decision.proceeds() ? null : Messages.of(decision);
 	}
 
 	private VoterRules rules(List<PeerId> voters) {
