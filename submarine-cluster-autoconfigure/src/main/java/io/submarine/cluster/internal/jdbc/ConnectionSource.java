@@ -34,4 +34,10 @@ interface ConnectionSource {
 	default void reset() {
 	}
 
+	/**
+	 * Does the same as {@link #reset}, but never waits for the database.
+	 */
+	default void discard() {
+	}
+
 }

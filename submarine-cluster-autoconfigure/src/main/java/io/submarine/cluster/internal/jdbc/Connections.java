@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
+import java.time.Duration;
 
 import javax.sql.DataSource;
 
@@ -15,6 +16,8 @@ import org.slf4j.Logger;
  * snapshots each have their own, so that they never wait for each other.
  */
 final class Connections {
+
+	static final Duration REFUSAL_LIMIT = Duration.ofSeconds(3);
 
 	private static final Logger logger = Loggers.get(Connections.class);
 
@@ -35,6 +38,8 @@ final class Connections {
 	private final RateLimitedLog fallbackLog = new RateLimitedLog(logger);
 
 	private @Nullable Notifications notifications;
+
+	private volatile @Nullable Long refusedSinceNanos;
 
 	/**
 	 * Creates the sources of the connections.
@@ -76,6 +81,25 @@ final class Connections {
 	}
 
 	/**
+	 * Records the result of an append. After a failover, one connection can still lead to
+	 * the former primary without ever failing. Polls and appends then see different logs,
+	 * and every append is refused until the connections are replaced.
+	 */
+	void appended(boolean inserted) {
+		long now = this.clock.nanoTime();
+		Long since = this.refusedSinceNanos;
+		if (inserted || since == null) {
+			this.refusedSinceNanos = inserted ? null : now;
+		}
+		else if (now - since >= REFUSAL_LIMIT.toNanos()) {
+			this.refusedSinceNanos = null;
+			this.writes.reconnectLater();
+			this.reads.reconnectLater();
+			this.maintenance.reconnectLater();
+		}
+	}
+
+	/**
 	 * Starts to listen, unless that would take another connection from the application.
 	 */
 	synchronized void listen(String cluster, Runnable callback) {
@@ -95,8 +119,8 @@ final class Connections {
 
 	void close() {
 		stopListening();
-		this.writes.close();
 		this.reads.close();
+		this.writes.close();
 		this.maintenance.close();
 	}
 

@@ -104,4 +104,9 @@ final class FallbackSource implements ConnectionSource {
 		this.pool.reset();
 	}
 
+	@Override
+	public void discard() {
+		this.pool.discard();
+	}
+
 }

@@ -161,7 +161,8 @@ public final class JdbcLogStore implements LogStore {
 
 	@Override
 	public boolean append(RowId anchor, long tag, long writer, ByteString content) {
-		Statements writes = connections().writes;
+		Connections opened = connections();
+		Statements writes = opened.writes;
 		if (this.appendFailed) {
 			call(writes, false, (sql) -> terminateStalledAppends(writes, sql));
 		}
@@ -170,6 +171,7 @@ public final class JdbcLogStore implements LogStore {
 			boolean inserted = writes.tryInsert(sql.append,
 					sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
 			this.appendFailed = false;
+			opened.appended(inserted);
 			return inserted;
 		});
 	}
@@ -189,8 +191,7 @@ public final class JdbcLogStore implements LogStore {
 	@Override
 	public List<LogRow> poll(long anchorIndex) {
 		Connections opened = connections();
-		opened.writes.supervise();
-		opened.maintenance.supervise();
+		opened.maintenance.disconnectIfIdle();
 		return call(opened.reads, false, (sql) -> {
 			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow, anchorIndex, this.name, anchorIndex,
 					anchorIndex + POLL_ROWS, this.name);

@@ -43,7 +43,8 @@ final class LogSql {
 
 	/**
 	 * Locks the head row so that appends take turns. The primary key alone keeps the
-	 * indexes unique.
+	 * indexes unique. MySQL lets an administrator write to a replica, so the statement
+	 * checks for one.
 	 */
 	final String append;
 
@@ -74,7 +75,8 @@ final class LogSql {
 						SELECT MAX(h.name), MAX(idx + 1), ?, ?, %s, ?
 						FROM submarine_head h %s submarine_log l ON l.name = h.name WHERE h.name = ? AND idx >= ?
 						HAVING SUM(CASE WHEN idx = ? AND tag = ? THEN 1 WHEN writer = ? THEN 2 ELSE 0 END) = 1%s"""
-					.formatted(now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN", schema.isMySql() ? " FOR UPDATE" : ""))
+					.formatted(now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN",
+							schema.isMySql() ? " AND NOT %s FOR UPDATE".formatted(this.replica) : ""))
 				+ logConflict;
 		// The rows are sorted by the caller, because MySQL would sort them on disk.
 		this.poll = """

@@ -36,11 +36,12 @@ final class Postgres {
 	/**
 	 * Ends the appends that hold their lock while they wait for a frozen or unreachable
 	 * client. The commit needs the client's last message, and the server has no timeout
-	 * for that wait. A user sees only the queries of roles that it belongs to.
+	 * for that wait. Without further privileges, the statement sees only the sessions of
+	 * the same user.
 	 */
 	static final String TERMINATE_STALLED_APPENDS = """
 			SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-			WHERE datname = current_database() AND usename = session_user AND state = 'active'
+			WHERE datname = current_database() AND state = 'active'
 				AND wait_event = 'ClientRead' AND backend_xid IS NOT NULL AND query LIKE 'INSERT INTO submarine_log %'
 				AND query_start < clock_timestamp() - INTERVAL '2 seconds'""";
 

@@ -108,9 +108,7 @@ final class PrivatePool implements ConnectionSource {
 			}
 			catch (SQLException ex) {
 				logger.debug("The connection of pool {} has failed and will be replaced", this.name, ex);
-				this.pool = null;
-				// The shutdown waits for the pool's own attempt to reconnect.
-				DaemonThreads.create(this.name + "-close", () -> shutDown(current)).start();
+				discard();
 			}
 		}
 		HikariPool created = connect();
@@ -327,6 +325,16 @@ final class PrivatePool implements ConnectionSource {
 		this.pool = null;
 		if (current != null) {
 			shutDown(current);
+		}
+	}
+
+	@Override
+	public void discard() {
+		HikariPool current = this.pool;
+		this.pool = null;
+		if (current != null) {
+			// The shutdown waits for the pool's own attempt to reconnect.
+			DaemonThreads.create(this.name + "-close", () -> shutDown(current)).start();
 		}
 	}
 

@@ -3,10 +3,14 @@ package io.submarine.cluster.internal.jdbc;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
@@ -22,6 +26,9 @@ final class Statements {
 
 	private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+	/** The content that certainly fits into the buffers of a socket. */
+	private static final int BUFFERED_BYTES = 16_384;
+
 	private final ConnectionSource connections;
 
 	private final int timeoutSeconds;
@@ -30,16 +37,15 @@ final class Statements {
 
 	private final Clock clock;
 
-	private volatile @Nullable Session session;
+	private @Nullable Session session;
 
 	private volatile @Nullable LogSql sql;
 
 	private volatile boolean direct;
 
-	private volatile boolean busy;
+	private volatile boolean outdated;
 
-	/** When {@link #supervise} has to act, or {@code null} if it has nothing to do. */
-	private volatile @Nullable Long dueNanos;
+	private volatile @Nullable Long idleSinceNanos;
 
 	private boolean closed;
 
@@ -62,6 +68,10 @@ final class Statements {
 	synchronized LogSql connect() throws SQLException {
 		if (this.closed) {
 			throw new SQLException("The cluster has closed its database connections", "08003");
+		}
+		if (this.outdated) {
+			this.outdated = false;
+			disconnect();
 		}
 		if (this.session == null) {
 			Session opened = new Session(this.connections.get(), this.timeoutSeconds);
@@ -172,12 +182,15 @@ final class Statements {
 			Object... parameters) throws SQLException {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return withSession(true, (current) -> {
+				return withSession((current) -> {
 					PreparedStatement prepared = current.prepare(statement, durable ? Postgres.DURABLE_COMMIT : "");
+					boolean large = false;
 					for (int i = 0; i < parameters.length; i++) {
+						large |= parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES;
 						prepared.setObject(i + 1, parameters[i]);
 					}
-					return work.apply(prepared);
+					return large ? runDetached(current, new FutureTask<>(() -> work.apply(prepared)))
+							: work.apply(prepared);
 				});
 			}
 			catch (SQLException ex) {
@@ -188,17 +201,42 @@ final class Statements {
 		}
 	}
 
-	<T extends @Nullable Object> T withConnection(SqlWork<T> work) throws SQLException {
-		return withSession(false, (current) -> work.apply(current.connection));
+	/**
+	 * Sends a large statement on another thread. The network timeout does not apply to a
+	 * write that a frozen database has stopped reading, and with TLS, not even closing
+	 * the socket ends it.
+	 */
+	private synchronized <T> T runDetached(Session current, FutureTask<T> statement) throws SQLException {
+		DaemonThreads.create("submarine-cluster-statement", statement).start();
+		try {
+			return statement.get(this.timeoutSeconds + 1L, TimeUnit.SECONDS);
+		}
+		catch (ExecutionException ex) {
+			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex);
+		}
+		catch (TimeoutException | InterruptedException ex) {
+			this.session = null;
+			DaemonThreads.create("submarine-cluster-abort", () -> {
+				current.abort();
+				current.close();
+			}).start();
+			if (ex instanceof InterruptedException) {
+				Thread.currentThread().interrupt();
+			}
+			throw new SQLTimeoutException("the cluster has stopped waiting for a large write", ex);
+		}
 	}
 
-	private synchronized <T extends @Nullable Object> T withSession(boolean supervised, Work<Session, T> work)
-			throws SQLException {
+	<T extends @Nullable Object> T withConnection(SqlWork<T> work) throws SQLException {
+		return withSession((current) -> work.apply(current.connection));
+	}
+
+	private synchronized <T extends @Nullable Object> T withSession(Work<Session, T> work) throws SQLException {
 		connect();
-		this.dueNanos = supervised ? this.clock.nanoTime() + TimeUnit.SECONDS.toNanos(this.timeoutSeconds + 1L) : null;
-		this.busy = true;
+		Session current = Objects.requireNonNull(this.session);
+		this.idleSinceNanos = null;
 		try {
-			return work.apply(Objects.requireNonNull(this.session));
+			return work.apply(current);
 		}
 		catch (SQLException ex) {
 			// After a failover, an open connection can still lead to the former primary.
@@ -210,8 +248,7 @@ final class Statements {
 			throw ex;
 		}
 		finally {
-			this.dueNanos = this.permanent ? null : this.clock.nanoTime() + IDLE_NANOS;
-			this.busy = false;
+			this.idleSinceNanos = this.clock.nanoTime();
 			if (!this.permanent || !this.connections.mayKeep()) {
 				release();
 			}
@@ -219,20 +256,21 @@ final class Statements {
 	}
 
 	/**
-	 * Aborts an overdue statement, and closes an idle connection that is not permanent.
-	 * The network timeout does not end a large statement that a frozen database has
-	 * stopped reading. Another thread must call this method regularly, and never waits.
+	 * Closes the connection if it has not been used for a while. Never waits.
 	 */
-	void supervise() {
-		Session current = this.session;
-		Long due = this.dueNanos;
-		if (due != null && this.clock.nanoTime() - due >= 0) {
-			this.dueNanos = null;
-			DaemonThreads
-				.create("submarine-cluster-disconnect",
-						(this.busy && current != null) ? current::abort : this::disconnect)
-				.start();
+	void disconnectIfIdle() {
+		Long since = this.idleSinceNanos;
+		if (since != null && this.clock.nanoTime() - since >= IDLE_NANOS) {
+			this.idleSinceNanos = null;
+			DaemonThreads.create("submarine-cluster-disconnect", this::disconnect).start();
 		}
+	}
+
+	/**
+	 * Makes the next statement use a new connection, without waiting for the current one.
+	 */
+	void reconnectLater() {
+		this.outdated = true;
 	}
 
 	private void release() {
@@ -245,12 +283,13 @@ final class Statements {
 
 	synchronized void disconnect() {
 		release();
-		this.connections.reset();
+		this.connections.discard();
 	}
 
 	synchronized void close() {
 		this.closed = true;
-		disconnect();
+		release();
+		this.connections.reset();
 	}
 
 	/**

@@ -12,11 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The behavior that every {@link LogStore} must have. */
 public abstract class LogStoreContract {
 
-	protected static final RowId FIRST = new RowId(1, Long.MIN_VALUE);
+	public static final RowId FIRST = new RowId(1, Long.MIN_VALUE);
 
-	protected static final ByteString DATA = ByteString.copyFromUtf8("data");
+	public static final ByteString DATA = ByteString.copyFromUtf8("data");
 
-	protected static final long CREATOR = -1;
+	public static final long CREATOR = -1;
 
 	/**
 	 * Returns a new store, which the subclass closes after the test. All stores of one
@@ -31,19 +31,19 @@ public abstract class LogStoreContract {
 	}
 
 	/** Creates the cluster with the row {@link #FIRST}. */
-	protected static LogStore created(LogStore store) {
+	public static LogStore created(LogStore store) {
 		snapshot(store, FIRST);
 		assertThat(store.create(FIRST.tag(), CREATOR)).isTrue();
 		return store;
 	}
 
-	protected static void snapshot(LogStore store, RowId row) {
+	public static void snapshot(LogStore store, RowId row) {
 		store.writeChunk(row, 0, DATA);
 		assertThat(store.seal(row, 1)).isTrue();
 	}
 
 	/** Appends rows whose tags equal their indexes, and returns the last one. */
-	protected static RowId append(LogStore store, RowId last, int rows) {
+	public static RowId append(LogStore store, RowId last, int rows) {
 		RowId anchor = last;
 		for (int i = 0; i < rows; i++) {
 			long next = anchor.index() + 1;
@@ -53,7 +53,7 @@ public abstract class LogStoreContract {
 		return anchor;
 	}
 
-	protected static List<Long> indexes(List<LogRow> rows) {
+	public static List<Long> indexes(List<LogRow> rows) {
 		return rows.stream().map((row) -> row.id().index()).toList();
 	}
 
