@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.Environment;
@@ -69,6 +71,12 @@ class OutboxEventsTests extends TransactionalEventsTests {
 		}
 		await().atMost(LIMIT).until(() -> rows() == 0);
 		assertThat(received()).containsExactly("a", "b");
+	}
+
+	@Override
+	void keyValueTransactionWithAnEventSurvivesADatabaseRollbackAndLogsAWarning(ClusterMetadataTemplate metadata,
+			CapturedOutput output) {
+		// This test is not repeated, because the warning appears only once in a JVM.
 	}
 
 	private int rows() {
