@@ -34,6 +34,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade tests build earlier commits.
+          fetch-depth: 0
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository

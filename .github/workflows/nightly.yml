@@ -42,6 +42,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade tests build earlier commits.
+          fetch-depth: 0
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
@@ -52,7 +54,7 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run --install-only
-      - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults ${{ matrix.options }}
+      - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults -Dupgrade.from="$(.ci/earlier-builds)" ${{ matrix.options }}
       - name: Check that the process tests have run
         run: grep -q '<testcase ' src/test-integration/target/surefire-reports/TEST-*.DatabaseFailuresTests.xml
         if: matrix.part != 'side-by-side'

@@ -1,100 +1,97 @@
 package io.submarine.cluster.integration.faults;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
-import io.submarine.cluster.integration.processes.DatabaseDeployment;
-import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
-import io.submarine.cluster.integration.processes.DatabaseInstanceMain;
-import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.ReleasedJar;
+import io.submarine.cluster.integration.processes.SampleBuilds;
+import io.submarine.cluster.integration.processes.SampleBuilds.Instance;
+import io.submarine.cluster.testing.PostgresServer;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Upgrades a cluster in database mode from an earlier release to this build, and rolls it
- * back. Every instance starts with an empty disk, as in a Kubernetes Deployment. A
- * complete rollback requires that both builds have the same format level.
+ * Upgrades a cluster in database mode from the earlier releases to this build. Every
+ * instance starts with an empty disk, as in a Kubernetes Deployment.
  *
  * @see UpgradeTests
  */
-@LongFormOnly
 @EnabledIfSystemProperty(named = ReleasedJar.PROPERTY, matches = ".+", disabledReason = ReleasedJar.MISSING)
 @EnabledIf(value = "io.submarine.cluster.testing.PostgresServer#isInstalled",
 		disabledReason = "PostgreSQL is not installed")
-class DatabaseUpgradeTests extends DatabaseClusterUnderLoad {
+class DatabaseUpgradeTests {
 
-	private static List<String> release;
+	private static final String RESTORE_FROM = "--submarine.cluster.restore-from=";
+
+	private static PostgresServer postgres;
+
+	@RegisterExtension
+	final SampleBuilds builds = new SampleBuilds();
+
+	private final List<String> database = SampleBuilds.database(postgres.createDatabase());
 
 	@BeforeAll
-	static void extractRelease(@TempDir Path directory) throws Exception {
-		release = ReleasedJar.command(DatabaseInstanceMain.class, directory);
+	static void startDatabase() {
+		postgres = PostgresServer.start();
 	}
 
-	@Test
-	void noWriteFailsAndNoLockIsLostDuringARollingUpgradeAndACompleteRollback() throws IOException {
-		this.deployment.useBuild(release);
-		startCluster(3);
-		rollTo(DatabaseDeployment.currentBuild());
-		assertUninterrupted();
-
-		this.load.startHistory();
-		rollTo(release);
-		assertUninterrupted();
-		assertThat(this.load.takeovers()).isZero();
+	@AfterAll
+	static void stopDatabase() {
+		postgres.close();
 	}
 
-	@Test
-	void thisBuildReadsTheFinalBackupOfTheReleaseAndTheReleaseReadsItsSnapshot() throws IOException {
-		this.deployment.useBuild(release);
-		startCluster(1);
-		Instance upgraded = recreateWith(DatabaseDeployment.currentBuild());
-		assertEntriesKeptWithoutReport();
+	@ParameterizedTest
+	@MethodSource(ReleasedJar.ALL)
+	void rollingUpdateFailsAndUpgradeAfterAStopKeepsEverything(ReleasedJar release) throws Exception {
+		Instance old = this.builds.start(release, this.database);
+		old.call("fill");
+		String note = old.createNote();
 
-		// The restored entries are not in the Raft log, so a new server needs a snapshot.
-		this.load.startHistory();
-		assertThat(upgraded.call("snapshot")).isEqualTo(DatabaseInstanceMain.SNAPSHOT_TAKEN);
-		long takeovers = this.load.takeovers();
-		rollTo(release);
-		assertEntriesKeptWithoutReport();
-		assertThat(this.load.takeovers()).as("takeovers, which would use a backup instead").isEqualTo(takeovers);
-	}
+		assertThat(this.builds.start(this.database).awaitFailure())
+			.contains("Stop all instances of the earlier release gracefully");
+		assertThat(old.call("count")).containsExactly("42");
 
-	@Test
-	void releaseReadsTheFinalBackupOfThisBuild() throws IOException {
-		startCluster(3);
-		recreateWith(release);
-		assertEntriesKeptWithoutReport();
-	}
-
-	private void rollTo(List<String> build) throws IOException {
-		this.deployment.useBuild(build);
-		List<Instance> old = this.deployment.running();
-		for (Instance instance : old) {
-			Instance successor = start(1).get(0);
-			successor.awaitAvailable();
-			this.load.addLockHeldBy(successor);
-			stop(List.of(instance));
-			this.load.awaitService(this.deployment.awaitServers(old.size()));
-			this.load.awaitProgress();
+		String content = old.get(note);
+		List<String> data = old.call("data");
+		List<String> logins = old.call("logins");
+		assertThat(logins).hasSize(1);
+		old.stop();
+		List<Instance> upgraded = List.of(this.builds.start(this.database), this.builds.start(this.database));
+		for (Instance instance : upgraded) {
+			assertThat(instance.call("data")).isEqualTo(data);
+			assertThat(instance.call("logins")).isEqualTo(logins);
+			assertThat(instance.get(note)).isEqualTo(content);
 		}
+		assertThat(upgraded.get(0).call("count")).containsExactly("43");
+		assertThat(upgraded.get(1).call("count")).containsExactly("44");
 	}
 
-	private Instance recreateWith(List<String> build) throws IOException {
-		stop(this.deployment.running());
-		beginEvent();
-		this.deployment.useBuild(build);
-		Instance successor = start(1).get(0);
-		successor.awaitAvailable();
-		awaitNewLockHolders();
-		this.load.awaitProgress();
-		return successor;
+	@Test
+	void backupFileMovesTheDataFromAServerListToDatabaseModeAndBack() throws Exception {
+		Instance listed = this.builds.start(ReleasedJar.all().get(0), SampleBuilds.serverList());
+		listed.call("fill");
+		listed.createNote();
+
+		Instance moved = move(listed, this.database);
+		assertThat(moved.call("count")).containsExactly("42");
+
+		assertThat(move(moved, SampleBuilds.serverList()).call("count")).containsExactly("43");
+	}
+
+	private Instance move(Instance source, List<String> mode) throws Exception {
+		List<String> data = source.call("data");
+		String restore = RESTORE_FROM + source.backup();
+		source.kill();
+		Instance target = this.builds.start(mode, restore);
+		assertThat(target.call("data")).isEqualTo(data);
+		return target;
 	}
 
 }

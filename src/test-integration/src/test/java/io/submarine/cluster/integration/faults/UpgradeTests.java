@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
-import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.ReleasedJar;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,13 +18,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  *
  * @see DatabaseUpgradeTests
  */
-@LongFormOnly
 @EnabledIfSystemProperty(named = ReleasedJar.PROPERTY, matches = ".+", disabledReason = ReleasedJar.MISSING)
 class UpgradeTests extends ClusterUnderLoad {
 
-	@Test
-	void noCallFailsDuringARollingUpgradeAndACompleteRollback() throws Exception {
-		bootstrapWithRelease();
+	@ParameterizedTest
+	@MethodSource(ReleasedJar.ALL)
+	void noCallFailsDuringARollingUpgradeAndACompleteRollback(ReleasedJar release) throws Exception {
+		bootstrapWith(release);
 		List<Integer> ids = serverIds();
 		this.client.put("before-upgrade", "old");
 		for (int server = 0; server < 3; server++) {
@@ -44,7 +44,7 @@ class UpgradeTests extends ClusterUnderLoad {
 			this.cluster.takeSnapshot(server);
 			awaitProgress();
 			stop(server);
-			this.cluster.launch(server, ReleasedJar.sample());
+			this.cluster.launch(server, release.sample());
 			awaitRejoined(server);
 		}
 		assertThat(this.client.get("before-upgrade", String.class)).hasValue("old");
@@ -53,9 +53,10 @@ class UpgradeTests extends ClusterUnderLoad {
 		assertThat(serverIds()).isEqualTo(ids);
 	}
 
-	@Test
-	void serversKeepTheirDataWhenTheyCrashDuringAnUpgradeAndARollback() throws Exception {
-		bootstrapWithRelease();
+	@ParameterizedTest
+	@MethodSource(ReleasedJar.ALL)
+	void serversKeepTheirDataWhenTheyCrashDuringAnUpgradeAndARollback(ReleasedJar release) throws Exception {
+		bootstrapWith(release);
 		List<Integer> ids = serverIds();
 		for (int server = 0; server < 2; server++) {
 			this.cluster.launch(server);
@@ -66,7 +67,7 @@ class UpgradeTests extends ClusterUnderLoad {
 		// Killing a server makes the downgraded server necessary for a quorum.
 		this.cluster.kill(2);
 		this.cluster.takeSnapshot(1);
-		this.cluster.launch(1, ReleasedJar.sample());
+		this.cluster.launch(1, release.sample());
 		this.cluster.awaitStatus(1, "AVAILABLE");
 		awaitProgress();
 
@@ -75,10 +76,10 @@ class UpgradeTests extends ClusterUnderLoad {
 		assertThat(serverIds()).isEqualTo(ids);
 	}
 
-	private void bootstrapWithRelease() throws Exception {
+	private void bootstrapWith(ReleasedJar release) throws Exception {
 		discardCluster();
 		for (int server = 0; server < 3; server++) {
-			this.cluster.launch(server, ReleasedJar.sample());
+			this.cluster.launch(server, release.sample());
 			// Start the servers one at a time, because the released jar has no class data
 			// sharing archive and starts slowly.
 			this.cluster.awaitStarted(server);

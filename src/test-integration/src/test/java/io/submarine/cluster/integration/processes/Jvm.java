@@ -138,6 +138,17 @@ public final class Jvm {
 		return longer;
 	}
 
+	/**
+	 * Returns the jars of Spring Session, which no class path of {@link #command} has.
+	 */
+	static String sessions() {
+		return classPath(Jvm::isForSessions);
+	}
+
+	private static boolean isForSessions(String entry) {
+		return new File(entry).getName().matches("(spring-session-core|spring-boot-session)-.*[.]jar");
+	}
+
 	private static boolean isDevTools(String entry) {
 		return entry.contains("spring-boot-devtools");
 	}
@@ -147,7 +158,7 @@ public final class Jvm {
 	}
 
 	private static String classPath() {
-		return classPath((entry) -> !isDevTools(entry) && !isForDatabase(entry));
+		return classPath((entry) -> !isDevTools(entry) && !isForDatabase(entry) && !isForSessions(entry));
 	}
 
 	private static String classPath(Predicate<String> entries) {

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 public final class SampleJar {
 
-	private static final Path BUILT = Path.of("../../sample-app/target/sample-app.jar").toAbsolutePath().normalize();
+	static final Path BUILT = Path.of("../../sample-app/target/sample-app.jar").toAbsolutePath().normalize();
 
 	private static @Nullable Path folder;
 
