@@ -1,10 +1,7 @@
 package io.submarine.cluster.internal.state;
 
 import java.util.List;
-import java.util.stream.Stream;
 
-import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -142,7 +139,7 @@ public final class ClusterState {
 		draft.timeMillis = Math.max(this.timeMillis, nowMillis - this.wallOffsetMillis);
 		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
 		long micros = Math.max(draft.timeMillis, nowMillis) * 1000;
-		draft.revision = restoredRevision(nowMillis);
+		draft.revision = Math.max(this.revision + 1, micros);
 		draft.nextLeaseId = Math.max(this.nextLeaseId, micros);
 		draft.feed = RetainedFeed.after(draft.revision);
 		draft.formatLevel = this.formatLevel;
@@ -156,31 +153,6 @@ public final class ClusterState {
 			}
 		}
 		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns this state as the initial state of a data set that continues its history.
-	 * Only the time changes, as it does with the first log entry of a new leader.
-	 * @param logMillis the current log time
-	 * @param nowMillis the current system time
-	 * @return the initial state of the new data set
-	 */
-	public ClusterState continued(long logMillis, long nowMillis) {
-		Draft draft = new Draft(this);
-		draft.timeMillis = Math.max(this.timeMillis, logMillis);
-		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns the revision at which a history that is {@linkplain #restored restored}
-	 * from this state would start.
-	 * @param nowMillis the current system time
-	 * @return the first revision of the new history
-	 */
-	public long restoredRevision(long nowMillis) {
-		long millis = Math.max(this.timeMillis, Math.max(nowMillis - this.wallOffsetMillis, nowMillis));
-		return Math.max(this.revision + 1, millis * 1000);
 	}
 
 	/**
@@ -198,50 +170,8 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns this initial state of a history with an additional or replaced entry.
-	 * @param key the key of the entry
-	 * @param value the value of the entry
-	 * @return the initial state
-	 */
-	public ClusterState withInitialEntry(String key, ByteString value) {
-		Draft draft = new Draft(this);
-		draft.replace(key, get(key),
-				Entry.newBuilder()
-					.setKey(key)
-					.setValue(value)
-					.setVersion(1)
-					.setCreateRevision(this.revision)
-					.setModRevision(this.revision)
-					.build());
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns this initial state of a history with the transient entries of an earlier
-	 * state of the same cluster.
-	 * @param earlier a state whose transient entries are known to be current
-	 * @return the initial state
-	 */
-	public ClusterState withTransientEntriesOf(ClusterState earlier) {
-		Draft draft = new Draft(this);
-		draft.transients = earlier.transients.withEndedSessions(0);
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns this initial state of a data set with a record of the takeover that has
-	 * created the data set.
-	 * @param kind the kind of takeover
-	 * @return the initial state
-	 */
-	public ClusterState withIncident(Incident.Kind kind) {
-		Draft draft = new Draft(this);
-		Incidents.add(draft, Incident.newBuilder().setKind(kind));
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns the most recent crashes and takeovers.
+	 * Returns the most recent crashes. The data of earlier releases can also contain
+	 * other kinds of incidents.
 	 * @return the incidents, oldest first
 	 */
 	public List<Incident> incidents() {
@@ -259,14 +189,6 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the entries that survive a restore.
-	 * @return the entries that are neither transient nor attached to a lease
-	 */
-	public Stream<Entry> persistentEntries() {
-		return this.entries.values().stream().filter((entry) -> entry.getLeaseId() == 0);
-	}
-
-	/**
 	 * Returns this state without transient entries, so that a backup contains no session
 	 * IDs or tokens. A change feed that skips revisions is dropped as well, because older
 	 * releases would reject the backup as corrupt, and a restore does not need it.
@@ -274,50 +196,9 @@ public final class ClusterState {
 	 */
 	public ClusterState forBackup() {
 		boolean consecutive = this.feed.size() == this.revision - this.feed.trimmedTo();
-		return (consecutive ? this : withoutFeed()).forFinalBackup(0);
-	}
-
-	/**
-	 * Returns the state for the backup of a cluster that accepts no further writes. Its
-	 * only transient entries are the sessions of authenticated users.
-	 * @param maxSessionBytes the size to which the sessions are reduced, in the same way
-	 * as in a full quota
-	 * @return the state to write to the backup
-	 */
-	public ClusterState forFinalBackup(long maxSessionBytes) {
-		Draft draft = new Draft(this);
+		Draft draft = new Draft(consecutive ? this : withoutFeed());
 		draft.transients = TransientStore.EMPTY;
-		if (maxSessionBytes > 0) {
-			Draft reduced = new Draft(this);
-			TransientOperations.evict(reduced, Quota.SESSIONS, maxSessionBytes, Integer.MAX_VALUE);
-			reduced.transients.usage(Quota.SESSIONS)
-				.expiries()
-				.forEach((expiry) -> draft.replace(expiry.key(), null, get(expiry.key())));
-		}
 		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns a state that contains nothing but the sessions of a final backup.
-	 * @param maxSessionBytes the size to which the sessions are reduced
-	 * @return the state to write to the backup
-	 */
-	public ClusterState forLoginBackup(long maxSessionBytes) {
-		Draft draft = new Draft(this.cluster);
-		draft.limits = this.limits;
-		draft.formatLevel = this.formatLevel;
-		draft.transients = forFinalBackup(maxSessionBytes).transients;
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns whether a command may create, change or delete the session of an
-	 * authenticated user in this state.
-	 * @param command the command
-	 * @return {@code false} if the command certainly leaves those sessions alone
-	 */
-	public boolean mayChangeLogins(Command command) {
-		return command.getReservedKeys() && TransientOperations.mayChangeLogins(this, command);
 	}
 
 	/**
@@ -553,19 +434,6 @@ public final class ClusterState {
 	 */
 	public long leaseTtlMillis(long id) {
 		return lease(id).ttlMillis();
-	}
-
-	/**
-	 * Returns the longest time to live among the leases of locks and members.
-	 * @return the time to live in milliseconds, or 0 if there is no such lease
-	 */
-	public long longestInternalLeaseMillis() {
-		return this.leases.entrySet()
-			.stream()
-			.filter((lease) -> lease.getValue().reserved() && !isSession(lease.getKey()))
-			.mapToLong((lease) -> lease.getValue().ttlMillis())
-			.max()
-			.orElse(0);
 	}
 
 	private Lease lease(long id) {

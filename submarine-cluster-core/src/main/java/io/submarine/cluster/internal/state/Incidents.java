@@ -8,10 +8,10 @@ import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 
 /**
- * Records crashes and takeovers for the console. The change feed cannot serve that
- * purpose, because most takeovers drop the feed and a busy application overwrites it
- * within minutes. Incidents take no revision and do not count toward the store size, so
- * their number and size are limited.
+ * Records crashes for the console. The change feed cannot serve that purpose, because a
+ * restore drops the feed and a busy application overwrites it within minutes. Incidents
+ * take no revision and do not count toward the store size, so their number and size are
+ * limited.
  */
 final class Incidents {
 
@@ -36,7 +36,7 @@ final class Incidents {
 		}
 	}
 
-	static void add(Draft draft, Incident.Builder incident) {
+	private static void add(Draft draft, Incident.Builder incident) {
 		List<Incident> before = draft.incidents;
 		draft.incidents = Stream
 			.concat(before.stream().skip(Math.max(0, before.size() + 1 - MAX_COUNT)),

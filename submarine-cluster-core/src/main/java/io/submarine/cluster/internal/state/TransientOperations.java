@@ -1,16 +1,12 @@
 package io.submarine.cluster.internal.state;
 
 import java.util.Objects;
-import java.util.function.Predicate;
 
-import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Quota;
@@ -43,25 +39,6 @@ final class TransientOperations {
 		if (!valid || put.getOwner().length() > MAX_OWNER_LENGTH || put.getOwner().contains("/")) {
 			throw RejectedException.invalid(Rule.TRANSIENT_ENTRY, put.getKey());
 		}
-	}
-
-	static boolean mayChangeLogins(ClusterState state, Command command) {
-		Predicate<Operation> changes = (operation) -> changesLogin(state, operation.getPut(), operation.getDelete());
-		return changesLogin(state, command.getPut(), command.getDelete())
-				|| command.getTransaction().getSuccessList().stream().anyMatch(changes)
-				|| command.getTransaction().getFailureList().stream().anyMatch(changes);
-	}
-
-	/**
-	 * Checks an operation, of which at least one of the two parts is a default instance.
-	 */
-	private static boolean changesLogin(ClusterState state, Put put, Delete delete) {
-		return put.getQuota() == Quota.SESSIONS || isLogin(state, put.getKey()) || isLogin(state, delete.getKey());
-	}
-
-	private static boolean isLogin(ClusterState state, String key) {
-		Entry entry = Keys.isTransient(key) ? state.get(key) : null;
-		return entry != null && entry.getQuota() == Quota.SESSIONS;
 	}
 
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {
@@ -117,7 +94,7 @@ final class TransientOperations {
 			long limit = Quotas.maxBytes(quota, draft.limits);
 			long allowed = Math.max(limit, draft.quotaBytesBefore(quota));
 			if (draft.transients.usage(quota).bytes() > allowed) {
-				evict(draft, quota, limit, Expiry.BATCH);
+				evict(draft, quota, limit);
 			}
 			long bytes = draft.transients.usage(quota).bytes();
 			if (bytes > allowed) {
@@ -130,9 +107,9 @@ final class TransientOperations {
 	 * Evicts entries until a quota fits into a limit. The application that holds the most
 	 * always pays, so each of n applications can rely on one n-th of the quota.
 	 */
-	static void evict(Draft draft, Quota quota, long limit, int maxEvictions) {
+	private static void evict(Draft draft, Quota quota, long limit) {
 		int tolerance = (quota == Quota.SESSIONS) ? USER_TOLERANCE : 1;
-		for (int i = 0; i < maxEvictions && draft.transients.usage(quota).bytes() > limit; i++) {
+		for (int i = 0; i < Expiry.BATCH && draft.transients.usage(quota).bytes() > limit; i++) {
 			Entry victim = draft.transients.usage(quota).largestShare().victim(tolerance, draft.writtenTransients);
 			if (victim == null) {
 				return;

@@ -43,9 +43,6 @@ class EvictionTests {
 		}
 		apply(login("shop", "bob", "honest", 5_000));
 		assertThat(ids(Keys.HTTP_SESSIONS)).filteredOn((id) -> id.startsWith("honest")).hasSize(31);
-		this.state = this.state.forFinalBackup(LIMIT * 3 / 4);
-		assertThat(this.state.transientBytes()).isLessThanOrEqualTo(LIMIT * 3 / 4);
-		assertThat(ids(Keys.HTTP_SESSIONS)).filteredOn((id) -> id.startsWith("honest")).hasSize(31);
 	}
 
 	@Test

@@ -60,12 +60,10 @@ class IncidentsTests {
 	}
 
 	@Test
-	void incidentsSurviveABackupAndATakeover() {
+	void incidentsSurviveABackupAndARestore() {
 		expire(register(MEMBER, "first"));
-		ClusterState next = Snapshots.reloaded(this.state.forBackup().withoutFeed())
-			.restored(2, 5_000)
-			.withIncident(Incident.Kind.TAKEOVER);
-		assertThat(next.incidents()).extracting(Incident::getWallMillis).containsExactly(1_200L, 5_000L);
+		ClusterState next = Snapshots.reloaded(this.state.forBackup().withoutFeed()).restored(2, 5_000);
+		assertThat(next.incidents()).extracting(Incident::getWallMillis).containsExactly(1_200L);
 	}
 
 	private List<String> records() {

@@ -135,14 +135,12 @@ class TransientEntryTests {
 	}
 
 	@Test
-	void httpSessionsSurviveOnlyShutdownBackupsAndLosslessRestores() {
+	void httpSessionsSurviveOnlyLosslessRestores() {
 		apply(put("a", Quota.SESSIONS, 10));
 		apply(put("b", Quota.ANONYMOUS_SESSIONS, 10));
 		assertThat(names(this.state.restored(2, this.time))).isEmpty();
 		assertThat(names(this.state.restored(2, this.time, true))).containsExactly("a", "b");
 		assertThat(names(this.state.forBackup())).isEmpty();
-		assertThat(names(this.state.forFinalBackup(COST))).containsExactly("a");
-		assertThat(names(this.state.forFinalBackup(COST - 1))).isEmpty();
 	}
 
 	@Test

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,10 @@ class StateReaderTests {
 	@Test
 	void queryThatAwaitsADeletionProceedsAfterALimitedTime() {
 		SimulatedScheduler time = new SimulatedScheduler();
-		ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).withInitialEntry("k", ByteString.EMPTY);
+		CommandBatch.Builder put = CommandBatch.newBuilder();
+		put.addCommandsBuilder().getPutBuilder().setKey("k");
+		ClusterState state = ClusterStateMachine.apply(ClusterState.empty("test", DefaultLimits.limits()), put.build())
+			.state();
 		StateReader delaying = new StateReader(new Replica(state), () -> HISTORY, new UnresponsiveNode(), Runnable::run,
 				Runnable::run, Runnable::run, Duration.ofSeconds(1), () -> {
 				}, time.clock());

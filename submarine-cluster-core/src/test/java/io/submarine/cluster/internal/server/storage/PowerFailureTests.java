@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.testing.SimulatedDisk;
 import io.submarine.cluster.testing.SimulatedDisk.Restart;
@@ -165,10 +166,10 @@ class PowerFailureTests {
 	@Test
 	void largeSnapshotIsFsyncedInParts() throws Exception {
 		ClusterState state = state("");
-		for (int key = 0; key < 50; key++) {
-			state = state.withInitialEntry("key-" + key, ByteString.copyFrom(new byte[100_000]));
+		for (int key = 0; key < 100; key++) {
+			state = put(state, "key-" + key, ByteString.copyFrom(new byte[50_000]));
 		}
-		ClusterState large = state;
+		ClusterState large = state.withoutFeed();
 		List<Integer> sizes = this.disk.sizesAtFsync(SnapshotFiles.STATE,
 				() -> new SnapshotFiles(CLUSTER).write(large, this.disk.root(), SnapshotMeta.getDefaultInstance(), 1));
 		assertThat(sizes).hasSize(2);
@@ -266,9 +267,14 @@ class PowerFailureTests {
 	private static ClusterState state(String keys) {
 		ClusterState state = ClusterState.empty(CLUSTER, DefaultLimits.limits()).restored(0, 1);
 		for (String key : letters(keys)) {
-			state = state.withInitialEntry(key, ByteString.EMPTY);
+			state = put(state, key, ByteString.EMPTY);
 		}
 		return state;
+	}
+
+	private static ClusterState put(ClusterState state, String key, ByteString value) {
+		Command put = Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value)).build();
+		return ClusterStateMachine.apply(state, CommandBatch.newBuilder().addCommands(put).build()).state();
 	}
 
 	private static List<String> letters(String keys) {
@@ -276,7 +282,11 @@ class PowerFailureTests {
 	}
 
 	private static String keys(ClusterState state) {
-		return state.persistentEntries().map((entry) -> entry.getKey()).sorted().collect(Collectors.joining());
+		return state.list("", "", 100)
+			.getEntriesList()
+			.stream()
+			.map((entry) -> entry.getKey())
+			.collect(Collectors.joining());
 	}
 
 	private interface Description {
