@@ -215,12 +215,11 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
-		Path data = processRole.server()
-				? this.closer.add(DataDirectoryChoice.of(name, processRole, properties, this.application)).path()
-				: null;
+		Path data = processRole.server() ? setup.dataDirectory(processRole, this.application, this.closer) : null;
 		String clientName = clientName();
-		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName), settings.mode(),
-				new SpringBeans(name, setup, properties, settings, data, clientName), this.closer::add);
+		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName),
+				settings.mode(data, clientName), new SpringBeans(name, setup, properties, settings, data, clientName),
+				this.closer::add);
 		instance.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, instance.events());
@@ -357,7 +356,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		public ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId) {
 			try {
 				return new ClusterEventTemplate(client, ClusterFactory.this.eventTypes, ClusterFactory.this.mapper,
-						memberId, (this.data != null) ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
+						memberId, this.setup.role().server() ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
 						(this.data != null) ? this.data.resolve("listeners") : null,
 						this.settings.listeners(Threading.VIRTUAL.isActive(ClusterFactory.this.environment),
 								ClusterFactory.this.observations));

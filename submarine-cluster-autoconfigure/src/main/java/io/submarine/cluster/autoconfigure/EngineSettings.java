@@ -12,22 +12,30 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.instance.DatabaseInstanceMode;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.instance.ServerListInstanceMode;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.OnQuorumLoss;
 import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;
+import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.server.ClusterLimits;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.sql.LogSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
 import io.submarine.cluster.internal.setup.ClusterSecurity;
 import io.submarine.cluster.internal.setup.ModeSetup;
+import io.submarine.cluster.internal.sqllog.EarlierTables;
+import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -61,7 +69,7 @@ final class EngineSettings {
 
 	private final ModeSetup setup;
 
-	private final ModeSetup.Parts parts;
+	private final ConfigurableApplicationContext context;
 
 	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
 			ModeSetup setup, ConfigurableApplicationContext context) {
@@ -70,24 +78,45 @@ final class EngineSettings {
 		this.properties = properties;
 		this.options = options;
 		this.setup = setup;
-		ClusterSecurity security = new ClusterSecurity(name, setup.displayName(), properties.security(),
-				context.getBeanProvider(SslBundles.class).getIfAvailable(), role.server() ? bind(self()) : null);
-		this.parts = setup.createParts(role, security, new ApplicationDatabase(name, context, ClusterDataSource.class));
+		this.context = context;
 	}
 
-	InstanceMode mode() {
-		return this.parts.mode();
+	/**
+	 * Creates the mode. The {@code directory} is the server's data directory, or
+	 * {@code null} if this instance has none.
+	 */
+	InstanceMode mode(@Nullable Path directory, String clientName) {
+		return this.setup.createMode(new ModeSetup.Engine() {
+
+			@Override
+			public InstanceMode withServerList() {
+				TransportSettings transport = transport();
+				return new ServerListInstanceMode((directory != null) ? server(directory) : null, transport);
+			}
+
+			@Override
+			public InstanceMode withDatabase(LogStore store, EarlierTables earlier) {
+				return new DatabaseInstanceMode(log(clientName), store, earlier);
+			}
+
+		}, new ApplicationDatabase(this.name, this.context, ClusterDataSource.class));
+	}
+
+	private LogSettings log(String clientName) {
+		return checked(() -> new LogSettings(this.role.cluster(), this.setup.displayName(), self(),
+				this.role.server() ? null : clientName, ClusterLimits.ofThisProcess(limits()),
+				Runtime.getRuntime().maxMemory(), writes(), this.properties.topics().bufferSize().toBytes(),
+				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, startupTimeout(), this.properties.restoreFrom(),
+				FormatLevel.NEWEST));
 	}
 
 	/**
 	 * Creates the settings for the {@link ClusterInstance}. The {@code directory} is the
-	 * server's data directory, or {@code null} if this instance is a client.
+	 * server's data directory, or {@code null} if this instance has none.
 	 */
 	ClusterInstance.Settings instance(@Nullable Path directory, String clientName) {
-		ServerSettings server = (directory != null) ? server(directory) : null;
-		TransportSettings transport = transport();
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
-		return new ClusterInstance.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
+		return new ClusterInstance.Settings(this.role, client, this.options.registered, heartbeats(),
 				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
 				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold(),
 				this.properties.jobs().maxConcurrentRuns());
@@ -108,7 +137,7 @@ final class EngineSettings {
 		return checked(() -> {
 			ServerAddress self = self();
 			ServerSettings.Builder settings = ServerSettings
-				.builder(this.role.cluster(), self, this.parts.seeds(), directory)
+				.builder(this.role.cluster(), self, this.setup.seeds(this.role), directory)
 				.displayName(this.setup.displayName())
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
@@ -133,7 +162,7 @@ final class EngineSettings {
 
 	private ClientSettings client(String memberName) {
 		return checked(() -> new ClientSettings(this.role.cluster(), this.setup.displayName(), memberName,
-				this.parts.seeds(), this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
+				this.setup.seeds(this.role), this.properties.operationTimeout(), ClientSettings.SESSION_TTL,
 				DefaultLimits.limits().getMaxSessionWindow(), ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
@@ -160,12 +189,16 @@ final class EngineSettings {
 	}
 
 	private TransportSettings transport() {
+		ConnectionSecurity security = new ClusterSecurity(this.name, this.setup.displayName(),
+				this.properties.security(), this.context.getBeanProvider(SslBundles.class).getIfAvailable(),
+				this.role.server() ? bind(self()) : null)
+			.forServerList(this.setup.seeds(this.role));
 		return checked(() -> new TransportSettings(
 				new PortLimits(messageBytes(),
 						(int) positive("server.max-connections-per-address",
 								this.properties.server().maxConnectionsPerAddress()),
 						(int) positive("server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, this.parts.security(), List.of(), this.properties.environment()));
+				LinkSettings.DEFAULT, security, List.of(), this.properties.environment()));
 	}
 
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -227,7 +228,9 @@ class DatabaseModeApplicationTests {
 		Path backup = this.directory.resolve("backup");
 		instance().run((context) -> {
 			write(context);
-			Files.copy(node(context).raftServer().openBackup(false), backup);
+			try (OutputStream out = Files.newOutputStream(backup)) {
+				node(context).server().orElseThrow().backup(out);
+			}
 		});
 		String[] staging = { "submarine.cluster.environment=staging", "submarine.cluster.restore-from=" + backup };
 		instance().withPropertyValues(staging).run((context) -> {

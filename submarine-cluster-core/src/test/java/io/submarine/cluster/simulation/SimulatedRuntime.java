@@ -204,7 +204,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		// JRaft fails the pending log entries before it reports the loss of leadership.
 		List<GroupCommit.LogEntry> inDoubt = List.copyOf(this.proposed);
 		this.proposed.clear();
-		inDoubt.forEach((entry) -> new Proposal(entry, this::notLeader).run(new Status(RaftError.EPERM, "Leader stepped down")));
+		inDoubt.forEach((entry) -> new Proposal(entry, this::notLeader)
+			.run(new Status(RaftError.EPERM, "Leader stepped down")));
 		stopLeading();
 	}
 
@@ -432,11 +433,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	@Override
 	public long logMillis() {
 		return this.logClock.getAsLong();
-	}
-
-	@Override
-	public @Nullable Refusal refusal(Command command, long term) {
-		return null;
 	}
 
 	@Override

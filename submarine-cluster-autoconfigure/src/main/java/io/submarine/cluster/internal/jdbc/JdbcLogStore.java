@@ -305,6 +305,13 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	@Override
+	public void reconnect() {
+		Connections opened = connections();
+		opened.writes.disconnect();
+		opened.reads.disconnect();
+	}
+
+	@Override
 	public void listen(Runnable onAnnounced) {
 		connections().listen(this.name, onAnnounced);
 	}

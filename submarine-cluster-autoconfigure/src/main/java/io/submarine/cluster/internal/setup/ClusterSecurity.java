@@ -51,7 +51,7 @@ public final class ClusterSecurity {
 		this.bundles = bundles;
 	}
 
-	ConnectionSecurity forServerList(List<ServerAddress> servers) {
+	public ConnectionSecurity forServerList(List<ServerAddress> servers) {
 		if (!usesCertificates()) {
 			return configuredSecretOrNone();
 		}

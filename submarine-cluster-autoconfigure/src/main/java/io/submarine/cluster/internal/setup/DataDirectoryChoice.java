@@ -140,7 +140,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		return Path.of(System.getProperty("java.io.tmpdir"));
 	}
 
-	private static Path defaultRoot(String cluster) {
+	static Path defaultRoot(String cluster) {
 		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
 	}
 
@@ -191,7 +191,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		return (owner.isEmpty() || owner.equals(application)) ? plain : unique;
 	}
 
-	private static String fileName(String text) {
+	static String fileName(String text) {
 		return text.replaceAll("[^A-Za-z0-9._-]+", "_");
 	}
 

@@ -42,15 +42,20 @@ final class DatabaseRoleResolver {
 		this.local = local;
 	}
 
-	ProcessRole resolve(Role role, @Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
+	/**
+	 * Returns the role. A server listens on no port of its own, so its address is only an
+	 * ID.
+	 * @param webPort the port of the web server, or 0 to let the server choose a number
+	 */
+	ProcessRole resolve(Role role, @Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost,
+			int webPort) {
 		if (role == Role.CLIENT) {
 			return new ProcessRole(this.name.cluster(), List.of(), null, null, false,
 					"%s is 'client'".formatted(this.name.property("role")), false);
 		}
 		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress, databaseHost),
-				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
-		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
-		return new ProcessRole(this.name.cluster(), List.of(), own, bind, true,
+				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), webPort));
+		return new ProcessRole(this.name.cluster(), List.of(), own, null, true,
 				"it shares the cluster's log through the database", false);
 	}
 
@@ -71,8 +76,8 @@ final class DatabaseRoleResolver {
 	}
 
 	/**
-	 * Returns the port that is configured for database mode, or {@code null} if any free
-	 * port can be used.
+	 * Returns the port that is configured for database mode, or {@code null} if there is
+	 * none.
 	 */
 	static @Nullable Integer configuredPort(ClusterName name, @Nullable String self, @Nullable String bindAddress) {
 		if (self != null && ServerAddresses.hasPort(self)) {

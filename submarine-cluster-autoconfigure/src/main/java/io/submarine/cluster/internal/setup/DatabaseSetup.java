@@ -1,15 +1,21 @@
 package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
+import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
+import io.submarine.cluster.internal.jdbc.JdbcEarlierTables;
+import io.submarine.cluster.internal.jdbc.JdbcLogStore;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +31,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	private static final Logger log = Loggers.get(DatabaseSetup.class);
 
+	private static final int DEFAULT_WEB_PORT = 8080;
+
 	private static final Pattern URL_HOST = Pattern
 		.compile("jdbc[^/]*//(?:[^/?@]*@)?(\\[[^]]+]|[\\w.-]+)(?:[:/,?;]|$)");
 
@@ -37,13 +45,13 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
 				() -> resolver().resolve(this.properties.role(), this.properties.self(), this.properties.bindAddress(),
-						databaseHost(this.environment)));
+						databaseHost(this.environment), webPort()));
 	}
 
 	@Override
 	public boolean canInheritSelf(String self) {
-		// The instance has the same host in both clusters, but a different port.
-		return !ServerAddresses.hasPort(self);
+		// The address is only an ID, so both clusters can use it.
+		return true;
 	}
 
 	@Override
@@ -52,8 +60,35 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
-		throw new IllegalStateException("Database mode has no log store for " + rowKey());
+	public @Nullable Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
+		Path configured = this.properties.dataDir();
+		return PositionDirectory.claim(
+				(configured != null) ? configured.resolve(this.name.cluster())
+						: DataDirectoryChoice.defaultRoot(this.name.cluster())
+							.resolve("database-" + DataDirectoryChoice.fileName(qualifiedName())),
+				configured != null, closer);
+	}
+
+	@Override
+	public List<ServerAddress> seeds(ProcessRole role) {
+		// The client reads this address as that of the server in its own process.
+		return List.of(ServerAddresses.EMBEDDED);
+	}
+
+	@Override
+	public InstanceMode createMode(Engine engine, ApplicationDatabase database) {
+		boolean createSchema = this.properties.database()
+			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
+		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
+				this.properties.startupTimeout(), Clock.SYSTEM);
+		return engine.withDatabase(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
+	}
+
+	/** Returns the port of the web server, or 0 if it is not known in advance. */
+	private int webPort() {
+		Binder binder = Binder.get(this.environment);
+		boolean web = this.environment.getClass().getName().matches(".*(Servlet|ReactiveWeb)Environment");
+		return web ? Math.max(0, binder.bind("server.port", Integer.class).orElse(DEFAULT_WEB_PORT)) : 0;
 	}
 
 	@Override
@@ -71,9 +106,10 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	 */
 	private String rowKey() {
 		String key = this.name.cluster() + "/" + qualifiedName();
-		if (key.length() > 255) {
+		if (key.length() > JdbcLogStore.MAX_NAME_LENGTH) {
 			throw new ClusterStartException(
-					"The name '%s' of the cluster's rows is longer than 255 characters.".formatted(key),
+					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
+							JdbcLogStore.MAX_NAME_LENGTH),
 					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(),
 							this.name.property("environment")));
 		}

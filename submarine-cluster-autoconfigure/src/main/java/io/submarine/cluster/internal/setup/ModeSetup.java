@@ -12,7 +12,8 @@ import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.sqllog.EarlierTables;
+import io.submarine.cluster.internal.sqllog.LogStore;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.Environment;
@@ -88,24 +89,32 @@ public interface ModeSetup {
 	String clientHost();
 
 	/**
+	 * Chooses the directory for the files of a server.
+	 * @return the directory, or {@code null} if the server stores no files
+	 */
+	@Nullable Path dataDirectory(ProcessRole role, String application, ClusterCloser closer);
+
+	/** Returns the server addresses that are known at startup. */
+	List<ServerAddress> seeds(ProcessRole role);
+
+	/**
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
-	Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database);
+	InstanceMode createMode(Engine engine, ApplicationDatabase database);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
-	 * is {@code null} if this instance is a client.
+	 * is {@code null} if this instance has none.
 	 */
 	void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment);
 
-	/**
-	 * The parts of a cluster that depend on the mode.
-	 *
-	 * @param mode the lifecycle steps of the instance
-	 * @param seeds the server addresses that are known at startup
-	 * @param security the mechanism with which the instances authenticate each other
-	 */
-	record Parts(InstanceMode mode, List<ServerAddress> seeds, ConnectionSecurity security) {
+	/** Creates the core's part of each mode from the properties that both modes share. */
+	interface Engine {
+
+		InstanceMode withServerList();
+
+		InstanceMode withDatabase(LogStore store, EarlierTables earlier);
+
 	}
 
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
 import io.submarine.cluster.internal.check.Platform;
+import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
-import io.submarine.cluster.internal.instance.ServerListInstanceMode;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
@@ -52,9 +52,18 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public Parts createParts(ProcessRole role, ClusterSecurity security, ApplicationDatabase database) {
-		List<ServerAddress> seeds = role.embedded() ? List.of(ServerAddresses.EMBEDDED) : this.servers;
-		return new Parts(new ServerListInstanceMode(), seeds, security.forServerList(seeds));
+	public Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
+		return closer.add(DataDirectoryChoice.of(this.name, role, this.properties, application)).path();
+	}
+
+	@Override
+	public List<ServerAddress> seeds(ProcessRole role) {
+		return role.embedded() ? List.of(ServerAddresses.EMBEDDED) : this.servers;
+	}
+
+	@Override
+	public InstanceMode createMode(Engine engine, ApplicationDatabase database) {
+		return engine.withServerList();
 	}
 
 	@Override

@@ -22,8 +22,7 @@ class DatabaseRoleResolverTests {
 	void instanceAdvertisesAReachableAddressAndListensOnAllInterfaces() {
 		ProcessRole role = resolve(null, List.of(), "127.0.0.1", "fe80:0:0:0:0:0:0:1", "10.0.0.2");
 		assertThat(role.server()).isTrue();
-		assertThat(role.self()).isEqualTo(ServerAddress.parse("10.0.0.2:6060"));
-		assertThat(role.bindAddress()).isEqualTo("0.0.0.0");
+		assertThat(role.self()).isEqualTo(ServerAddress.parse("10.0.0.2:8080"));
 	}
 
 	@Test
@@ -50,9 +49,9 @@ class DatabaseRoleResolverTests {
 	@Test
 	void machineWithoutADefaultRouteUsesTheDockerBridgeOnlyAsALastResort() {
 		assertThat(resolve(null, List.of("127.0.0.1"), "172.17.0.1", "10.0.0.2").self())
-			.isEqualTo(ServerAddress.parse("10.0.0.2:6060"));
+			.isEqualTo(ServerAddress.parse("10.0.0.2:8080"));
 		assertThat(resolve(null, List.of("127.0.0.1"), "172.17.0.1", "127.0.0.1").self())
-			.isEqualTo(ServerAddress.parse("172.17.0.1:6060"));
+			.isEqualTo(ServerAddress.parse("172.17.0.1:8080"));
 	}
 
 	@ParameterizedTest
@@ -68,7 +67,7 @@ class DatabaseRoleResolverTests {
 
 	private static ProcessRole resolve(@Nullable String self, List<String> named, String... local) {
 		return new DatabaseRoleResolver(ClusterName.SUBMARINE, new Machine(named, List.of(local))).resolve(Role.AUTO,
-				self, null, "shop");
+				self, null, "shop", 8080);
 	}
 
 	private record Machine(List<String> named, List<String> local) implements LocalAddresses {

@@ -79,7 +79,7 @@ final class ClusterViews {
 			this.last = now;
 			// Log only in the client role, because a local server logs its own status
 			// changes.
-			if (before.status() != now.status() && now.role() == RaftRole.CLIENT) {
+			if (before.status() != now.status() && now.role() == RaftRole.CLIENT && !hasOnlyLocalServer()) {
 				logger.atLevel(logLevel(before, now))
 					.log("The status of cluster '{}', as seen by this instance, is now {}{}",
 							this.settings.displayName(), now.status(),
@@ -89,6 +89,10 @@ final class ClusterViews {
 				this.executor.execute(() -> this.listeners.forEach((listener) -> notify(listener, before, now)));
 			}
 		}
+	}
+
+	private boolean hasOnlyLocalServer() {
+		return this.local != null && this.local.handlesAllCalls();
 	}
 
 	private Level logLevel(ClusterView before, ClusterView now) {
@@ -133,7 +137,7 @@ final class ClusterViews {
 	 */
 	ClusterView now(@Nullable Router router) {
 		ClusterView own = (this.local != null) ? this.local.view() : null;
-		if (own != null && own.role() != RaftRole.CLIENT) {
+		if (own != null && (own.role() != RaftRole.CLIENT || hasOnlyLocalServer())) {
 			return own;
 		}
 		if (own != null && router != null

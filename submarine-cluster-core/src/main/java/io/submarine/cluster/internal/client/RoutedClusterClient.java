@@ -204,7 +204,13 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	private @Nullable RunningClient begun() {
 		RunningClient running = this.run;
-		return (running == null && !this.stopped) ? begin() : running;
+		if (running != null || this.stopped) {
+			return running;
+		}
+		if (this.local != null) {
+			this.local.prepare();
+		}
+		return begin();
 	}
 
 	@Override

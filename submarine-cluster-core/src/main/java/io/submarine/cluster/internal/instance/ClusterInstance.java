@@ -34,9 +34,10 @@ import io.submarine.cluster.internal.member.ClusterRegistration.Registrant;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
+import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -44,8 +45,6 @@ import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.topic.Topics;
-import io.submarine.cluster.internal.transport.GrpcConnector;
-import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.member.MemberEvent;
@@ -77,9 +76,7 @@ public final class ClusterInstance implements EventSource {
 
 	private final StartupTimeout startupTimeout;
 
-	private final @Nullable JRaftClusterServer server;
-
-	private final GrpcConnector connector;
+	private final @Nullable MonitoredServer server;
 
 	private final RoutedClusterClient client;
 
@@ -138,14 +135,13 @@ public final class ClusterInstance implements EventSource {
 		this.role = settings.role();
 		this.mode = mode;
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
-		this.server = (settings.server() != null) ? mode.newServer(settings.server(), settings.transport()) : null;
+		this.server = mode.server();
 		if (this.server != null) {
 			closeLater.accept(this.server);
 		}
-		String cluster = this.role.cluster();
-		this.connector = new GrpcConnector(cluster, settings.client().memberName(), settings.transport());
-		closeLater.accept(this.connector);
-		this.client = new RoutedClusterClient(settings.client(), this.connector,
+		Connector connector = mode.newConnector(settings.client());
+		closeLater.accept(connector);
+		this.client = new RoutedClusterClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
@@ -164,7 +160,7 @@ public final class ClusterInstance implements EventSource {
 			statusEvents.execute(() -> application.viewChanged(before, now));
 		});
 
-		Registrant self = application.member(this.server);
+		Registrant self = application.member(monitoredServer());
 		CompletableFuture<Void> accepted = accepted(this.server);
 		HeartbeatSettings heartbeats = settings.heartbeats();
 		this.registration = new ClusterRegistration(this.client, self, heartbeats, settings.usage(),
@@ -215,7 +211,7 @@ public final class ClusterInstance implements EventSource {
 		}
 	}
 
-	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
+	private static void publishViews(@Nullable MonitoredServer server, RoutedClusterClient client,
 			BiConsumer<ClusterView, ClusterView> listener) {
 		if (server == null) {
 			client.addListener(listener);
@@ -232,7 +228,7 @@ public final class ClusterInstance implements EventSource {
 	 * another process may be the legitimate server for this address, and this instance
 	 * must not take over the registration of that process.
 	 */
-	private static CompletableFuture<Void> accepted(@Nullable JRaftClusterServer server) {
+	private static CompletableFuture<Void> accepted(@Nullable MonitoredServer server) {
 		if (server == null) {
 			return CompletableFuture.completedFuture(null);
 		}
@@ -322,15 +318,17 @@ public final class ClusterInstance implements EventSource {
 
 	@Override
 	public Optional<ClusterServer> server() {
-		return Optional.ofNullable(this.server);
+		return Optional.ofNullable(monitoredServer());
 	}
 
-	/**
-	 * Returns the server implementation, which exposes internal methods, or {@code null}
-	 * if this instance is a client.
-	 */
+	/** Returns the server, or {@code null} if this instance is a client. */
+	@Nullable MonitoredServer monitoredServer() {
+		return this.role.server() ? this.server : null;
+	}
+
+	/** Returns the Raft server, or {@code null} for a client and in database mode. */
 	public @Nullable JRaftClusterServer raftServer() {
-		return this.server;
+		return this.mode.raftServer();
 	}
 
 	/**
@@ -361,10 +359,7 @@ public final class ClusterInstance implements EventSource {
 		if (this.server != null) {
 			this.server.start();
 		}
-		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
-			.log((this.server != null) ? this.mode.describe(this.role, this.server.address())
-					+ ". The data directory is " + this.server.dataDirectory() + "."
-					: this.mode.describe(this.role, null));
+		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO).log(this.mode.describe(this.role));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);
@@ -446,6 +441,9 @@ public final class ClusterInstance implements EventSource {
 	 */
 	public void applicationReady() {
 		this.startupTimeout.end();
+		if (this.server != null) {
+			this.server.applicationReady();
+		}
 		this.applicationReady = true;
 		checkReadiness();
 	}
@@ -535,8 +533,9 @@ public final class ClusterInstance implements EventSource {
 		awaitJobs(resigned, timeout);
 		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
 				+ "and does not take part in leader elections.", this.client.displayName());
-		if (this.server != null && this.server.view().role() == RaftRole.LEADER) {
-			handOver(this.server, timeout);
+		ClusterServer raft = raftServer();
+		if (raft != null && raft.view().role() == RaftRole.LEADER) {
+			handOver(raft, timeout);
 		}
 	}
 
@@ -598,10 +597,7 @@ public final class ClusterInstance implements EventSource {
 	 * properties.
 	 *
 	 * @param role whether this instance is a server or a client, and why
-	 * @param server the server settings, or {@code null} if this instance is a client
 	 * @param client the client settings
-	 * @param transport the transport settings, which apply to both the server and the
-	 * client
 	 * @param registered whether this instance registers as a member
 	 * @param heartbeats the heartbeat settings for the member registration, the member
 	 * directory and the locks
@@ -616,10 +612,9 @@ public final class ClusterInstance implements EventSource {
 	 * @param longRunThreshold the duration after which a run of a job is reported as
 	 * long-running
 	 */
-	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
-			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
-			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay, Duration longRunThreshold,
-			int maxConcurrentRuns) {
+	public record Settings(ProcessRole role, ClientSettings client, boolean registered, HeartbeatSettings heartbeats,
+			Supplier<UsageSampler> usage, Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay,
+			Duration longRunThreshold, int maxConcurrentRuns) {
 	}
 
 	/**

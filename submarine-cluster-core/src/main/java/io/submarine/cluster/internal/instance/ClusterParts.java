@@ -32,7 +32,8 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterInstance> instances) {
 		for (ClusterInstance instance : instances) {
 			if (instance.name().equals(cluster.name())) {
-				return new ClusterParts(cluster, instance.raftServer(), instance.databaseView(), instance::retryQueue,
+				return new ClusterParts(cluster, instance.monitoredServer(), instance.databaseView(),
+						instance::retryQueue,
 						new Services(instance.name(), instance.displayName(), instance.applicationName(),
 								instance.members(), instance.locks(), instance.localJobs(), instance.events(),
 								instance.topics(), instance.transientEntries()));

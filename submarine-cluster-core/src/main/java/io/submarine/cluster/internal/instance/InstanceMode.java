@@ -2,23 +2,27 @@ package io.submarine.cluster.internal.instance;
 
 import java.util.function.Supplier;
 
-import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
-import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps in the lifecycle of an instance that differ between a server list and
+ * The components and lifecycle steps of an instance that differ between a server list and
  * database mode.
  */
 public interface InstanceMode {
 
 	/**
-	 * Creates the server without starting it.
+	 * Returns the server in this process, or {@code null} if there is none. In database
+	 * mode, a client has one too.
 	 */
-	JRaftClusterServer newServer(ServerSettings settings, TransportSettings transport);
+	@Nullable MonitoredServer server();
+
+	/** Creates the connector through which the client reaches other servers. */
+	Connector newConnector(ClientSettings client);
 
 	/**
 	 * Runs the given startup on a separate thread, if that is safe while the application
@@ -26,11 +30,11 @@ public interface InstanceMode {
 	 */
 	void startInBackground(Runnable start);
 
-	/**
-	 * Returns the description of the role that is logged at startup. The address is
-	 * {@code null} for a client.
-	 */
-	String describe(ProcessRole role, @Nullable ServerAddress address);
+	/** Returns the description of the role that is logged at startup. */
+	String describe(ProcessRole role);
+
+	/** Returns the server if it is a Raft server, and {@code null} otherwise. */
+	@Nullable JRaftClusterServer raftServer();
 
 	/**
 	 * Returns the source of the state of the database, or {@code null} if the cluster

@@ -4,21 +4,43 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifecycle steps of an instance with a server list, or of a single-instance cluster.
+ * An instance with a server list, or a single-instance cluster.
  */
 public final class ServerListInstanceMode implements InstanceMode {
 
+	private final @Nullable JRaftClusterServer server;
+
+	private final TransportSettings transport;
+
+	/**
+	 * Creates the server without starting it.
+	 * @param server the settings of the server, or {@code null} for a client
+	 */
+	public ServerListInstanceMode(@Nullable ServerSettings server, TransportSettings transport) {
+		this.server = (server != null) ? new JRaftClusterServer(server, transport) : null;
+		this.transport = transport;
+	}
+
 	@Override
-	public JRaftClusterServer newServer(ServerSettings settings, TransportSettings transport) {
-		return new JRaftClusterServer(settings, transport);
+	public @Nullable MonitoredServer server() {
+		return this.server;
+	}
+
+	@Override
+	public Connector newConnector(ClientSettings client) {
+		return new GrpcConnector(client.cluster(), client.memberName(), this.transport);
 	}
 
 	@Override
@@ -27,14 +49,22 @@ public final class ServerListInstanceMode implements InstanceMode {
 	}
 
 	@Override
-	public String describe(ProcessRole role, @Nullable ServerAddress address) {
+	public String describe(ProcessRole role) {
+		ServerAddress address = (this.server != null) ? this.server.address() : null;
+		String directory = (this.server != null) ? ". The data directory is " + this.server.dataDirectory() + "." : "";
 		if (role.embedded()) {
-			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s".formatted(role.cluster(),
-					address, role.reason());
+			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s%s".formatted(role.cluster(),
+					address, role.reason(), directory);
 		}
-		return "This instance is %s of cluster '%s' (server list %s): %s".formatted(
+		return "This instance is %s of cluster '%s' (server list %s): %s%s".formatted(
 				role.server() ? "server " + address : "a client", role.cluster(),
-				role.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(", ")), role.reason());
+				role.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(", ")), role.reason(),
+				directory);
+	}
+
+	@Override
+	public @Nullable JRaftClusterServer raftServer() {
+		return this.server;
 	}
 
 	@Override

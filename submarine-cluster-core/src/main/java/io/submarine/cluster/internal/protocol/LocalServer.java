@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.protocol;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,33 @@ import io.submarine.cluster.internal.protocol.KeepAliveReply;
  * request.
  */
 public interface LocalServer extends ClusterService {
+
+	/**
+	 * Does the part of the startup that runs application code, such as database
+	 * migrations. Must be called before {@link #start} and without holding a lock,
+	 * because that code may use the cluster from other threads.
+	 */
+	default void prepare() {
+	}
+
+	/**
+	 * Returns whether the server handles all calls of this instance, whatever the role in
+	 * its view is.
+	 * @return {@code true} in database mode
+	 */
+	default boolean handlesAllCalls() {
+		return false;
+	}
+
+	/**
+	 * Returns why a write to a transient entry must not be sent now. Rejecting it after
+	 * it was sent would end the flow, and delay all other writes.
+	 * @param command the write
+	 * @return the reason, or {@code null} if the write may be sent
+	 */
+	default @Nullable Refusal budgetRefusal(Command command) {
+		return null;
+	}
 
 	/**
 	 * Starts the server unless it is already running. The client calls this method if it
@@ -65,7 +93,8 @@ public interface LocalServer extends ClusterService {
 	/**
 	 * Returns how stale the server's local state may be.
 	 * @return the number of milliseconds since the server last received a message from a
-	 * Raft leader, or 0 if the server is the leader
+	 * Raft leader, or 0 if the server is the leader. In database mode, the time since it
+	 * last read the log to its end
 	 */
 	long stalenessMillis();
 
@@ -74,7 +103,9 @@ public interface LocalServer extends ClusterService {
 	 * several seconds.
 	 * @return {@code true} if the client does not need to poll the server's status
 	 */
-	boolean isResting();
+	default boolean isResting() {
+		return false;
+	}
 
 	/**
 	 * Returns a stage that completes when the server stops {@linkplain #isResting
@@ -82,7 +113,9 @@ public interface LocalServer extends ClusterService {
 	 * block.
 	 * @return the stage, which is already complete if the server is not resting
 	 */
-	CompletionStage<Void> endOfRest();
+	default CompletionStage<Void> endOfRest() {
+		return CompletableFuture.completedStage(null);
+	}
 
 	/**
 	 * Renews leases on the calling thread if the server {@linkplain #isResting is
@@ -91,6 +124,8 @@ public interface LocalServer extends ClusterService {
 	 * @return the response, or {@code null} if nothing was renewed and the request must
 	 * be sent as a regular call
 	 */
-	@Nullable KeepAliveReply renewWhileResting(KeepAlive request);
+	default @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+		return null;
+	}
 
 }

@@ -46,7 +46,8 @@ public final class RequestRefusals {
 
 	/** Returns the response to a write that may or may not be in the log. */
 	public static Refusal inDoubt(String cause) {
-		return outcomeUnknown("the write was proposed, but the server does not know whether it was committed: " + cause);
+		return outcomeUnknown(
+				"the write was proposed, but the server does not know whether it was committed: " + cause);
 	}
 
 	private static Refusal of(Refusal.Code code, String message) {

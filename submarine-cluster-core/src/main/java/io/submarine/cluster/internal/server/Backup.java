@@ -22,24 +22,21 @@ import org.jspecify.annotations.Nullable;
  * Opens a backup of this server's state, or throws an exception that explains why the
  * server cannot provide one.
  */
-final class Backup {
+public final class Backup {
 
 	private static final long TIMEOUT_SECONDS = 5;
 
 	private Backup() {
 	}
 
-	static InputStream open(StatusTracker status, StateReader reader, Replica replica, boolean local) {
-		// Reject a local backup if the server has not caught up since startup, because
-		// it has applied only part of its log. Allow it if only the quorum is lost:
-		// on-quorum-loss=refuse is meant for application reads and must not prevent an
-		// operator from saving the last copy of the data.
-		Refusal refusal = status.now().localReadRefusal();
-		if (local && refusal != null && refusal.getCode() != Refusal.Code.NO_QUORUM) {
-			throw refused(refusal.getMessage(), null);
-		}
+	/**
+	 * Opens a backup.
+	 * @param local whether the applied state suffices
+	 * @param unable why the server currently rejects linearizable reads, or {@code null}
+	 */
+	public static InputStream open(StateReader reader, Replica replica, boolean local, @Nullable Refusal unable) {
 		if (!local) {
-			awaitAcknowledgedChanges(status, reader);
+			awaitAcknowledgedChanges(reader, unable);
 		}
 		ClusterState state = replica.state();
 		if (state.history() == 0) {
@@ -48,9 +45,9 @@ final class Backup {
 		return SnapshotWriter.stream(state.forBackup());
 	}
 
-	private static void awaitAcknowledgedChanges(StatusTracker status, StateReader reader) {
+	private static void awaitAcknowledgedChanges(StateReader reader, @Nullable Refusal unable) {
 		CompletableFuture<Optional<Refusal>> outcome = new CompletableFuture<>();
-		reader.await(Query.Consistency.LINEARIZABLE, 0, status.now().linearizableReadRefusal(),
+		reader.await(Query.Consistency.LINEARIZABLE, 0, unable,
 				new PendingRead(Clock.SYSTEM.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
 						() -> outcome.complete(Optional.empty()), (refusal) -> outcome.complete(Optional.of(refusal))));
 		try {
@@ -69,7 +66,7 @@ final class Backup {
 		}
 	}
 
-	static ReadFailedException refused(String reason, @Nullable Throwable cause) {
+	public static ReadFailedException refused(String reason, @Nullable Throwable cause) {
 		return new ReadFailedException(
 				"No backup was created: %s. Try again later, or request the backup from another server."
 					.formatted(reason),

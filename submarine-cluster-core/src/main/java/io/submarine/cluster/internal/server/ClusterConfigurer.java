@@ -7,8 +7,6 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
-import io.submarine.cluster.internal.protocol.Quota;
-import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.voters.ServerReports;
@@ -33,12 +31,6 @@ record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports
 
 	private static final Logger logger = Loggers.get(ClusterConfigurer.class);
 
-	/**
-	 * The ratio between the size limit of the key-value store and the size limit of the
-	 * change feed, as in the default limits of a new cluster.
-	 */
-	private static final int STORE_PER_FEED = 4;
-
 	void configure() {
 		ClusterState state = this.replica.state();
 		List<ServerAddress> servers = this.voters.otherVoters();
@@ -47,21 +39,10 @@ record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports
 		if (configured != null) {
 			// A limit that is not configured has the value 0, so mergeFrom keeps the
 			// current value.
-			limits.mergeFrom(configured);
-			if (configured.getMaxStoreBytes() == 0) {
-				limits.setMaxStoreBytes(
-						this.reports.minimum(servers, ServerReport::getStoreBytes, limits.getMaxStoreBytes()));
-			}
-			if (configured.getFeedMaxBytes() == 0) {
-				limits.setFeedMaxBytes(this.reports.minimum(servers,
-						(report) -> report.getStoreBytes() / STORE_PER_FEED, limits.getFeedMaxBytes()));
-			}
-			// Set every quota, so that it returns to its default when its property is
-			// removed.
-			Limits quotas = configured.toBuilder().setMaxStoreBytes(limits.getMaxStoreBytes()).build();
-			limits.setSessionsBytes(Quotas.maxBytes(Quota.SESSIONS, quotas))
-				.setAnonymousSessionsBytes(Quotas.maxBytes(Quota.ANONYMOUS_SESSIONS, quotas))
-				.setRateLimitsBytes(Quotas.maxBytes(Quota.RATE_LIMITS, quotas));
+			limits.mergeFrom(ClusterLimits.derive(configured,
+					this.reports.minimum(servers, ServerReport::getStoreBytes, limits.getMaxStoreBytes()),
+					this.reports.minimum(servers, (report) -> report.getStoreBytes() / ClusterLimits.STORE_PER_FEED,
+							limits.getFeedMaxBytes())));
 		}
 		int level = Math.max(state.formatLevel(),
 				(int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));

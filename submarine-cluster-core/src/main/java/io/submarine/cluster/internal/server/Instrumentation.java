@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * observer is set. Exceptions thrown by the observer are caught here, because on some of
  * the calling threads they would stop the Raft node.
  */
-final class Instrumentation {
+public final class Instrumentation {
 
 	private static final Logger logger = Loggers.get(Instrumentation.class);
 
@@ -34,7 +34,7 @@ final class Instrumentation {
 
 	private volatile ServerObserver observer = ServerObserver.NONE;
 
-	void setObserver(ServerObserver observer) {
+	public void setObserver(ServerObserver observer) {
 		this.observer = observer;
 	}
 
@@ -42,7 +42,7 @@ final class Instrumentation {
 	 * Returns the start time for measuring an operation in nanoseconds, or 0 if no
 	 * observer is set.
 	 */
-	long begin() {
+	public long begin() {
 		return (this.observer != ServerObserver.NONE) ? Clock.SYSTEM.nanoTime() : 0;
 	}
 
@@ -72,11 +72,11 @@ final class Instrumentation {
 		reportSince(begin, ServerObserver::logFsynced);
 	}
 
-	void snapshotWritten(long begin) {
+	public void snapshotWritten(long begin) {
 		reportSince(begin, ServerObserver::snapshotWritten);
 	}
 
-	void proposed(int changes) {
+	public void proposed(int changes) {
 		report((to) -> to.proposed(changes));
 	}
 
@@ -84,19 +84,19 @@ final class Instrumentation {
 		report((to) -> to.published(events));
 	}
 
-	void heartbeatsReceived(int count) {
+	public void heartbeatsReceived(int count) {
 		this.heartbeats.add(count);
 	}
 
-	long heartbeats() {
+	public long heartbeats() {
 		return this.heartbeats.sum();
 	}
 
-	void stateCompared(boolean equal) {
+	public void stateCompared(boolean equal) {
 		report((to) -> to.stateCompared(equal));
 	}
 
-	void leasesExpired(int count) {
+	public void leasesExpired(int count) {
 		report((to) -> to.leasesExpired(count));
 	}
 

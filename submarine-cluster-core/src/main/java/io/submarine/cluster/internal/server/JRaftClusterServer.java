@@ -137,6 +137,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 * Signals that a graceful shutdown has started. The loss of the quorum is then no
 	 * reason for a warning, because the other servers may be shutting down too.
 	 */
+	@Override
 	public void applicationStopping() {
 		this.lifecycle.applicationStopping();
 	}
@@ -231,11 +232,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 		return server.openBackup(local);
 	}
 
-	/**
-	 * Returns the interface through which the client in the same JVM calls this server.
-	 * The returned object remains valid across restarts, and rejects calls while the
-	 * server is stopped.
-	 */
+	@Override
 	public LocalServer local() {
 		return this.local;
 	}

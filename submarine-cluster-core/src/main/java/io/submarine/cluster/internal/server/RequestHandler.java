@@ -1,9 +1,5 @@
 package io.submarine.cluster.internal.server;
 
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -11,11 +7,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
-import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -31,28 +23,21 @@ import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.RestState;
-import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.Replica;
-import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
-import io.submarine.cluster.internal.server.write.PendingCommand;
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the requests of clients, and passes each request to the component of a running
  * server that handles it. This class is thread-safe.
  */
-record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracker status, ServerFailure failure,
+record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker status, ServerFailure failure,
 		RestState rest, VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
-		SnapshotPolicy snapshots, StateReader reader, Liveness liveness, TopicRelay relay,
-		Instrumentation instrumentation) {
-
-	private static final long DEFAULT_TIMEOUT_MILLIS = 5000;
+		SnapshotPolicy snapshots, Liveness liveness, TopicRelay relay) {
 
 	static final Refusal NO_RELAY = RequestRefusals
 		.unavailable("this instance does not relay topic messages because it is not a server");
@@ -70,26 +55,18 @@ record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracke
 				+ "client has been using");
 
 	/**
-	 * The operations that only the Raft leader may propose. They are rejected if a client
-	 * sends them.
-	 */
-	private static final Set<Command.OperationCase> LEADERS_OWN = EnumSet.of(Command.OperationCase.LEASE_EXPIRE,
-			Command.OperationCase.LEASE_MARK, Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT,
-			Command.OperationCase.CONFIGURE, Command.OperationCase.OPERATION_NOT_SET);
-
-	/**
 	 * Handles a request that has a single response.
 	 * @param local whether the caller runs in the same JVM as this server
 	 */
 	void call(CallRequest request, boolean local, ReplyReceiver receiver) {
 		Refusal refusal = request.hasStatus() ? null : refusal(request.getDataSet());
 		if (refusal != null) {
-			refuse(request, refusal, receiver);
+			DataRequests.refuse(request, refusal, receiver);
 			return;
 		}
 		if (request.getCommand().getReservedKeys() && request.getCommand().getOwner() == 0 && !local) {
-			refuse(request, RequestRefusals.invalid("a command that accesses reserved keys must specify an owner"),
-					receiver);
+			DataRequests.refuse(request,
+					RequestRefusals.invalid("a command that accesses reserved keys must specify an owner"), receiver);
 			return;
 		}
 		try {
@@ -111,11 +88,13 @@ record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracke
 		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(request, receiver);
-			case QUERY -> query(request, receiver);
+			case QUERY -> this.data.query(request, this.status.now(), this.status::stalenessMillis,
+					this.liveness::withLatestHeartbeats, receiver);
 			case KEEP_ALIVE -> keepAlive(request, receiver);
 			case TOPIC_PUBLISH -> publish(request, local, receiver);
-			case STATUS -> reply(request, CallReply.newBuilder().setStatus(statusReply(request.getStatus())), receiver);
-			case REQUEST_NOT_SET -> refuse(request,
+			case STATUS -> DataRequests.reply(request,
+					CallReply.newBuilder().setStatus(statusReply(request.getStatus())), receiver);
+			case REQUEST_NOT_SET -> DataRequests.refuse(request,
 					RequestRefusals.invalid("this server does not support the type of the request"), receiver);
 		}
 	}
@@ -134,72 +113,28 @@ record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracke
 			// that was already used in an earlier history.
 			Configure.Builder first = Configure.newBuilder().setHistory(this.voters.dataSet());
 			this.commits.submit(Command.newBuilder().setConfigure(first).build(), (reply) -> submit(request, receiver),
-					(refusal) -> submit(request, refusal, receiver));
+					(refusal) -> this.data.submit(request, refusal, receiver));
 			return;
 		}
-		submit(request, commandRefusal(request), receiver);
-	}
-
-	/**
-	 * Passes a command to the leader's queue even if it must be rejected, because the
-	 * queue then ends the command's flow. If the rejection is lost, the client resends
-	 * the command, and no later write may have been applied by then.
-	 */
-	private void submit(CallRequest request, @Nullable Refusal unable, ReplyReceiver receiver) {
-		long begin = this.instrumentation.begin();
-		this.commits.submit(new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
-				deadline(request.getTimeoutMillis()), (reply) -> {
-					this.instrumentation.applied(begin, reply);
-					reply(request, CallReply.newBuilder().setCommand(reply), receiver);
-				}, (refusal) -> {
-					this.instrumentation.refused(begin, refusal);
-					refuse(request, refusal, receiver);
-				}), unable);
+		this.data.submit(request, commandRefusal(request), receiver);
 	}
 
 	private @Nullable Refusal commandRefusal(CallRequest request) {
-		Command command = request.getCommand();
-		// Check leadership before reading the format level. Only a leader can be sure
-		// that its format level is the cluster's current level.
+		// Check leadership before the format level. Only a leader can be sure that its
+		// format level is the cluster's current level.
 		boolean leading = this.status.now().leading();
-		int level = this.replica.state().formatLevel();
-		String tooNew = (request.getFormatLevel() > level) ? FormatLevel.refusal(command, level) : null;
-		if (tooNew != null) {
-			return leading ? RequestRefusals.invalid(tooNew) : RequestRefusals.notLeader(this.status.leader());
+		Refusal invalid = this.data.check(request);
+		if (invalid == null) {
+			return writeRefusal();
 		}
-		if (LEADERS_OWN.contains(command.getOperationCase())) {
-			return RequestRefusals
-				.invalid("clients are not allowed to send the operation " + command.getOperationCase());
-		}
-		if (command.getSerializedSize() > this.maxCommandBytes) {
-			return RequestRefusals.invalid(
-					"the write has a size of %s bytes, which exceeds the limit of %s bytes for a message between servers"
-						.formatted(command.getSerializedSize(), this.maxCommandBytes));
-		}
-		return writeRefusal();
+		return (!leading && request.getFormatLevel() > this.replica.state().formatLevel())
+				? RequestRefusals.notLeader(this.status.leader()) : invalid;
 	}
 
 	private @Nullable Refusal writeRefusal() {
 		ServerStatus now = this.status.now();
 		return (now.writeRefusal() == null && now.leading() && this.snapshots.isLogFull()) ? LOG_FULL
 				: now.writeRefusal();
-	}
-
-	private void query(CallRequest request, ReplyReceiver receiver) {
-		Query query = request.getQuery();
-		long begin = this.instrumentation.begin();
-		this.reader.await(query, this.status.now().readRefusal(query.getConsistency()),
-				new PendingRead(deadline(request.getTimeoutMillis()), () -> {
-					QueryReply reply = this.liveness.withLatestHeartbeats(this.reader.query(query));
-					if (query.getConsistency() == Query.Consistency.LOCAL) {
-						reply = reply.toBuilder().setStalenessMillis(this.status.stalenessMillis()).build();
-					}
-					this.instrumentation.read(begin, query, true);
-					reply(request, CallReply.newBuilder().setQuery(reply), receiver);
-				}, (refusal) -> {
-					this.instrumentation.read(begin, query, false);
-					refuse(request, refusal, receiver);
-				}));
 	}
 
 	/**
@@ -211,7 +146,7 @@ record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracke
 		this.liveness.take(request, (reply) -> {
 			if (reply.hasKeepAlive() && !request.getKeepAlive().getRelayed()) {
 				KeepAliveReply.Builder keepAlive = reply.getKeepAlive().toBuilder().setStatus(statusReply());
-				reply(request, CallReply.newBuilder().setKeepAlive(keepAlive), receiver);
+				DataRequests.reply(request, CallReply.newBuilder().setKeepAlive(keepAlive), receiver);
 			}
 			else {
 				receiver.onReply(reply);
@@ -251,62 +186,29 @@ record RequestHandler(ServerSettings settings, int maxCommandBytes, StatusTracke
 
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		Refusal refusal = refusal(request.getDataSet());
-		if (refusal != null) {
-			return refuse(refusal, receiver);
-		}
-		return this.reader.scan(request, receiver, deadline(0),
-				() -> this.status.now().readRefusal(request.getConsistency()));
+		return (refusal != null) ? DataRequests.refuse(refusal, receiver)
+				: this.data.scan(request, this.status::now, receiver);
 	}
 
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		Refusal refusal = refusal(request.getDataSet());
-		if (refusal != null) {
-			return refuse(refusal, receiver);
-		}
-		return this.reader.feed(request, receiver, deadline(0), () -> feedRefusal(this.status.now(), request));
-	}
-
-	/**
-	 * Returns the reason for rejecting a change feed request, or {@code null} to accept
-	 * it. A server without a leader receives no changes, so it rejects the request to
-	 * make the client try another server.
-	 */
-	private static @Nullable Refusal feedRefusal(ServerStatus now, FeedRequest request) {
-		return (now.linearizableReadRefusal() != null || request.getFromRevision() == 0) ? now.linearizableReadRefusal()
-				: now.localReadRefusal();
+		return (refusal != null) ? DataRequests.refuse(refusal, receiver)
+				: this.data.feed(request, this.status::now, receiver);
 	}
 
 	private void publish(CallRequest request, boolean local, ReplyReceiver receiver) {
 		if (this.status.now().client()) {
-			refuse(request, NO_RELAY, receiver);
+			DataRequests.refuse(request, NO_RELAY, receiver);
 			return;
 		}
 		TopicPublishReply.Builder reply = this.relay.publish(request.getTopicPublish(), local);
 		this.status.peers().forEach((peer) -> reply.addServers(peer.toString()));
-		reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver);
+		DataRequests.reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver);
 	}
 
 	StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
 		Refusal refusal = this.status.now().client() ? NO_RELAY : refusal(request.getDataSet());
-		return (refusal != null) ? refuse(refusal, receiver) : this.relay.listen(request, receiver);
-	}
-
-	static StreamCall refuse(Refusal refusal, StreamReceiver<?> receiver) {
-		receiver.onFailure(new LinkException(refusal.getMessage(), false, null));
-		return StreamCall.ENDED;
-	}
-
-	static void refuse(CallRequest request, Refusal refusal, ReplyReceiver receiver) {
-		reply(request, CallReply.newBuilder().setRefusal(refusal), receiver);
-	}
-
-	private static void reply(CallRequest request, CallReply.Builder reply, ReplyReceiver receiver) {
-		receiver.onReply(reply.setId(request.getId()).build());
-	}
-
-	private static long deadline(long timeoutMillis) {
-		long millis = (timeoutMillis > 0) ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
-		return Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+		return (refusal != null) ? DataRequests.refuse(refusal, receiver) : this.relay.listen(request, receiver);
 	}
 
 }

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server;
 
-import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.liveness.LogClock;
@@ -9,18 +8,12 @@ import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.write.GroupCommit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives {@link GroupCommit} access to the other components of the server.
  */
 record RuntimeCommitHost(RaftNode node, StatusTracker status, Replica replica, LogClock clock, CommitNotifier followers,
 		Instrumentation instrumentation) implements GroupCommit.Host {
-
-	@Override
-	public @Nullable Refusal refusal(Command command, long term) {
-		return null;
-	}
 
 	@Override
 	public boolean propose(GroupCommit.LogEntry entry, long term) {

@@ -57,7 +57,7 @@ class ServerCalls implements ClusterService {
 	public void call(CallRequest request, ReplyReceiver receiver) {
 		ServerRuntime server = runtime();
 		if (server == null) {
-			RequestHandler.refuse(request, NOT_RUNNING, receiver);
+			DataRequests.refuse(request, NOT_RUNNING, receiver);
 			return;
 		}
 		server.requests().call(request, isLocal(), receiver);
@@ -67,21 +67,21 @@ class ServerCalls implements ClusterService {
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		ServerRuntime server = runtime();
 		return (server != null) ? server.requests().scan(request, receiver)
-				: RequestHandler.refuse(NOT_RUNNING, receiver);
+				: DataRequests.refuse(NOT_RUNNING, receiver);
 	}
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		ServerRuntime server = runtime();
 		return (server != null) ? server.requests().feed(request, receiver)
-				: RequestHandler.refuse(NOT_RUNNING, receiver);
+				: DataRequests.refuse(NOT_RUNNING, receiver);
 	}
 
 	@Override
 	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
 		ServerRuntime server = runtime();
 		return (server != null) ? server.requests().listen(request, receiver)
-				: RequestHandler.refuse(NOT_RUNNING, receiver);
+				: DataRequests.refuse(NOT_RUNNING, receiver);
 	}
 
 	/**
@@ -89,9 +89,6 @@ class ServerCalls implements ClusterService {
 	 * access the replica directly, without a request.
 	 */
 	static final class Local extends ServerCalls implements LocalServer {
-
-		private static final Refusal NOT_UNICODE = RequestRefusals
-			.invalid("the write contains text that is not valid Unicode because it has an unpaired surrogate");
 
 		private final MonitoredServer server;
 
@@ -103,7 +100,7 @@ class ServerCalls implements ClusterService {
 		@Override
 		public void call(CallRequest request, ReplyReceiver receiver) {
 			if (request.hasCommand() && !CommandText.isValid(request.getCommand())) {
-				RequestHandler.refuse(request, NOT_UNICODE, receiver);
+				DataRequests.refuse(request, DataRequests.NOT_UNICODE, receiver);
 			}
 			else {
 				super.call(request, receiver);

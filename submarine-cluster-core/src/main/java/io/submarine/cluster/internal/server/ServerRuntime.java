@@ -33,6 +33,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
@@ -296,15 +297,17 @@ final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 		this.configurer = new ClusterConfigurer(settings, this.replica, this.reports, this.voters, this.commits);
 		this.roles = new RoleChanges(this.node, this.status, this.voters, this.clock, this.commits, this.reader,
 				this.liveness, this.transfer, this.configurer);
-		ApplyListener applyListener = new ApplyListener(this.status, this.corruption, this.reader, this.relay,
-				this.liveness, this.snapshots, this.instrumentation);
+		ApplyListener applyListener = new ApplyListener(this.status, this.corruption, this.reader, this.liveness,
+				this.snapshots, new ApplyEffects(this.relay, ClusterState::history, this.instrumentation));
 		this.stateMachine = new RaftStateMachine(settings, this.replica, this.clock, snapshotFiles, dataSet,
 				applyListener, this.roles, this.threads.background(), this.ticker, this.failure, this.instrumentation);
 		int maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
-		this.requests = new RequestHandler(settings, maxCommandBytes, this.status, this.failure, this.rest, this.voters,
-				this.reports, this.replica, this.commits, this.snapshots, this.reader, this.liveness, this.relay,
-				this.instrumentation);
+		this.requests = new RequestHandler(settings,
+				new DataRequests(maxCommandBytes, this.replica, this.commits, this.reader, this.instrumentation,
+						Clock.SYSTEM),
+				this.status, this.failure, this.rest, this.voters, this.reports, this.replica, this.commits,
+				this.snapshots, this.liveness, this.relay);
 		this.newcomers = new CatchUpMonitor(settings, this.address, this.node, this.voters, this.replicators,
 				voterHost::cancelCopy);
 		this.leaderContact = new LeaderContact(settings, this.status, this.node, this.raft, this.replica, this.reader,
@@ -625,7 +628,15 @@ final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 	}
 
 	InputStream openBackup(boolean local) {
-		return Backup.open(this.status, this.reader, this.replica, local);
+		// Reject a local backup if the server has not caught up since startup, because
+		// it has applied only part of its log. Allow it if only the quorum is lost:
+		// on-quorum-loss=refuse is meant for application reads and must not prevent an
+		// operator from saving the last copy of the data.
+		Refusal refusal = this.status.now().localReadRefusal();
+		if (local && refusal != null && refusal.getCode() != Refusal.Code.NO_QUORUM) {
+			throw Backup.refused(refusal.getMessage(), null);
+		}
+		return Backup.open(this.reader, this.replica, local, this.status.now().linearizableReadRefusal());
 	}
 
 	CompletableFuture<Void> takeSnapshot() {

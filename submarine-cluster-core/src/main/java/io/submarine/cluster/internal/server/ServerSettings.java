@@ -12,7 +12,6 @@ import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
-import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,14 +57,6 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 		int formatLevel, @Nullable Limits limits, long storeShare, long topicBufferBytes,
 		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
 		Consumer<NodeOptions> nodeOptions) {
-
-	/**
-	 * The ratio between the maximum heap size and the default size limit of the key-value
-	 * store. The rest of the heap is needed for the change feed, the transient entries,
-	 * the application and the garbage collector, and for loading a snapshot while the
-	 * previous state is still in use.
-	 */
-	private static final int HEAP_PER_STORE = 4;
 
 	private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(100);
 
@@ -156,8 +147,7 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 
 		private @Nullable Limits limits;
 
-		private long storeShare = Math.min(DefaultLimits.limits().getMaxStoreBytes(),
-				Runtime.getRuntime().maxMemory() / HEAP_PER_STORE);
+		private long storeShare = ClusterLimits.storeShare();
 
 		private SnapshotPolicy.Triggers snapshots = SnapshotPolicy.Triggers.DEFAULT;
 

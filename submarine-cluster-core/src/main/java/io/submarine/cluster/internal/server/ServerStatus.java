@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * {@code null}
  * @param localReadRefusal the reason for rejecting local reads, or {@code null}
  */
-record ServerStatus(boolean leading, boolean client, @Nullable ServerAddress leader, long term, ClusterStatus status,
-		@Nullable String detail, @Nullable Refusal writeRefusal, @Nullable Refusal linearizableReadRefusal,
-		@Nullable Refusal localReadRefusal) {
+public record ServerStatus(boolean leading, boolean client, @Nullable ServerAddress leader, long term,
+		ClusterStatus status, @Nullable String detail, @Nullable Refusal writeRefusal,
+		@Nullable Refusal linearizableReadRefusal, @Nullable Refusal localReadRefusal) {
 
 	@Nullable Refusal readRefusal(Query.Consistency consistency) {
 		return (consistency != Query.Consistency.LOCAL) ? this.linearizableReadRefusal : this.localReadRefusal;

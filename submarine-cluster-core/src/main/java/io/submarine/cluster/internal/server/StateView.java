@@ -19,17 +19,21 @@ import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
+import io.submarine.cluster.internal.protocol.Member;
+import io.submarine.cluster.internal.protocol.MemberState;
 import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
+import io.submarine.cluster.internal.stats.ServerStats;
 
 /**
  * Exposes an immutable {@link ClusterState} as a read-only {@link ReplicaView} for
  * operators. The view omits transient entries, because they contain session IDs and
  * tokens.
  */
-final class StateView implements ReplicaView {
+public final class StateView implements ReplicaView {
 
 	private static final int MAX_KEYS = 10;
 
@@ -43,8 +47,21 @@ final class StateView implements ReplicaView {
 
 	private final ClusterState state;
 
-	StateView(ClusterState state) {
+	public StateView(ClusterState state) {
 		this.state = state;
+	}
+
+	public static ServerStats.Store store(ClusterState state) {
+		return new ServerStats.Store(state.entryCount(), state.storeBytes(), state.limits().getMaxStoreBytes(),
+				state.leaseCount(), state.limits().getMaxLeases(), state.sessionCount());
+	}
+
+	public static ServerStats.Members members(ClusterState state) {
+		List<Member> all = Replica.members(state);
+		long suspect = all.stream()
+			.filter((member) -> member.getStatus().getState() == MemberState.MEMBER_STATE_SUSPECT)
+			.count();
+		return new ServerStats.Members(all.size() - (int) suspect, (int) suspect);
 	}
 
 	@Override

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * The log and the snapshots of one cluster in a database. Every statement commits on its
  * own and is conditional, so a statement that arrives late or twice does no harm.
  * <p>
- * Three threads can use a store at the same time without waiting for each other. One
- * calls {@link #append} and {@link #announce}, one calls {@link #poll} and
- * {@link #content}, and one calls the remaining methods. Every method ends within a
- * timeout, and throws {@link LogStoreException} if it fails. A later call reconnects.
+ * Implementations are thread-safe. Three threads can use a store at the same time without
+ * waiting for each other. One calls {@link #append} and {@link #announce}, one calls
+ * {@link #poll} and {@link #content}, and one calls the remaining methods. Every method
+ * ends within a timeout, and throws {@link LogStoreException} if it fails. A later call
+ * reconnects.
  */
 public interface LogStore extends AutoCloseable {
 
@@ -96,6 +97,10 @@ public interface LogStore extends AutoCloseable {
 	 * @param onAnnounced a callback that does not block
 	 */
 	void listen(Runnable onAnnounced);
+
+	/** Replaces the connections, which may lead to a former primary. */
+	default void reconnect() {
+	}
 
 	/** Releases all connections and threads. A later call of another method reopens. */
 	@Override

@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,25 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	@Override
 	default void close() {
 		stop();
+	}
+
+	/**
+	 * Returns the interface through which the client in the same JVM calls this server.
+	 * @return an object that remains valid across restarts, and rejects calls while the
+	 * server is stopped
+	 */
+	LocalServer local();
+
+	/**
+	 * Signals that the application has finished starting.
+	 */
+	default void applicationReady() {
+	}
+
+	/**
+	 * Signals that a graceful shutdown has started.
+	 */
+	default void applicationStopping() {
 	}
 
 	/**

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.PrefixReader;
@@ -25,12 +26,14 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.ListQuery;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
@@ -118,6 +121,12 @@ public final class TransientEntries {
 	public CompletableFuture<TransactionResult> commit(String what, Quota quota, Transaction transaction,
 			Duration timeout) {
 		Command command = Command.newBuilder().setReservedKeys(true).setTransaction(transaction).build();
+		LocalServer local = this.client.localServer();
+		Refusal overBudget = (local != null) ? local.budgetRefusal(command) : null;
+		if (overBudget != null) {
+			return CompletableFuture.failedFuture(new NotAppliedException(NotAppliedException.Reason.QUEUE_FULL,
+					"%s was not applied: %s".formatted(what, overBudget.getMessage()), null));
+		}
 		return Objects.requireNonNull(this.windows.get(quota))
 			.write(what, owner(quota, transaction), command, timeout)
 			.thenApply(Reply::getTransaction);

@@ -25,8 +25,8 @@ class ApplyListenerTests {
 
 	private final StatusTracker status = mock();
 
-	private final ApplyListener listener = new ApplyListener(this.status, mock(), mock(), mock(), mock(), mock(),
-			new Instrumentation());
+	private final ApplyListener listener = new ApplyListener(this.status, mock(), mock(), mock(), mock(),
+			new ApplyEffects(mock(), ClusterState::history, new Instrumentation()));
 
 	@Test
 	void eachQuotaWarnsAboutEvictionsAtMostEveryTenMinutes(CapturedOutput output) {

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests of {@link CorruptionCheck}. */
 class CorruptionCheckTests {
 
-	private static final long PERIOD = CorruptionCheck.MIN_PERIOD_MILLIS;
+	private static final long PERIOD = StateChecksums.MIN_PERIOD_MILLIS;
 
 	private final List<PeerId> voters = new ArrayList<>();
 

@@ -177,7 +177,7 @@ final class Leases {
 		if (all == null) {
 			return;
 		}
-		forgetRevoked(all);
+		forgetRevoked();
 		long now = this.time.now();
 		List<Long> over = new ArrayList<>();
 		this.endsSoon = false;
@@ -204,8 +204,9 @@ final class Leases {
 	 * rest of their time to live. The search looks up every lease, so it waits until most
 	 * deadlines are obsolete.
 	 */
-	private void forgetRevoked(Map<Long, Long> all) {
-		if (all.size() > 2L * this.state.get().leaseCount()) {
+	void forgetRevoked() {
+		Map<Long, Long> all = this.ends;
+		if (all != null && all.size() > 2L * this.state.get().leaseCount()) {
 			// An earlier state would lack a lease that is granted during the search.
 			all.keySet().removeIf((id) -> this.state.get().leaseTtlMillis(id) == 0);
 		}
@@ -214,8 +215,20 @@ final class Leases {
 	private void end(Map<Long, Long> all, List<Long> ids) {
 		LeaseExpire command = LeaseExpire.newBuilder().addAllLeaseIds(ids).build();
 		this.log.tryPropose(Command.newBuilder().setLeaseExpire(command), () -> {
-			ids.forEach((id) -> all.remove(id, ENDING));
-			this.expired.accept(ids.size());
+			int gone = 0;
+			for (Long id : ids) {
+				// In database mode, a lease survives if a renewal has overtaken the
+				// command.
+				long ttlMillis = this.state.get().leaseTtlMillis(id);
+				if (ttlMillis > 0) {
+					all.replace(id, ENDING, endAfter(ttlMillis));
+				}
+				else {
+					all.remove(id, ENDING);
+					gone++;
+				}
+			}
+			this.expired.accept(gone);
 		}, () -> ids.forEach((id) -> all.replace(id, ENDING, IN_DOUBT)));
 	}
 

@@ -152,7 +152,11 @@ final class MemberTracker {
 	}
 
 	private long leaseOf(String key) {
-		Entry entry = MemberKeys.isMember(key) ? this.state.get().get(key) : null;
+		return leaseOf(this.state.get(), key);
+	}
+
+	static long leaseOf(ClusterState state, String key) {
+		Entry entry = MemberKeys.isMember(key) ? state.get(key) : null;
 		return (entry != null) ? entry.getLeaseId() : 0;
 	}
 

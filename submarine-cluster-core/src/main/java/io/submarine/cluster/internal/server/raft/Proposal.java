@@ -36,24 +36,26 @@ public record Proposal(GroupCommit.LogEntry entry, Supplier<Refusal> notLeader) 
 		}
 		// JRaft returns EBUSY both when its log is overloaded and during a leadership
 		// transfer. Only the message distinguishes the two cases.
-		return (status.getRaftError() == RaftError.EBUSY && !String.valueOf(status.getErrorMsg()).contains("leadership"))
-				? RequestRefusals.unavailable("the leader cannot write its Raft log to disk fast enough: " + status.getErrorMsg())
-				: this.notLeader.get();
+		return (status.getRaftError() == RaftError.EBUSY
+				&& !String.valueOf(status.getErrorMsg()).contains("leadership"))
+						? RequestRefusals.unavailable(
+								"the leader cannot write its Raft log to disk fast enough: " + status.getErrorMsg())
+						: this.notLeader.get();
 	}
 
-		/**
-		 * Returns whether the status proves that the log entry was never appended to the
-		 * log. JRaft uses {@code EPERM} both for that case and for log entries that were
-		 * appended before the leader stepped down, which may still be committed. Only the
-		 * error message distinguishes the two cases, so an unrecognized message is
-		 * treated as an unknown outcome.
-		 */
-		private static boolean isCertainlyNotProposed(Status status) {
-			if (status.getRaftError() == RaftError.EPERM) {
-				String message = String.valueOf(status.getErrorMsg());
-				return message.equals("Is not leader.") || message.startsWith("expected_term=");
-			}
-			return status.getRaftError() == RaftError.EBUSY || status.getRaftError() == RaftError.ENODESHUTDOWN;
+	/**
+	 * Returns whether the status proves that the log entry was never appended to the log.
+	 * JRaft uses {@code EPERM} both for that case and for log entries that were appended
+	 * before the leader stepped down, which may still be committed. Only the error
+	 * message distinguishes the two cases, so an unrecognized message is treated as an
+	 * unknown outcome.
+	 */
+	private static boolean isCertainlyNotProposed(Status status) {
+		if (status.getRaftError() == RaftError.EPERM) {
+			String message = String.valueOf(status.getErrorMsg());
+			return message.equals("Is not leader.") || message.startsWith("expected_term=");
 		}
+		return status.getRaftError() == RaftError.EBUSY || status.getRaftError() == RaftError.ENODESHUTDOWN;
+	}
 
 }

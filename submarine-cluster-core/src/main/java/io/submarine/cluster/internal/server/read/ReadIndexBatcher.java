@@ -76,8 +76,8 @@ final class ReadIndexBatcher {
 	 * @param executor the executor that runs large batches of reads
 	 * @param timeoutNanos how long to wait for a response before the request is retried
 	 */
-	ReadIndexBatcher(Consumer<LongConsumer> readIndex, ApplyWaiters applied, Executor retry,
-			Executor executor, long timeoutNanos, Clock clock) {
+	ReadIndexBatcher(Consumer<LongConsumer> readIndex, ApplyWaiters applied, Executor retry, Executor executor,
+			long timeoutNanos, Clock clock) {
 		this.readIndex = readIndex;
 		this.applied = applied;
 		this.retry = retry;
@@ -216,8 +216,8 @@ final class ReadIndexBatcher {
 			late = Stream.concat(inFlight, this.waiting.stream()).filter((read) -> read.isLate(nowNanos)).toList();
 			this.waiting.removeIf((read) -> read.isLate(nowNanos));
 		}
-		late.forEach((read) -> read.refuse(
-				RequestRefusals.timedOut("the read timed out before the server could confirm that its data is current")));
+		late.forEach((read) -> read.refuse(RequestRefusals
+			.timedOut("the read timed out before the server could confirm that its data is current")));
 	}
 
 	/**

@@ -56,6 +56,10 @@ public final class TopicRelay {
 		this.executor = executor;
 	}
 
+	public long id() {
+		return this.id;
+	}
+
 	/**
 	 * Handles a batch or a probe.
 	 * @param local whether the caller is in this process. The calling thread may then

@@ -18,9 +18,9 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches commands into log entries. If no log entry is in flight, a
- * command is proposed immediately on the calling thread. Otherwise, commands are queued
- * and then proposed together in the next log entry.
+ * Batches commands into log entries. If no log entry is in flight, a command is proposed
+ * immediately on the calling thread. Otherwise, commands are queued and then proposed
+ * together in the next log entry.
  * <p>
  * Several log entries are only in flight at the same time if the round trip to the
  * followers is long, in which case the log entries are spaced evenly over the round trip.
@@ -209,10 +209,6 @@ public final class GroupCommit {
 		if (this.term == 0 || (command.term() != 0 && command.term() != this.term)) {
 			return this.host.notLeader();
 		}
-		Refusal ofHost = this.host.refusal(command.command(), this.term);
-		if (ofHost != null) {
-			return ofHost;
-		}
 		// Check the limits before the flow. A client whose flow is rejected resends the
 		// remaining commands, which would add to the overload.
 		if (this.pending >= this.limits.maxPending()) {
@@ -397,8 +393,8 @@ public final class GroupCommit {
 		}
 
 		/**
-		 * Fails the commands of this log entry, which the log has rejected or whose outcome
-		 * is unknown.
+		 * Fails the commands of this log entry, which the log has rejected or whose
+		 * outcome is unknown.
 		 */
 		public void failed(Refusal refusal) {
 			if (this.ended.compareAndSet(false, true)) {
@@ -497,13 +493,6 @@ public final class GroupCommit {
 		 * Returns the rejection to send while this server is not the leader.
 		 */
 		Refusal notLeader();
-
-		/**
-		 * Returns why the leader of the given term must not accept a command now, or
-		 * {@code null} if there is no such reason. The check is atomic with the queuing,
-		 * so {@link GroupCommit#isIdle} accounts for every command that has passed it.
-		 */
-		@Nullable Refusal refusal(Command command, long term);
 
 		/**
 		 * Returns whether the given session is known to have expired or been closed.

@@ -3,11 +3,9 @@ package io.submarine.cluster.internal.server.write;
 import java.util.function.Predicate;
 
 import com.alipay.sofa.jraft.entity.Task;
-import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.Proposal;
-import org.jspecify.annotations.Nullable;
 
 /** A stub server that passes proposed log entries to the test instead of a Raft log. */
 record TestHost(Predicate<Task> log, Runnable onIdle) implements GroupCommit.Host {
@@ -30,11 +28,6 @@ record TestHost(Predicate<Task> log, Runnable onIdle) implements GroupCommit.Hos
 	@Override
 	public Refusal notLeader() {
 		return RequestRefusals.notLeader(null);
-	}
-
-	@Override
-	public @Nullable Refusal refusal(Command command, long term) {
-		return null;
 	}
 
 	@Override

@@ -1,0 +1,183 @@
+package io.submarine.cluster.internal.server.sql;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.server.Instrumentation;
+import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.LogStoreException;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+
+/**
+ * Keeps the log short by taking snapshots and deleting the rows before them. Every
+ * instance checks whether that is due, so that each one can report a delay, but only the
+ * housekeeper acts. {@link #run} must be called on a single thread, and blocks.
+ */
+final class Compactor {
+
+	static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+	private static final long MIN_LOG_BYTES = 4L << 20;
+
+	private static final long MAX_SNAPSHOT_AGE_MILLIS = Duration.ofDays(1).toMillis();
+
+	/**
+	 * How long rows outlive their snapshot. An instance that pauses for less time need
+	 * not reload, and a standby of the database has received the snapshot by then.
+	 */
+	private static final long RETENTION_MILLIS = Duration.ofMinutes(10).toMillis();
+
+	/** Limits the queries of idle instances, and how often a snapshot is read back. */
+	private static final long SURVEY_NANOS = Duration.ofMinutes(1).toNanos();
+
+	private static final Logger logger = Loggers.get(Compactor.class);
+
+	private final Snapshots snapshots;
+
+	private final LogAppender appender;
+
+	private final Instances instances;
+
+	private final LogSize size;
+
+	private final Instrumentation instrumentation;
+
+	private final Clock clock;
+
+	private final Trouble overdue;
+
+	private final LogLimiter failureWarning = new LogLimiter();
+
+	private final Set<RowId> corrupt = new HashSet<>();
+
+	private volatile Survey survey;
+
+	Compactor(Snapshots snapshots, Seal loaded, LogAppender appender, Instances instances, LogSize size,
+			Instrumentation instrumentation, Clock clock) {
+		this.snapshots = snapshots;
+		this.appender = appender;
+		this.instances = instances;
+		this.size = size;
+		this.instrumentation = instrumentation;
+		this.clock = clock;
+		this.overdue = new Trouble(clock);
+		this.survey = new Survey(loaded.row().index(), List.of(loaded), clock.nanoTime() - SURVEY_NANOS);
+	}
+
+	void run() {
+		try {
+			boolean surveyDue = this.clock.nanoTime() - this.survey.atNanos() >= SURVEY_NANOS;
+			boolean acts = this.instances.isHousekeeper();
+			if (surveyDue || (acts && isSnapshotDue())) {
+				survey();
+			}
+			if (acts && isSnapshotDue()) {
+				takeSnapshot();
+			}
+			if (acts && surveyDue) {
+				deleteOldRows();
+			}
+		}
+		catch (LogStoreException ex) {
+			// The status already reports an outage.
+			if (!this.appender.trouble().hasFailed()
+					&& this.failureWarning.atMostEvery(Duration.ofMinutes(10), this.clock.nanoTime())) {
+				logger.warn("Failed to compact the log of cluster '{}', so the table submarine_log keeps growing. {}",
+						this.snapshots.cluster(), ex.getMessage());
+			}
+		}
+		if (isSnapshotDue() || deletable() != null) {
+			this.overdue.attempting();
+		}
+		else {
+			this.overdue.succeeded();
+		}
+	}
+
+	private void survey() {
+		LogStore store = this.snapshots.store();
+		List<Seal> seals = store.seals().stream().filter((seal) -> !this.corrupt.contains(seal.row())).toList();
+		this.survey = new Survey(store.firstIndex(), seals, this.clock.nanoTime());
+		this.size.forgetBelow(this.survey.firstIndex());
+	}
+
+	private boolean isSnapshotDue() {
+		AppliedRow own = this.appender.lastConfirmed();
+		Seal newest = newestSeal();
+		return own != null && (newest == null || isOlderThan(newest, MAX_SNAPSHOT_AGE_MILLIS)
+				|| this.size.bytesAfter(newest.row().index()) > Math.max(MIN_LOG_BYTES, own.state().snapshotBytes()));
+	}
+
+	/** A seal from the future of a clock that has been set back is old too. */
+	private boolean isOlderThan(Seal seal, long millis) {
+		return Math.abs(this.instances.newestMillis() - seal.timeMillis()) >= millis;
+	}
+
+	/**
+	 * Stores the state at this instance's last row. No other instance uploads a snapshot
+	 * for that row, so the chunks of two uploads cannot mix.
+	 */
+	void takeSnapshot() {
+		AppliedRow own = Objects.requireNonNull(this.appender.lastConfirmed());
+		long begin = this.instrumentation.begin();
+		if (this.snapshots.upload(own.row().id(), own.state())) {
+			this.instrumentation.snapshotWritten(begin);
+		}
+		survey();
+	}
+
+	private @Nullable Seal deletable() {
+		Survey last = this.survey;
+		return last.seals()
+			.stream()
+			.filter((seal) -> seal.row().index() > last.firstIndex() && isOlderThan(seal, RETENTION_MILLIS))
+			.findFirst()
+			.orElse(null);
+	}
+
+	private void deleteOldRows() {
+		Seal seal = deletable();
+		if (seal == null) {
+			return;
+		}
+		try {
+			this.snapshots.read(seal.row());
+			this.snapshots.store().deleteBelow(seal.row());
+		}
+		catch (IOException ex) {
+			logger.warn("The snapshot of cluster '{}' at row {} {}. The rows before it are kept until a later snapshot "
+					+ "replaces it.", this.snapshots.cluster(), seal.row().index(), ex.getMessage());
+			this.corrupt.add(seal.row());
+		}
+		survey();
+	}
+
+	long firstIndex() {
+		return this.survey.firstIndex();
+	}
+
+	@Nullable Seal newestSeal() {
+		List<Seal> seals = this.survey.seals();
+		return seals.isEmpty() ? null : seals.get(0);
+	}
+
+	/** Returns for how long a snapshot or a deletion has been due. */
+	Duration delay() {
+		return this.overdue.duration();
+	}
+
+	private record Survey(long firstIndex, List<Seal> seals, long atNanos) {
+	}
+
+}

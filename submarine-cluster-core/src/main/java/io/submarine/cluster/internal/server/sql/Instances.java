@@ -1,0 +1,176 @@
+package io.submarine.cluster.internal.server.sql;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.InstanceReport;
+import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.sqllog.Seal;
+
+/**
+ * The running instances, as their rows show them. Ages are measured between the times of
+ * rows, so an instance that is behind does not mistake the others for dead. This class is
+ * thread-safe.
+ */
+final class Instances {
+
+	/** Two heartbeats. */
+	private static final long LIVE_MILLIS = 3000;
+
+	/** How long a silent instance still keeps the format level from rising. */
+	private static final long REMEMBERED_MILLIS = 60_000;
+
+	private static final Comparator<Instance> BY_AGE = Comparator
+		.comparingLong((Instance instance) -> instance.report().getJoinedIndex())
+		.thenComparingLong(Instance::writer);
+
+	private static final Comparator<Instance> BY_SUITABILITY = Comparator.comparing(Instance::isClient)
+		.thenComparing((instance) -> instance.report().getDrained())
+		.thenComparing(BY_AGE);
+
+	private final long self;
+
+	private final Map<Long, Instance> known = new HashMap<>();
+
+	private final long firstMillis;
+
+	private final boolean fromFirstRow;
+
+	private long newestMillis;
+
+	Instances(long self, Seal loaded) {
+		this.self = self;
+		this.firstMillis = loaded.timeMillis();
+		this.fromFirstRow = loaded.row().index() == 1;
+		this.newestMillis = loaded.timeMillis();
+	}
+
+	synchronized void applied(AppliedRow row) {
+		long writer = row.row().writer();
+		this.newestMillis = row.row().timeMillis();
+		if (row.content().getReport().getStopped()) {
+			this.known.remove(writer);
+		}
+		else if (row.content().hasReport()) {
+			if (this.known.put(writer, new Instance(writer, row.content().getReport(), this.newestMillis)) == null) {
+				this.known.values().removeIf((instance) -> !isSeenWithin(instance, REMEMBERED_MILLIS));
+			}
+		}
+	}
+
+	/** Returns the time of the database's clock at the newest row. */
+	synchronized long newestMillis() {
+		return this.newestMillis;
+	}
+
+	/** The database's clock can move in both directions. */
+	private boolean isSeenWithin(Instance instance, long millis) {
+		return Math.abs(this.newestMillis - instance.seenMillis()) <= millis;
+	}
+
+	private synchronized List<Instance> seenWithin(long millis) {
+		return this.known.values().stream().filter((instance) -> isSeenWithin(instance, millis)).toList();
+	}
+
+	/** Returns whether the applied rows cover enough time to show every live instance. */
+	synchronized boolean isComplete() {
+		return this.fromFirstRow || Math.abs(this.newestMillis - this.firstMillis) > LIVE_MILLIS;
+	}
+
+	boolean isAlone() {
+		return seenWithin(LIVE_MILLIS).size() <= 1;
+	}
+
+	boolean isHousekeeper() {
+		return housekeeper().filter((instance) -> instance.writer() == this.self).isPresent();
+	}
+
+	/** Returns the housekeeper's ID, or {@code null} if only clients are running. */
+	@Nullable ServerAddress leader() {
+		return housekeeper().filter((instance) -> !instance.isClient()).map(Instance::address).orElse(null);
+	}
+
+	private Optional<Instance> housekeeper() {
+		return seenWithin(LIVE_MILLIS).stream().min(BY_SUITABILITY);
+	}
+
+	List<ServerAddress> servers() {
+		return liveServers().stream().map(Instance::address).distinct().sorted().toList();
+	}
+
+	private List<Instance> liveServers() {
+		return seenWithin(LIVE_MILLIS).stream().filter((instance) -> !instance.isClient()).toList();
+	}
+
+	/** Returns whether the given instance has joined before this one. */
+	synchronized boolean isOlder(long writer) {
+		Instance other = this.known.get(writer);
+		Instance own = this.known.get(this.self);
+		return other != null && own != null && BY_AGE.compare(other, own) < 0;
+	}
+
+	/** Returns whether an older instance that has not timed out has the given ID. */
+	boolean isTaken(ServerAddress address) {
+		return liveServers().stream()
+			.anyMatch((instance) -> instance.address().equals(address) && isOlder(instance.writer()));
+	}
+
+	/**
+	 * Returns the lowest limits of the live servers, or {@code null} if there is none. A
+	 * server that is still starting counts only if none is ready, because a deployment
+	 * with a wrong limit may never become ready.
+	 */
+	@Nullable Limits limits() {
+		List<Instance> servers = liveServers();
+		boolean anyReady = servers.stream().anyMatch((instance) -> instance.report().getReady());
+		return servers.stream()
+			.filter((instance) -> instance.report().getReady() || !anyReady)
+			.map((instance) -> instance.report().getLimits())
+			.reduce(Instances::lowest)
+			.orElse(null);
+	}
+
+	/** A limit that only one of the releases knows is 0 in the other. */
+	private static Limits lowest(Limits first, Limits second) {
+		if (first.equals(second)) {
+			return first;
+		}
+		Limits.Builder lowest = first.toBuilder();
+		second.getAllFields().forEach((field, value) -> {
+			if (!first.hasField(field) || ((Number) value).longValue() < ((Number) first.getField(field)).longValue()) {
+				lowest.setField(field, value);
+			}
+		});
+		return lowest.build();
+	}
+
+	/**
+	 * Returns the format level that all instances support, or 0 while one of them is
+	 * starting, because its deployment may yet be rolled back.
+	 */
+	int formatLevel() {
+		return seenWithin(REMEMBERED_MILLIS).stream()
+			.mapToInt((instance) -> instance.report().getReady() ? instance.report().getFormatLevel() : 0)
+			.min()
+			.orElse(0);
+	}
+
+	private record Instance(long writer, InstanceReport report, long seenMillis) {
+
+		boolean isClient() {
+			return this.report.getAddress().isEmpty();
+		}
+
+		ServerAddress address() {
+			return ServerAddress.parse(this.report.getAddress());
+		}
+
+	}
+
+}

@@ -1,0 +1,239 @@
+package io.submarine.cluster.internal.server.sql;
+
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.protocol.RowContent;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.sqllog.LogRow;
+import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.LogStoreException;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+
+/**
+ * Reads the rows after the anchor and applies them to the replica. This class is
+ * thread-safe, and only one poll runs at a time.
+ */
+final class LogFollower {
+
+	private static final Logger logger = Loggers.get(LogFollower.class);
+
+	private final LogStore store;
+
+	private final Replica replica;
+
+	private final int formatLevel;
+
+	private final Listener listener;
+
+	private final Ending.Holder end;
+
+	private final Clock clock;
+
+	private final Trouble trouble;
+
+	/** Fair, because a stream of reads must not keep an append from seeing its row. */
+	private final ReentrantLock lock = new ReentrantLock(true);
+
+	private volatile RowId anchor;
+
+	private volatile long currentAtNanos;
+
+	private volatile @Nullable OwnRow own;
+
+	LogFollower(LogStore store, Replica replica, RowId anchor, int formatLevel, Listener listener, Ending.Holder end,
+			Clock clock) {
+		this.store = store;
+		this.replica = replica;
+		this.anchor = anchor;
+		this.formatLevel = formatLevel;
+		this.listener = listener;
+		this.end = end;
+		this.clock = clock;
+		this.trouble = new Trouble(clock);
+		this.currentAtNanos = clock.nanoTime();
+	}
+
+	RowId anchor() {
+		return this.anchor;
+	}
+
+	Trouble trouble() {
+		return this.trouble;
+	}
+
+	/** Returns the time since the start of the last complete poll. */
+	long stalenessNanos() {
+		return Math.max(0, this.clock.nanoTime() - this.currentAtNanos);
+	}
+
+	/** Announces the row that this instance is about to append. */
+	void expect(long tag, ByteString content) {
+		this.own = new OwnRow(tag, content);
+	}
+
+	/**
+	 * Returns the expected row, and polls for it unless another thread has applied it.
+	 * @return the row, or {@code null} if it is not visible
+	 */
+	@Nullable AppliedRow awaitExpected() {
+		this.lock.lock();
+		try {
+			if (expected() == null) {
+				poll();
+			}
+			return expected();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private @Nullable AppliedRow expected() {
+		OwnRow row = this.own;
+		return (row != null) ? row.applied : null;
+	}
+
+	/**
+	 * Applies the rows that the database has.
+	 * @return whether the state now includes every row that was committed before this
+	 * call
+	 * @throws LogStoreException if a statement fails
+	 */
+	boolean poll() {
+		this.lock.lock();
+		long before = this.anchor.index();
+		try {
+			while (!this.end.hasHappened()) {
+				long begun = this.clock.nanoTime();
+				this.trouble.attempting();
+				List<LogRow> rows = this.store.poll(this.anchor.index());
+				Page page = apply(rows);
+				this.trouble.succeeded();
+				if (page == Page.LAST) {
+					this.currentAtNanos = begun;
+				}
+				if (page != Page.MORE) {
+					return page == Page.LAST;
+				}
+			}
+			return false;
+		}
+		catch (LogStoreException ex) {
+			this.trouble.failed(String.valueOf(ex.getMessage()));
+			throw ex;
+		}
+		finally {
+			this.lock.unlock();
+			if (this.anchor.index() != before) {
+				this.listener.published();
+			}
+		}
+	}
+
+	private Page apply(List<LogRow> rows) {
+		if (rows.isEmpty() || !rows.get(0).id().equals(this.anchor)) {
+			this.end.report(Ending.Kind.ANCHOR_MISSING,
+					"row %s, which it has applied, is no longer in the table submarine_log"
+						.formatted(this.anchor.index()));
+			return Page.INCOMPLETE;
+		}
+		long first = this.anchor.index();
+		for (LogRow row : rows.subList(1, rows.size())) {
+			// MariaDB can show a row before its predecessor.
+			if (row.id().index() != this.anchor.index() + 1 || !apply(row)) {
+				return (this.anchor.index() != first) ? Page.MORE : Page.INCOMPLETE;
+			}
+		}
+		return (rows.size() > LogStore.POLL_ROWS) ? Page.MORE : Page.LAST;
+	}
+
+	private boolean apply(LogRow row) {
+		OwnRow expected = this.own;
+		boolean isOwn = expected != null && expected.tag == row.id().tag();
+		ByteString bytes = (expected != null && isOwn) ? expected.content
+				: (row.content() != null) ? row.content() : this.store.content(row.id());
+		AppliedRow applied = (bytes != null && !this.end.hasHappened()) ? apply(row, bytes) : null;
+		if (expected != null && isOwn && applied != null) {
+			expected.applied = applied;
+		}
+		return applied != null;
+	}
+
+	private @Nullable AppliedRow apply(LogRow row, ByteString bytes) {
+		long index = row.id().index();
+		try {
+			RowContent content = RowContent.parseFrom(bytes);
+			ClusterState before = this.replica.state();
+			Applied applied = ClusterStateMachine.applyRow(before, index, row.timeMillis(), content.getRenewalsList(),
+					content.getCommandsList());
+			int level = Math.max(content.getFormatLevel(), applied.state().formatLevel());
+			if (level > this.formatLevel) {
+				this.end.report(Ending.Kind.PERMANENT,
+						"the cluster now uses format level %s, which requires a newer release".formatted(level));
+				return null;
+			}
+			applied.faults()
+				.forEach((fault) -> logger.error("A command in log row {} failed with an unexpected exception. "
+						+ "The command fails in the same way on every instance.", index, fault));
+			this.replica.publish(applied.state(), index);
+			this.anchor = row.id();
+			AppliedRow result = new AppliedRow(row, content, before, applied);
+			this.listener.applied(result);
+			return result;
+		}
+		catch (InvalidProtocolBufferException ex) {
+			// Skipping the row would give this instance another state than the others.
+			this.end.report(Ending.Kind.PERMANENT,
+					"row %s of the table submarine_log is corrupt (%s)".formatted(index, ex.getMessage()));
+		}
+		catch (RuntimeException | Error ex) {
+			logger.error("Failed to apply log row {}", index, ex);
+			this.end.report(Ending.Kind.STATE_IN_DOUBT, "it failed to apply row %s (%s)".formatted(index, ex));
+		}
+		return null;
+	}
+
+	private enum Page {
+
+		LAST, MORE, INCOMPLETE
+
+	}
+
+	private static final class OwnRow {
+
+		private final long tag;
+
+		private final ByteString content;
+
+		private @Nullable AppliedRow applied;
+
+		OwnRow(long tag, ByteString content) {
+			this.tag = tag;
+			this.content = content;
+		}
+
+	}
+
+	/** Callback for changes of the replica. Implementations must not block. */
+	interface Listener {
+
+		/** Called for each row, in order. */
+		void applied(AppliedRow row);
+
+		/** Called after one or more rows. */
+		void published();
+
+	}
+
+}

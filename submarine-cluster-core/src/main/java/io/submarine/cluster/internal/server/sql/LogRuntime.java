@@ -1,0 +1,363 @@
+package io.submarine.cluster.internal.server.sql;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.protocol.InstanceReport;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.RowContent;
+import io.submarine.cluster.internal.server.ApplyEffects;
+import io.submarine.cluster.internal.server.DataRequests;
+import io.submarine.cluster.internal.server.Instrumentation;
+import io.submarine.cluster.internal.server.StateChecksums;
+import io.submarine.cluster.internal.server.StateView;
+import io.submarine.cluster.internal.server.liveness.LogLiveness;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
+import io.submarine.cluster.internal.server.read.TopicRelay;
+import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.sqllog.LogStoreException;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.stats.DatabaseView;
+import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+
+/**
+ * Holds the components of an instance from one load of the state to the next, and passes
+ * each applied row to them.
+ */
+final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
+
+	/** Every instance accepts its own commands at all times, like a permanent leader. */
+	static final long TERM = 1;
+
+	/** Shorter failures are left to the retries, and do not change the status. */
+	private static final Duration TOLERATED = Duration.ofSeconds(2);
+
+	private static final Duration READ_RETRY = Duration.ofMillis(50);
+
+	private static final Duration READ_ROUND = Duration.ofSeconds(5);
+
+	/**
+	 * With a batch of topic messages, a row still fits into MariaDB's packet of 16 MB.
+	 */
+	private static final int MAX_COMMAND_BYTES = 10 << 20;
+
+	private static final Logger logger = Loggers.get(LogRuntime.class);
+
+	private final LogContext context;
+
+	private final Ending.Holder end = new Ending.Holder();
+
+	private final Replica replica;
+
+	private final Instances instances;
+
+	private final LogSize size;
+
+	private final LogFollower follower;
+
+	private final LogAppender appender;
+
+	private final LogPoller poller;
+
+	private final GroupCommit commits;
+
+	private final StateReader reader;
+
+	private final Budgets budgets;
+
+	private final LogTopics topics;
+
+	private final ApplyEffects effects;
+
+	private final Housekeeper housekeeper;
+
+	private final Compactor compactor;
+
+	private final StateChecksums checksums;
+
+	private final StateComparison comparison;
+
+	private final DataRequests requests;
+
+	private final AtomicBoolean announcing = new AtomicBoolean();
+
+	/** The index at which this instance had caught up, or 0 while it replays the log. */
+	private volatile long joinedIndex;
+
+	private long announcedNanos;
+
+	private LogRuntime(LogContext context, Snapshots.Loaded loaded, BooleanSupplier reloaded) {
+		LogSettings settings = context.settings();
+		LogThreads threads = context.threads();
+		Instrumentation instrumentation = context.instrumentation();
+		Clock clock = context.clock();
+		RandomGenerator random = context.scheduler().newRandom();
+		long writer = context.identity().writer();
+		RowId anchor = loaded.seal().row();
+		this.context = context;
+		this.announcedNanos = clock.nanoTime();
+		this.replica = new Replica(loaded.state());
+		this.replica.publish(loaded.state(), anchor.index());
+		this.instances = new Instances(writer, loaded.seal());
+		this.size = new LogSize(anchor.index());
+		this.follower = new LogFollower(context.store(), this.replica, anchor, settings.formatLevel(), this, this.end,
+				clock);
+		this.appender = new LogAppender(context.store(), this.follower, writer, this, this.end, threads.writer(),
+				random);
+		this.poller = new LogPoller(this.follower, this.appender, threads.reader(), threads.polls());
+		this.commits = new GroupCommit(settings.writes(), threads.timer(),
+				new CommandWriter(this.appender, this.replica, instrumentation));
+		this.reader = new StateReader(this.replica, () -> this.replica.state().history(), this.poller,
+				(read) -> threads.timer().schedule(read, READ_RETRY), threads.readers(), threads.streams(), READ_ROUND,
+				() -> {
+				}, clock);
+		TopicRelay relay = new TopicRelay(settings.topicBufferBytes(), context.scheduler(), threads.streams());
+		this.budgets = new Budgets(clock);
+		this.topics = new LogTopics(relay, this.appender, this.budgets);
+		// A restore numbers session events again, so each load needs its own series.
+		this.effects = new ApplyEffects(relay, (state) -> relay.id(), instrumentation);
+		this.housekeeper = new Housekeeper(context, this.replica, this.instances, this.appender, this.commits);
+		this.compactor = new Compactor(context.snapshots(), loaded.seal(), this.appender, this.instances, this.size,
+				instrumentation, clock);
+		this.checksums = new StateChecksums(() -> !this.instances.isAlone(), threads.maintenance());
+		this.comparison = new StateComparison(this.checksums, this.instances, settings.formatLevel(), reloaded,
+				this.end, instrumentation);
+		this.requests = new DataRequests(MAX_COMMAND_BYTES, this.replica, this.commits, this.reader, instrumentation,
+				clock);
+	}
+
+	/**
+	 * Loads the newest snapshot, applies the rows after it, and appends a first row,
+	 * which proves that the database accepts writes.
+	 * @param reloaded see {@link StateComparison}
+	 * @return the runtime, which may already have ended
+	 * @throws LogStoreException if a statement fails
+	 */
+	static LogRuntime load(LogContext context, BooleanSupplier reloaded) {
+		LogRuntime runtime = new LogRuntime(context, context.snapshots().loadNewest(), reloaded);
+		runtime.join();
+		return runtime;
+	}
+
+	private void join() {
+		this.follower.poll();
+		if (this.end.hasHappened()) {
+			return;
+		}
+		ClusterState state = this.replica.state();
+		this.joinedIndex = this.follower.anchor().index();
+		this.effects.skipEndedSessions(state);
+		this.effects.countEventsAfter(state.revision());
+		this.housekeeper.liveness().restart();
+		this.appender.appendNow();
+		this.commits.startLeading(TERM);
+		if (this.instances.isHousekeeper()) {
+			this.housekeeper.configure();
+		}
+	}
+
+	@Override
+	public void applied(AppliedRow row) {
+		this.instances.applied(row);
+		this.size.applied(row);
+		checkHeap(row.state());
+		if (this.joinedIndex == 0) {
+			return;
+		}
+		RowContent content = row.content();
+		this.housekeeper.liveness()
+			.applied(row.index(), content.getRenewalsList(), row.applied().replies(), content.getHeartbeatsList());
+		this.effects.applied(row.before(), row.applied());
+		this.budgets.applied(row);
+		this.checksums.applied(row.state(), row.index());
+		if (content.getTopicItemsCount() > 0) {
+			this.topics.applied(content.getTopicItemsList());
+		}
+		if (content.hasReport() && row.row().writer() != this.context.identity().writer()) {
+			this.comparison.compare(row.row().writer(), content.getReport());
+			checkAddress(row.row().writer(), content.getReport());
+		}
+	}
+
+	/** The limits of the cluster follow the heaps of the servers, but not of clients. */
+	private void checkHeap(ClusterState state) {
+		LogSettings settings = this.context.settings();
+		long bytes = Math.max(state.snapshotBytes(), state.storeBytes() + state.transientBytes());
+		if (settings.isClient() && bytes > settings.heapBytes() / 2) {
+			this.end.report(Ending.Kind.PERMANENT,
+					("the cluster's data needs %s MB, which is more than half of this client's heap of %s MB. In "
+							+ "database mode, clients hold all data, so increase the heap size (-Xmx)")
+						.formatted(bytes >> 20, settings.heapBytes() >> 20));
+		}
+	}
+
+	/** Containers on different machines often have the same address and port. */
+	private void checkAddress(long writer, InstanceReport report) {
+		Identity identity = this.context.identity();
+		if (!this.context.settings().isClient() && report.getAddress().equals(identity.address().toString())
+				&& this.instances.isOlder(writer)) {
+			identity.chooseAnotherAddress();
+			this.appender.reportSoon();
+			logger.info("Another running instance of cluster '{}' has the ID {}, so this instance uses the ID {}",
+					this.context.settings().displayName(), report.getAddress(), identity.address());
+		}
+	}
+
+	@Override
+	public void published() {
+		this.reader.published();
+	}
+
+	@Override
+	public int formatLevel() {
+		return this.replica.state().formatLevel();
+	}
+
+	@Override
+	public InstanceReport report() {
+		InstanceReport.Builder report = this.context.identity().report().setJoinedIndex(this.joinedIndex);
+		this.comparison.addTo(report);
+		return report.build();
+	}
+
+	@Override
+	public void confirmed(AppliedRow row) {
+		this.effects.countEvents(row.applied().replies());
+		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
+		if (awaited && !this.instances.isAlone()) {
+			long delay = this.announcedNanos + LogPoller.MIN_INTERVAL_NANOS - this.context.clock().nanoTime();
+			this.context.threads().writer().scheduleOnce(this.announcing, this::announce, Math.max(0, delay));
+		}
+	}
+
+	private void announce() {
+		this.announcedNanos = this.context.clock().nanoTime();
+		try {
+			this.context.store().announce();
+		}
+		catch (LogStoreException ex) {
+			logger.debug("Failed to notify the other instances, which find the row with their next poll", ex);
+		}
+	}
+
+	/** Runs the periodic checks, and returns the nanoseconds until the next call. */
+	long tick() {
+		this.appender.tick();
+		this.reader.tick();
+		this.topics.relay().expire();
+		return this.housekeeper.tick();
+	}
+
+	/** Returns why the database cannot be used, or {@code null} if it can. */
+	@Nullable String problem() {
+		Trouble polls = this.follower.trouble();
+		Trouble appends = this.appender.trouble();
+		return appends.lastsLongerThan(TOLERATED) ? appends.cause()
+				: polls.lastsLongerThan(TOLERATED) ? polls.cause() : null;
+	}
+
+	/** Renews leases with the next row, and responds once that row is confirmed. */
+	void keepAlive(KeepAlive request, Consumer<KeepAliveReply> onRenewed, Consumer<Refusal> onRefused) {
+		this.context.instrumentation().heartbeatsReceived(request.getHeartbeatsCount());
+		this.appender.submit(
+				(row) -> row.addAllRenewals(request.getLeaseIdsList()).addAllHeartbeats(request.getHeartbeatsList()),
+				(row) -> onRenewed.accept(LogLiveness.reply(request, row.state())), onRefused);
+	}
+
+	/** Tells the other instances not to wait for this one. */
+	Future<?> leave() {
+		CompletableFuture<Boolean> written = new CompletableFuture<>();
+		this.appender.submit((row) -> row.setReport(InstanceReport.newBuilder().setStopped(true)), (row) -> {
+			this.end.report(Ending.Kind.STOPPED, "it has been stopped");
+			written.complete(true);
+		}, (refusal) -> written.complete(false));
+		return written;
+	}
+
+	/** Fails everything that is waiting. Called after the runtime has ended. */
+	void close(Refusal refusal) {
+		this.commits.close(refusal);
+		this.reader.close(refusal);
+		this.topics.relay().close();
+	}
+
+	ServerStats stats() {
+		ClusterState state = this.replica.state();
+		long index = this.replica.appliedIndex();
+		DatabaseView database = databaseView();
+		return new ServerStats(index, index, index,
+				this.instances.isHousekeeper() ? this.instances.servers().size() : 0, Map.of(), this.commits.stats(),
+				this.reader.feedStats(), StateView.store(state), StateView.members(state),
+				new ServerStats.Disk(-1, database.logBytes(), -1, database.snapshotAt()), ServerStats.NONE.port());
+	}
+
+	DatabaseView databaseView() {
+		long first = this.compactor.firstIndex();
+		Seal newest = this.compactor.newestSeal();
+		return new DatabaseView(problem(), Duration.ofNanos(this.follower.stalenessNanos()),
+				Math.max(0, this.replica.appliedIndex() - first + 1), this.size.bytesAfter(first),
+				(newest != null) ? Instant.ofEpochMilli(newest.timeMillis()) : null, this.compactor.delay());
+	}
+
+	Ending.Holder end() {
+		return this.end;
+	}
+
+	Replica replica() {
+		return this.replica;
+	}
+
+	Instances instances() {
+		return this.instances;
+	}
+
+	LogFollower follower() {
+		return this.follower;
+	}
+
+	LogAppender appender() {
+		return this.appender;
+	}
+
+	LogPoller poller() {
+		return this.poller;
+	}
+
+	StateReader reader() {
+		return this.reader;
+	}
+
+	Budgets budgets() {
+		return this.budgets;
+	}
+
+	LogTopics topics() {
+		return this.topics;
+	}
+
+	Compactor compactor() {
+		return this.compactor;
+	}
+
+	DataRequests requests() {
+		return this.requests;
+	}
+
+}

@@ -1,0 +1,108 @@
+package io.submarine.cluster.internal.server.sql;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.util.Enumeration;
+import java.util.Objects;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.LogStoreException;
+import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.SnapshotFormatException;
+import io.submarine.cluster.internal.state.SnapshotReader;
+import io.submarine.cluster.internal.state.SnapshotWriter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+
+/**
+ * Stores and loads the snapshots in the database. All methods block, and throw
+ * {@link LogStoreException} if a statement fails.
+ *
+ * @param store the tables
+ * @param cluster the name of the cluster, which a snapshot must contain
+ * @param formatLevel the highest format level that this instance can load
+ */
+record Snapshots(LogStore store, String cluster, int formatLevel) {
+
+	private static final Logger logger = Loggers.get(Snapshots.class);
+
+	/** Uploads the state after the given row, and returns whether it was sealed. */
+	boolean upload(RowId row, ClusterState state) {
+		try (InputStream in = SnapshotWriter.stream(state)) {
+			int chunks = 0;
+			for (byte[] chunk = in.readNBytes(LogStore.CHUNK_BYTES); chunk.length > 0; chunk = in
+				.readNBytes(LogStore.CHUNK_BYTES)) {
+				this.store.writeChunk(row, chunks++, ByteString.copyFrom(chunk));
+			}
+			return this.store.seal(row, chunks);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/**
+	 * Reads a snapshot and verifies its checksums.
+	 * @throws IOException if the snapshot is incomplete, corrupt or too new
+	 */
+	ClusterState read(RowId row) throws IOException {
+		return SnapshotReader.read(new SequenceInputStream(new Enumeration<InputStream>() {
+
+			private int number;
+
+			private @Nullable ByteString next = Snapshots.this.store.readChunk(row, 0);
+
+			@Override
+			public boolean hasMoreElements() {
+				return this.next != null;
+			}
+
+			@Override
+			public InputStream nextElement() {
+				ByteString chunk = Objects.requireNonNull(this.next);
+				this.next = Snapshots.this.store.readChunk(row, ++this.number);
+				return chunk.newInput();
+			}
+
+		}), this.cluster, this.formatLevel);
+	}
+
+	/**
+	 * Loads the newest snapshot that is intact. The rows after an older one still exist,
+	 * because compaction deletes them only after it has verified a newer one.
+	 */
+	Loaded loadNewest() {
+		String problem = "has no complete snapshot";
+		for (Seal seal : this.store.seals()) {
+			try {
+				return new Loaded(seal, read(seal.row()));
+			}
+			catch (IOException ex) {
+				problem = "has a snapshot at row %s that %s".formatted(seal.row().index(), ex.getMessage());
+				if (ex instanceof SnapshotFormatException format && format.isNewer()) {
+					throw new LogStoreException(Problem.MISCONFIGURED,
+							"The cluster %s. Upgrade this instance.".formatted(problem), false, ex);
+				}
+				logger.warn("The cluster {}. This instance tries an older snapshot.", problem);
+			}
+		}
+		throw new LogStoreException(Problem.UNAVAILABLE,
+				("The cluster %s in the table submarine_snapshot. If the database is being restored, wait until the "
+						+ "restore has finished. Otherwise, restore the tables, or empty submarine_log and start an "
+						+ "instance to create a new cluster.")
+					.formatted(problem),
+				false, null);
+	}
+
+	record Loaded(Seal seal, ClusterState state) {
+	}
+
+}
