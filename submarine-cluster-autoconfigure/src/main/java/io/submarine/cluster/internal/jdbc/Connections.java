@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
-import java.time.Duration;
 
 import javax.sql.DataSource;
 
@@ -16,8 +15,6 @@ import org.slf4j.Logger;
  * snapshots each have their own, so that they never wait for each other.
  */
 final class Connections {
-
-	static final Duration REFUSAL_LIMIT = Duration.ofSeconds(3);
 
 	private static final Logger logger = Loggers.get(Connections.class);
 
@@ -38,8 +35,6 @@ final class Connections {
 	private final RateLimitedLog fallbackLog = new RateLimitedLog(logger);
 
 	private @Nullable Notifications notifications;
-
-	private volatile @Nullable Long refusedSinceNanos;
 
 	/**
 	 * Creates the sources of the connections.
@@ -80,23 +75,10 @@ final class Connections {
 		return !this.copyable;
 	}
 
-	/**
-	 * Records the result of an append. After a failover, one connection can still lead to
-	 * the former primary without ever failing. Polls and appends then see different logs,
-	 * and every append is refused until the connections are replaced.
-	 */
-	void appended(boolean inserted) {
-		long now = this.clock.nanoTime();
-		Long since = this.refusedSinceNanos;
-		if (inserted || since == null) {
-			this.refusedSinceNanos = inserted ? null : now;
-		}
-		else if (now - since >= REFUSAL_LIMIT.toNanos()) {
-			this.refusedSinceNanos = null;
-			this.writes.reconnectLater();
-			this.reads.reconnectLater();
-			this.maintenance.reconnectLater();
-		}
+	void reconnectLater() {
+		this.writes.reconnectLater();
+		this.reads.reconnectLater();
+		this.maintenance.reconnectLater();
 	}
 
 	/**

@@ -86,7 +86,7 @@ public final class JdbcLogStore implements LogStore {
 		this.migrations = migrations;
 		this.startupTimeout = startupTimeout;
 		this.clock = clock;
-		this.tables = new TableSetup(name, createSchema, clock);
+		this.tables = new TableSetup(name, createSchema);
 	}
 
 	/**
@@ -97,19 +97,12 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	/**
-	 * {@inheritDoc} A call after the startup replaces missing tables only when the schema
-	 * has stopped changing, and fails until then.
-	 * @throws ClusterStartException if the first call after the creation or the closing
-	 * of the store fails
+	 * {@inheritDoc} Further calls do nothing until the store is closed.
+	 * @throws ClusterStartException if the database cannot be used
 	 */
 	@Override
 	public void prepare() {
 		if (this.started) {
-			Statements statements = connections().maintenance;
-			call(statements, true, (sql) -> {
-				this.tables.repair(statements, sql);
-				return sql;
-			});
 			return;
 		}
 		long begun = this.clock.nanoTime();
@@ -161,8 +154,7 @@ public final class JdbcLogStore implements LogStore {
 
 	@Override
 	public boolean append(RowId anchor, long tag, long writer, ByteString content) {
-		Connections opened = connections();
-		Statements writes = opened.writes;
+		Statements writes = connections().writes;
 		if (this.appendFailed) {
 			call(writes, false, (sql) -> terminateStalledAppends(writes, sql));
 		}
@@ -171,7 +163,6 @@ public final class JdbcLogStore implements LogStore {
 			boolean inserted = writes.tryInsert(sql.append,
 					sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
 			this.appendFailed = false;
-			opened.appended(inserted);
 			return inserted;
 		});
 	}
@@ -198,7 +189,6 @@ public final class JdbcLogStore implements LogStore {
 			if (rows.isEmpty()) {
 				throw SqlFailure.noTable("submarine_head has no row with the name '%s'".formatted(this.name));
 			}
-			this.tables.found();
 			// Without matching log rows, the outer join returns one row of nulls.
 			rows.removeIf((row) -> row.id().index() == 0);
 			rows.sort(Comparator.comparingLong((row) -> row.id().index()));
@@ -306,9 +296,7 @@ public final class JdbcLogStore implements LogStore {
 
 	@Override
 	public void reconnect() {
-		Connections opened = connections();
-		opened.writes.disconnect();
-		opened.reads.disconnect();
+		connections().reconnectLater();
 	}
 
 	@Override

@@ -27,13 +27,6 @@ final class Postgres {
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
 	/**
-	 * A condition for {@code INFORMATION_SCHEMA.TABLES} that excludes the tables of
-	 * extensions such as PostGIS, which Flyway neither drops nor counts.
-	 */
-	static final String NO_EXTENSION = " AND TABLE_NAME NOT IN (SELECT relname FROM pg_class c JOIN pg_depend ON objid = c.oid"
-			+ " WHERE classid = 'pg_class'::regclass AND deptype = 'e')";
-
-	/**
 	 * Ends the appends that hold their lock while they wait for a frozen or unreachable
 	 * client. The commit needs the client's last message, and the server has no timeout
 	 * for that wait. Without further privileges, the statement sees only the sessions of
@@ -136,19 +129,7 @@ final class Postgres {
 	}
 
 	static boolean isBeingRestored(Statements statements) throws SQLException {
-		return hasSession(statements, "application_name = 'pg_restore'");
-	}
-
-	/**
-	 * Returns whether a restore is running or another session is changing tables.
-	 */
-	static boolean isBeingChanged(Statements statements) throws SQLException {
-		return isBeingRestored(statements) || hasSession(statements,
-				"pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock')");
-	}
-
-	private static boolean hasSession(Statements statements, String condition) throws SQLException {
-		String sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND " + condition;
+		String sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'";
 		return !statements.query(sql, ResultSet::getRow).isEmpty();
 	}
 

@@ -64,19 +64,6 @@ record Schema(String file, boolean inMemory) {
 		return this.file.endsWith("mysql.sql");
 	}
 
-	/**
-	 * Returns how many tables in the current schema belong to the application.
-	 */
-	int otherTables(Statements statements) throws SQLException {
-		String sql = """
-				SELECT COUNT(*) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_TYPE = 'BASE TABLE'
-				AND LOWER(TABLE_NAME) NOT LIKE 'submarine%'""";
-		return statements
-			.query(isPostgres() ? sql + Postgres.NO_EXTENSION : sql, (row) -> row.getInt(1),
-					statements.withConnection(Schema::name))
-			.get(0);
-	}
-
 	private boolean exists(Statements statements) throws SQLException {
 		for (Table table : TABLES) {
 			// MySQL reports a missing table as a missing privilege to some users, and

@@ -146,10 +146,10 @@ enum SqlFailure {
 		String create = "Create the tables with the file %s from the jar submarine-cluster-autoconfigure"
 			.formatted(schemaFile);
 		return switch (this) {
-			case NO_TABLE -> create + (running
-					? ", unless a restore or a migration is running. Do not start or restart an instance during a "
-							+ "restore, because it could create an empty cluster."
-					: ", or set submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
+			case NO_TABLE -> running
+					? "Restore the tables, or start an instance, which creates a new cluster. Do not start an instance "
+							+ "while a restore is running."
+					: create + ", or set submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA;
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
 					+ "submarine_head, submarine_log, submarine_snapshot and submarine_outbox. On PostgreSQL, also "

@@ -530,29 +530,25 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	@Test
-	void droppedTablesAreRecreatedAfterAQuietPeriodByAnInstanceThatMayCreateThem() {
-		LogStore creating = created(prepared());
-		LogStore writing = open("shop", false, pool(this.url));
-		append(creating, FIRST, 1);
+	void droppedTablesAreRecreatedOnlyByAStartingInstance() {
+		LogStore running = created(prepared());
+		append(running, FIRST, 1);
 		this.admin.batchUpdate("DROP TABLE submarine_log", "DROP TABLE submarine_snapshot");
-		assertFails(() -> creating.poll(1), Problem.MISSING_TABLES, false, schemaFile());
-		assertFails(() -> append(creating, FIRST, 1), Problem.MISSING_TABLES, false, schemaFile());
-		assertTablesStayMissing(writing, 3);
-		assertTablesStayMissing(creating, 1);
-		creating.prepare();
-		assertWorks(creating);
-		assertThat(writing.poll(1)).hasSize(2);
+		running.prepare();
+		assertFails(() -> running.poll(1), Problem.MISSING_TABLES, false, "Restore the tables");
+		assertFails(() -> append(running, FIRST, 1), Problem.MISSING_TABLES, false, "Restore the tables");
+		assertWorks(open("shop", true, pool(this.url)));
+		assertThat(running.poll(1)).hasSize(2);
 	}
 
 	@Test
-	void headRowIsReinsertedOnlyAfterAQuietPeriodInCaseARestoreIsRunning() {
+	void headRowIsReinsertedByAStartingInstance() {
 		created(prepared());
 		LogStore store = open("shop", false, pool(this.url));
 		this.admin.execute("DELETE FROM submarine_head");
 		assertFails(() -> store.poll(1), Problem.MISSING_TABLES, false, "submarine_head has no row");
 		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
-		assertTablesStayMissing(store, 1);
-		store.prepare();
+		open("shop", false, pool(this.url));
 		append(store, FIRST, 1);
 	}
 
@@ -582,15 +578,14 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	@Test
-	void connectionsToAFormerPrimaryAreReplacedWhenAppendsAreRefusedForSeconds() {
+	void reconnectReplacesTheConnectionsToAFormerPrimary() {
 		String promoted = databases.get();
 		created(open("shop", true, pool(promoted)));
 		HikariDataSource pool = pool(this.url);
 		LogStore store = open("shop", true, pool);
 		pool.setJdbcUrl(promoted);
 		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
-		this.clock.advance(Connections.REFUSAL_LIMIT);
-		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
+		store.reconnect();
 		append(store, FIRST, 1);
 		assertThat(store.poll(1)).hasSize(2);
 	}
@@ -708,24 +703,6 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	@Test
-	void schemaThatFlywayHasCleanedStaysEmptyUntilTheNextMigration(@TempDir Path migrations) throws IOException {
-		Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
-		Flyway flyway = Flyway.configure()
-			.dataSource(forMigrations())
-			.locations("filesystem:" + migrations)
-			.cleanDisabled(false)
-			.load();
-		flyway.migrate();
-		LogStore store = open("shop");
-		flyway.clean();
-		assertTablesStayMissing(store, 4);
-		assertThat(flyway.migrate().migrationsExecuted).isOne();
-		assertTablesStayMissing(store, 1);
-		store.prepare();
-		assertWorks(store);
-	}
-
-	@Test
 	void applicationMigrationsRunBeforeTheClusterTablesAreChecked() {
 		open("shop");
 		JdbcLogStore store = new JdbcLogStore("shop", true, () -> pool(this.url),
@@ -837,13 +814,6 @@ class JdbcLogStoreTests extends LogStoreContract {
 				return false;
 			}
 		};
-	}
-
-	private void assertTablesStayMissing(LogStore store, int attempts) {
-		for (int attempt = 0; attempt < attempts; attempt++) {
-			assertFails(store::prepare, Problem.MISSING_TABLES, false, "does not exist");
-			this.clock.advance(TableSetup.QUIET_PERIOD);
-		}
 	}
 
 	static void assertWorks(LogStore store) {

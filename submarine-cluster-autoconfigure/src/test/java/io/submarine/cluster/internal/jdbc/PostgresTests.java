@@ -154,11 +154,10 @@ class PostgresTests {
 
 	@Test
 	void tablesAreNotRecreatedWhilePgRestoreIsConnected() throws SQLException {
-		LogStore store = open("shop", this.url);
+		open("shop", this.url);
 		try (Connection restore = DriverManager.getConnection(this.url + "&ApplicationName=pg_restore");
 				Statement statement = restore.createStatement()) {
 			statement.execute("DROP TABLE submarine_head");
-			assertTablesStayMissing(store);
 			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", this.url))
 				.withMessageContaining("being restored");
 		}
@@ -212,15 +211,6 @@ class PostgresTests {
 				"CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE WARNING 'vacuum'; RETURN NULL; END$$");
 		this.admin.execute("CREATE TRIGGER warn AFTER INSERT ON submarine_log EXECUTE FUNCTION warn()");
 		assertWorks(store);
-	}
-
-	@Test
-	void clusterTablesAreNotRecreatedInAWipedSchemaThatHasOnlyExtensionTables() {
-		this.admin
-			.execute("CREATE TABLE orders (id INT); CREATE TABLE geo (id INT); ALTER EXTENSION plpgsql ADD TABLE geo");
-		LogStore store = open("shop", this.url);
-		this.admin.execute("DROP TABLE orders, submarine_head");
-		assertTablesStayMissing(store);
 	}
 
 	@Test
@@ -401,13 +391,6 @@ class PostgresTests {
 		pool.get().close();
 		pool.reset();
 		assertThat(interrupted).succeedsWithin(LIMIT);
-	}
-
-	private void assertTablesStayMissing(LogStore store) {
-		for (int poll = 0; poll < 4; poll++) {
-			this.clock.advance(TableSetup.QUIET_PERIOD);
-			assertThatExceptionOfType(LogStoreException.class).isThrownBy(store::prepare);
-		}
 	}
 
 	/** Creates a user who owns a schema, and returns the URL for that user. */

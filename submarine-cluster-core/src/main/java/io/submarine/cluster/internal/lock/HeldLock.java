@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.lock.ClusterLock;
@@ -79,10 +80,7 @@ final class HeldLock implements ClusterLock {
 	 */
 	private volatile long confirmedPeriod;
 
-	/**
-	 * Whether the current doubt has been logged. Accessed only on the locks' loop.
-	 */
-	private boolean doubtReported;
+	private final LogLimiter doubtWarning = new LogLimiter();
 
 	/**
 	 * Completes when the lock is released, with whether it was lost or in doubt.
@@ -141,7 +139,7 @@ final class HeldLock implements ClusterLock {
 	}
 
 	void reportLapse() {
-		if (isConfirmed() || this.doubtReported || this.givenUp) {
+		if (isConfirmed() || this.givenUp) {
 			return;
 		}
 		String why = this.lease.describe(Loss.UNCONFIRMED);
@@ -149,7 +147,9 @@ final class HeldLock implements ClusterLock {
 			giveUp(why);
 			return;
 		}
-		this.doubtReported = true;
+		if (!this.doubtWarning.once()) {
+			return;
+		}
 		logger.warn(
 				"Lock '{}' is in doubt because {}. Another caller may acquire the lock. This instance keeps "
 						+ "sending heartbeats, and holds the lock again if it has not expired.",
@@ -165,7 +165,7 @@ final class HeldLock implements ClusterLock {
 			return;
 		}
 		this.confirmedPeriod = period;
-		this.doubtReported = false;
+		this.doubtWarning.reset();
 		logger.info("Lock '{}' is held again. No other caller has held it in the meantime.", Ticket.nameOf(this.key));
 		changed();
 	}
