@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the first failure of a runtime so that the {@link Supervisor} can handle it.
+ * Records the first failure of a runtime so that the {@code Supervisor} can handle it.
  * Reporting a failure never blocks and does not allocate memory, because the heap may be
  * exhausted. Thread-safe.
  */
