@@ -111,8 +111,8 @@ final class LogFollower {
 	 * @throws LogStoreException if a statement fails
 	 */
 	boolean poll() {
-		this.lock.lock();
 		long before = this.anchor.index();
+		this.lock.lock();
 		try {
 			while (!this.end.hasHappened()) {
 				long begun = this.clock.nanoTime();
