@@ -1,5 +1,5 @@
-# Runs a cluster in database mode on one machine. The instances find each other through PostgreSQL, which also stores
-# backups. See docs/database.md in the Submarine Cluster project.
+# Runs a cluster in database mode on one machine. PostgreSQL stores the cluster's data. See docs/database.md in the
+# Submarine Cluster project.
 #
 # The entries survive "docker compose down", but "docker compose down --volumes" deletes all data.
 #
@@ -15,25 +15,20 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://database/workbench
       SPRING_DATASOURCE_USERNAME: workbench
       SPRING_DATASOURCE_PASSWORD: ${DATABASE_PASSWORD:?put a long random password into the file .env}
-    # Compose starts the database first and stops it last, so that the last server can store its final backup.
+    # Compose starts the database first and stops it last, so that the instances can finish their jobs.
     depends_on:
       database: {condition: service_healthy}
     deploy:
-      # You can run any number of instances, including zero. With three or more, the crash of one instance does not
-      # affect the locks of the other instances.
+      # You can run any number of instances, including zero.
       replicas: 3
       resources:
         limits: {memory: 1g}
-    volumes:
-      # An anonymous volume gives each container its own data directory, and Compose keeps the volume when it replaces
-      # the container. Do not use a named volume, because all containers would share it.
-      - /data
     ports:
       # Publishes each container on a free host port, which "docker compose ps" shows. The port is bound to the loopback
       # interface, because anyone who can open the sample application can run programs in the container.
       - "127.0.0.1::8080"
     restart: unless-stopped
-    # Docker's default of ten seconds can interrupt the final backup.
+    # Docker's default of ten seconds can interrupt requests and jobs.
     stop_grace_period: 30s
   database:
     image: postgres:17

@@ -1,8 +1,7 @@
-# Runs a cluster as an ordinary Deployment in database mode. The instances find each other through the application's
-# database, which also stores backups. See docs/database.md in the Submarine Cluster project.
+# Runs a cluster as an ordinary Deployment in database mode, in which the application's database stores the cluster's
+# data. See docs/database.md in the Submarine Cluster project.
 #
-# The cluster needs only submarine.server.addr and a data source. It does not need a Service, a shared secret, a persistent
-# volume or a probe.
+# The cluster needs only submarine.server.addr and a data source, because the instances never connect to each other.
 #
 # To store the connection settings of your PostgreSQL database and start the cluster, run:
 #   kubectl create secret generic workbench-database --from-literal=url=jdbc:postgresql://HOST/DATABASE \
@@ -23,8 +22,7 @@ kind: Deployment
 metadata:
   name: workbench
 spec:
-  # You can run any number of instances, including zero. With three or more, the crash of one instance does not affect
-  # the locks of the other instances.
+  # You can run any number of instances, including zero.
   replicas: 3
   selector:
     matchLabels: {app: workbench}
@@ -32,15 +30,7 @@ spec:
     metadata:
       labels: {app: workbench, web: workbench}
     spec:
-      # Optional. Spreads the pods of each release over different nodes, so that a node failure affects only one server.
-      topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {app: workbench}
-          matchLabelKeys: [pod-template-hash]
-      # The default of 30 seconds, plus the preStop delay. The last server may need that time for its final backup.
+      # The default of 30 seconds, plus the preStop delay.
       terminationGracePeriodSeconds: 35
       securityContext:
         runAsNonRoot: true
@@ -51,7 +41,7 @@ spec:
           image: submarine-workbench
           args:
             # If developers also run the application against this database, set submarine.cluster.environment here, so
-            # that their instances cannot take over this cluster.
+            # that their instances cannot join this cluster.
             - --submarine.server.addr=database:workbench
             # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
             # run programs in the pod and read the database password, unless you require a login with the Spring profile
@@ -69,7 +59,6 @@ spec:
                 secretKeyRef: {name: workbench-database, key: password}
           ports:
             - {name: http, containerPort: 8080}
-            - {name: cluster, containerPort: 6060}
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
@@ -82,13 +71,6 @@ spec:
             preStop:
               sleep: {seconds: 5}
           # Optional. As for any web application, the probe keeps old pods running until new pods can serve requests.
-          # Without it, the cluster pauses during a rollout, but keeps its entries.
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5
-          volumeMounts:
-            # The image uses this path as submarine.cluster.data-dir.
-            - {name: data, mountPath: /data}
-      volumes:
-        # Lets a container that has crashed, or was killed for its memory, restart with its data.
-        - {name: data, emptyDir: {}}

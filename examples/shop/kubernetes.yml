@@ -12,13 +12,6 @@ spec:
     metadata:
       labels: {app: shop}
     spec:
-      topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {app: shop}
-          matchLabelKeys: [pod-template-hash]
       terminationGracePeriodSeconds: 35
       containers:
         - name: shop
@@ -42,10 +35,6 @@ spec:
           lifecycle:
             preStop:
               sleep: {seconds: 5}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-      volumes:
-        - {name: data, emptyDir: {}}
 ---
 apiVersion: v1
 kind: Service

@@ -129,11 +129,12 @@ class DeploymentFilesTests {
 		assertThat(documents).allMatch((document) -> selects(document, deployment));
 		assertThat(at(deployment, "metadata")).isEqualTo(at(stateful.get(3), "metadata"));
 		assertThat(at(template(deployment), "metadata")).isEqualTo(at(template(stateful.get(3)), "metadata"));
-		for (String key : List.of("name", "image", "ports", "readinessProbe", "securityContext")) {
+		for (String key : List.of("name", "image", "readinessProbe", "securityContext")) {
 			assertThat(container(deployment)).containsEntry(key, container(stateful.get(3)).get(key));
 		}
 		assertThat(at(template(deployment), "spec")).containsEntry("securityContext",
 				at(template(stateful.get(3)), "spec").get("securityContext"));
+		assertThat(list(container(deployment), "ports")).containsExactly(Map.of("name", "http", "containerPort", 8080));
 		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
 			.containsExactly("--submarine.server.addr=database:workbench");
 		assertThat(list(container(deployment), "env")).extracting((variable) -> {
@@ -156,25 +157,6 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void databaseDeploymentsKeepTheDataDirectoryOfTheirImageInAnEmptyDir() throws IOException {
-		assertThatDataIsInAnEmptyDir(documents("deployment-database.yml").get(1), "Dockerfile");
-		assertThatDataIsInAnEmptyDir(documents("../../examples/shop/kubernetes.yml").get(0),
-				"../../examples/shop/Dockerfile");
-	}
-
-	private static void assertThatDataIsInAnEmptyDir(Map<String, Object> deployment, String image) throws IOException {
-		assertThat(list(at(template(deployment), "spec"), "volumes"))
-			.containsExactly(Map.of("name", "data", "emptyDir", Map.of()));
-		Map<String, Object> mount = list(container(deployment), "volumeMounts").get(0);
-		assertThat(mount).containsEntry("name", "data");
-		assertThat(Files.readString(FILES.resolve(image)))
-			.contains("\"--submarine.cluster.data-dir=" + mount.get("mountPath") + "\"");
-		// A command would replace the image's entry point, which sets the directory.
-		assertThat(container(deployment)).doesNotContainKey("command");
-		assertThat(arguments(deployment)).noneMatch((argument) -> argument.contains("data-dir"));
-	}
-
-	@Test
 	void imageContainsAJdkBecauseJavaParagraphsNeedJShell() {
 		assertThat(FILES.resolve("Dockerfile")).content().containsPattern("(?m)^FROM \\S+-jdk$");
 	}
@@ -185,12 +167,11 @@ class DeploymentFilesTests {
 	}
 
 	@Test
-	void composeInstancesShareADatabaseButNoDataDirectory() throws IOException {
+	void composeInstancesShareADatabase() throws IOException {
 		Map<String, Object> services = at(documents("compose.yaml").get(0), "services");
 		Map<String, Object> service = at(services, "workbench");
 		assertThat(service).containsEntry("image", container(documents("kubernetes.yml").get(3)).get("image"))
 			.containsEntry("command", List.of("--submarine.server.addr=database:workbench"))
-			.containsEntry("volumes", List.of("/data"))
 			.containsEntry("ports", List.of("127.0.0.1::8080"))
 			.doesNotContainKey("container_name");
 		Map<String, Object> database = at(at(services, "database"), "environment");
