@@ -9,7 +9,7 @@ RUN useradd --system --uid 10001 workbench && install -d -o workbench /data
 COPY sample-app.jar /opt/sample-app.jar
 USER 10001
 VOLUME /data
-# Port 8080 serves the web pages and Actuator. Port 6060 is the cluster port, which the instances use to communicate.
+# Port 8080 serves the web pages and Actuator. Port 6060 is the cluster port, which only a server list uses.
 # Warning: anyone who can open the sample application can run programs in the container. Either publish port 8080 only
 # on the loopback interface (docker run -p 127.0.0.1:8080:8080), or activate the Spring profile "secured" and set its
 # passwords.
