@@ -5,94 +5,51 @@ import java.util.List;
 /** The faults that {@link FaultInjector} can inject in database mode. */
 enum Fault {
 
-	/** Some instances are killed, and later restart with their disks. */
+	/** Some instances are killed, and later restart. */
 	CRASH(Trait.LASTS),
 
-	/** Some instances are paused. */
-	PAUSE(Trait.LASTS),
+	/** Some instances are frozen. */
+	PAUSE(Trait.ESSENTIAL, Trait.LASTS),
 
-	/** The instances are divided into up to three zones, which all reach the database. */
-	PARTITION(Trait.LASTS),
-
-	/**
-	 * Some instances are killed, and later restart at their addresses with empty disks.
-	 */
-	LOST_DISKS(Trait.LASTS),
-
-	/** All instances are killed and replaced, so that only the backup remains. */
+	/** All instances are killed and replaced at once. */
 	ALL_MACHINES_LOST(Trait.ESSENTIAL),
 
 	/** Each instance shuts down when its successor is available. */
-	ROLLING_UPDATE(Trait.NEEDS_HEALTHY_CLUSTER, Trait.KEEPS_ENTRIES),
+	ROLLING_UPDATE(Trait.ESSENTIAL, Trait.NEEDS_HEALTHY_CLUSTER),
 
 	/** All instances shut down while their successors are starting. */
-	ROLLOUT_WITHOUT_PROBES(Trait.KEEPS_ENTRIES),
-
-	/** The deployment is scaled to a different size between one and five instances. */
-	SCALING(Trait.KEEPS_ENTRIES),
+	ROLLOUT_WITHOUT_PROBES,
 
 	/** All instances shut down, and new instances start afterward. */
-	SCALING_TO_ZERO(Trait.KEEPS_ENTRIES),
+	SCALING_TO_ZERO,
 
 	/** The database crashes, and later restarts. */
-	DATABASE_RESTART(Trait.DATABASE, Trait.LASTS, Trait.KEEPS_ENTRIES),
+	DATABASE_RESTART(Trait.DATABASE, Trait.LASTS),
 
-	/** The database is paused. */
-	DATABASE_PAUSE(Trait.DATABASE, Trait.LASTS, Trait.KEEPS_ENTRIES),
+	/** The database is frozen. */
+	DATABASE_PAUSE(Trait.DATABASE, Trait.LASTS),
 
-	/** Some instances cannot reach the database. */
-	DATABASE_PARTITION(Trait.DATABASE, Trait.LASTS),
+	/** The database connections of some instances are closed or stalled. */
+	DATABASE_PARTITION(Trait.ESSENTIAL, Trait.DATABASE, Trait.LASTS),
 
-	/** The database user loses privileges, and a further instance tries to start. */
+	/** The database traffic of some instances takes 400 to 700 ms in each direction. */
+	SLOW_LINK(Trait.DATABASE, Trait.LASTS),
+
+	/**
+	 * The database user loses privileges, and a successor of an instance tries to start.
+	 */
 	REVOKED_PRIVILEGES(Trait.DATABASE, Trait.LASTS),
 
-	/** An earlier dump is restored while the cluster is running. */
-	RESTORE(Trait.ESSENTIAL, Trait.NEEDS_HEALTHY_CLUSTER, Trait.KEEPS_ENTRIES),
+	/** The synchronous standby is frozen, so that reads succeed and commits hang. */
+	DATABASE_STANDBY_PAUSE(Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.LASTS),
 
-	/** The synchronous standby is paused, so that reads succeed and commits hang. */
-	DATABASE_STANDBY_PAUSE(Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.LASTS, Trait.KEEPS_ENTRIES),
-
-	/** The primary crashes, and its standby is promoted. */
-	FAILOVER(Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.KEEPS_ENTRIES),
-
-	/** The standby is promoted, but some instances still use the running old primary. */
-	PARTIAL_FAILOVER(Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.LASTS),
+	/** The primary crashes, and its synchronous standby is promoted. */
+	FAILOVER(Trait.ESSENTIAL, Trait.DATABASE, Trait.NEEDS_STANDBY),
 
 	/**
-	 * A partition separates the old primary and a majority of the servers from the
-	 * promoted standby and one server, until that server has taken over.
+	 * The standby is promoted, but some instances still use the running former primary.
 	 */
-	ZONE_FAILOVER(Trait.ESSENTIAL, Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.NEEDS_HEALTHY_CLUSTER),
-
-	/** One of two servers is killed, and later restarts with or without its disk. */
-	CRASH_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/**
-	 * The machine of one of two servers disappears without closing its connections, and
-	 * later returns with an empty disk.
-	 */
-	SILENT_LOSS_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/** One of two servers is paused. */
-	PAUSE_OF_ONE(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/** Two servers are partitioned from each other, and both reach the database. */
-	PARTITION_OF_TWO(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/**
-	 * A firewall refuses all connections between two running servers, so that each of
-	 * them appears to the other to have crashed.
-	 */
-	REFUSED_CONNECTIONS(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/** The traffic between two servers takes 400 to 700 ms in each direction. */
-	SLOW_LINK(Trait.TWO_SERVERS, Trait.LASTS),
-
-	/**
-	 * One of two servers is killed or partitioned. While the takeover is in progress, the
-	 * primary of the database crashes, and its standby is promoted.
-	 */
-	FAILOVER_DURING_TAKEOVER(Trait.ESSENTIAL, Trait.TWO_SERVERS, Trait.DATABASE, Trait.NEEDS_STANDBY);
+	PARTIAL_FAILOVER(Trait.DATABASE, Trait.NEEDS_STANDBY, Trait.LASTS, Trait.TWO_PRIMARIES);
 
 	// List.of returns an immutable list.
 	@SuppressWarnings("ImmutableEnumChecker")
@@ -108,7 +65,7 @@ enum Fault {
 
 	/** Returns whether this fault can be injected while the given fault is in effect. */
 	boolean canOverlap(Fault first) {
-		return this != first && !has(Trait.NEEDS_HEALTHY_CLUSTER) && !has(Trait.TWO_SERVERS)
+		return this != first && !has(Trait.NEEDS_HEALTHY_CLUSTER)
 				&& !(has(Trait.DATABASE) && first.has(Trait.DATABASE));
 	}
 
@@ -130,14 +87,10 @@ enum Fault {
 		NEEDS_HEALTHY_CLUSTER,
 
 		/**
-		 * The fault is injected into a healthy cluster of two instances. Unless another
-		 * fault overlaps it, the cluster must keep its entries, its revisions and its
-		 * change feed.
+		 * A former primary keeps running. It serves stale reads for a few seconds, and
+		 * shows rows that it never confirms, so reads and watches are not checked.
 		 */
-		TWO_SERVERS,
-
-		/** The guide promises that the fault alone does not lose any write. */
-		KEEPS_ENTRIES
+		TWO_PRIMARIES
 
 	}
 

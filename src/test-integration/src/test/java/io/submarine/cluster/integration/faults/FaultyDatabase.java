@@ -2,7 +2,6 @@ package io.submarine.cluster.integration.faults;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -13,8 +12,6 @@ import io.submarine.cluster.testing.DatabaseServer;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PatroniCluster;
 import io.submarine.cluster.testing.PostgresServer;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The database of {@link RandomDatabaseFaultsTests}, as its administrator sees it. The
@@ -60,17 +57,6 @@ abstract class FaultyDatabase implements AutoCloseable {
 		throw new UnsupportedOperationException("The database has no standby");
 	}
 
-	final long readClusterRow(String column) throws SQLException {
-		try (Connection connection = connect();
-				Statement statement = connection.createStatement();
-				ResultSet rows = statement.executeQuery("SELECT " + column + " FROM submarine_cluster")) {
-			assertThat(rows.next()).as("the cluster has a row").isTrue();
-			long value = rows.getLong(1);
-			assertThat(rows.next()).as("the cluster has a second row").isFalse();
-			return value;
-		}
-	}
-
 	final void execute(String... statements) throws SQLException {
 		try (Connection connection = connect(); Statement statement = connection.createStatement()) {
 			for (String sql : statements) {
@@ -99,12 +85,6 @@ abstract class FaultyDatabase implements AutoCloseable {
 			super(PostgresServer.start());
 			addStandby((PostgresServer) primary());
 			execute("CREATE USER app PASSWORD '" + this.password + "'", "GRANT ALL ON SCHEMA public TO app");
-			// Restoring this table takes as long as restoring a large table, but no CPU.
-			execute("""
-					CREATE TABLE orders (seconds INT CHECK (
-						pg_sleep(CASE current_setting('application_name') WHEN 'psql' THEN seconds ELSE 0 END)::text = ''))
-					""",
-					"INSERT INTO orders VALUES (5)");
 		}
 
 		private void addStandby(PostgresServer primary) {

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,22 +30,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Sends three kinds of load through every instance. Reads and writes of a few shared keys
- * go to the history checker. Writes of unique keys show exactly which writes were lost,
- * how long writes paused, and whether two data sets served at the same time. Finally, all
- * instances compete for the same locks, and constantly report which locks they hold.
+ * go to the history checker. Writes of unique keys show exactly which writes were lost.
+ * Finally, all instances compete for the same locks, and constantly report which locks
+ * they hold.
  */
 final class InstanceWorkload {
 
 	private static final int KEYS = 3;
 
 	private static final long PAUSE = Duration.ofMillis(50).toNanos();
-
-	/**
-	 * A takeover skips more revisions than this, and no data set of a test has as many
-	 * changes. The survivor of two servers skips no revision, so this class treats its
-	 * data set as a continuation of the previous one.
-	 */
-	private static final long TAKEOVER_GAP = 1_000_000;
 
 	private static final int RETAINED_WRITES = 2_000;
 
@@ -58,8 +50,6 @@ final class InstanceWorkload {
 	private final Map<String, Write> acknowledged = new ConcurrentHashMap<>();
 
 	private final AtomicLong highestRevision = new AtomicLong();
-
-	private final AtomicLong takeovers = new AtomicLong();
 
 	private final AtomicLong writes = new AtomicLong();
 
@@ -82,7 +72,20 @@ final class InstanceWorkload {
 
 	private volatile String prefix = "";
 
+	private volatile boolean reading = true;
+
 	private volatile boolean stopped;
+
+	/** Suspends or resumes the reads, and waits for those that are in flight. */
+	void setReading(boolean reading) {
+		this.recording.writeLock().lock();
+		try {
+			this.reading = reading;
+		}
+		finally {
+			this.recording.writeLock().unlock();
+		}
+	}
 
 	void add(Instance instance) {
 		this.threads.removeIf((thread) -> !thread.isAlive());
@@ -115,13 +118,6 @@ final class InstanceWorkload {
 					(own) -> !instances.contains(own.getKey()) || !observeLocks(own.getKey()).contains(own.getValue()));
 		this.lockNames.removeIf((name) -> !name.equals(BRIEF_LOCK) && !this.ownLocks.containsValue(name));
 		instances.stream().filter((each) -> !this.ownLocks.containsKey(each)).forEach(this::addLockHeldBy);
-	}
-
-	/** Returns the fencing token of the instance's own lock, and fails if it is lost. */
-	long tokenOfOwnLock(Instance instance) {
-		String name = this.ownLocks.get(instance);
-		assertThat(observeLocks(instance)).as("locks of %s", instance).contains(name);
-		return this.holders.get(name).token();
 	}
 
 	/** Waits until every instance has written and every lock has had a holder. */
@@ -162,7 +158,7 @@ final class InstanceWorkload {
 		assertThat(response[0]).as("version of %s, which was written once", key).isEqualTo("1");
 		long revision = Long.parseLong(response[1]);
 		observeRevision(instance, revision, known + 1);
-		this.acknowledged.put(key, new Write(key, revision, sent, System.nanoTime()));
+		this.acknowledged.put(key, new Write(key, revision, sent));
 		this.writes.incrementAndGet();
 		return true;
 	}
@@ -175,27 +171,9 @@ final class InstanceWorkload {
 		}
 	}
 
-	/**
-	 * Revisions increase even across a loss of data. A lower revision therefore shows
-	 * that a data set has served a call that was sent after its successor had started to
-	 * serve.
-	 */
 	private void observeRevision(Instance instance, long revision, long minimum) {
-		assertThat(revision)
-			.as("revision from %s at %s, which decreases if two clusters serve", instance, Instant.now())
-			.isGreaterThanOrEqualTo(minimum);
-		long previous = this.highestRevision.getAndAccumulate(revision, Math::max);
-		if (previous > 0 && revision - previous > TAKEOVER_GAP) {
-			this.takeovers.incrementAndGet();
-		}
-	}
-
-	/**
-	 * Returns the number of takeovers that have skipped revisions and whose data set has
-	 * served a call. This excludes the takeovers by the survivor of two servers.
-	 */
-	long takeovers() {
-		return this.takeovers.get();
+		assertThat(revision).as("revision from %s at %s", instance, Instant.now()).isGreaterThanOrEqualTo(minimum);
+		this.highestRevision.accumulateAndGet(revision, Math::max);
 	}
 
 	long acknowledgedWrites() {
@@ -211,22 +189,6 @@ final class InstanceWorkload {
 			.toList();
 	}
 
-	long highestRevision() {
-		return this.highestRevision.get();
-	}
-
-	/**
-	 * Returns the last time at which the data set of a revision is known to have served.
-	 */
-	long servedUntil(long revision) {
-		return this.acknowledged.values()
-			.stream()
-			.filter((write) -> write.isInDataSetOf(revision))
-			.mapToLong(Write::sent)
-			.max()
-			.orElse(Long.MIN_VALUE);
-	}
-
 	private void useSharedKey(Instance instance) {
 		// Writes to an instance that is still starting would only add unknown outcomes.
 		if (instance.call("status").equals(FAILED)) {
@@ -237,19 +199,19 @@ final class InstanceWorkload {
 			HistoryRecorder recorder = this.history;
 			if (recorder != null) {
 				String key = this.prefix + ThreadLocalRandom.current().nextInt(KEYS);
-				if (ThreadLocalRandom.current().nextBoolean()) {
+				if (!this.reading || ThreadLocalRandom.current().nextBoolean()) {
 					write(recorder, instance, key);
 				}
 				else {
 					read(recorder, instance, key);
 				}
 			}
+			if (this.reading && ThreadLocalRandom.current().nextInt(4) == 0) {
+				readRevision(instance);
+			}
 		}
 		finally {
 			this.recording.readLock().unlock();
-		}
-		if (ThreadLocalRandom.current().nextInt(4) == 0) {
-			readRevision(instance);
 		}
 	}
 
@@ -296,49 +258,15 @@ final class InstanceWorkload {
 		return names;
 	}
 
-	long highestToken() {
-		return this.holders.values().stream().mapToLong(Holder::token).max().orElseThrow();
-	}
-
-	void awaitAllLocksAcquiredAfter(long token) {
-		await("new holders of all locks").failFast(this::assertNoFailures)
-			.until(() -> this.holders.values().stream().allMatch((holder) -> holder.token() > token));
-	}
-
 	void awaitProgress() {
 		int target = this.acknowledged.size() + 20;
 		await("more writes").failFast(this::assertNoFailures).until(() -> this.acknowledged.size() >= target);
 	}
 
-	/** Returns the longest time without an acknowledged write since the given time. */
-	Duration longestPause(long since) {
-		long previous = since;
-		long longest = 0;
-		for (long time : this.acknowledged.values()
-			.stream()
-			.map(Write::acknowledged)
-			.filter((nanos) -> nanos > since)
-			.sorted()
-			.toList()) {
-			longest = Math.max(longest, time - previous);
-			previous = time;
-		}
-		return Duration.ofNanos(longest);
-	}
-
-	/**
-	 * Returns the writes that have been lost since the last call of this method. Fails
-	 * unless they were the last writes of their data set.
-	 */
-	List<Write> takeLostWrites(Instance instance) {
+	/** Returns the acknowledged writes that an instance does not find. */
+	List<Write> lostWrites(Instance instance) {
 		Map<String, Write> missing = new HashMap<>(this.acknowledged);
-		List<Write> kept = uniqueKeys(instance).stream().map(missing::remove).filter(Objects::nonNull).toList();
-		for (Write lost : missing.values()) {
-			assertThat(kept.stream()
-				.filter((write) -> write.isInDataSetOf(lost.revision()) && write.revision() > lost.revision())
-				.findAny()).as("a write that was kept although the earlier %s was lost", lost).isEmpty();
-			this.acknowledged.remove(lost.key());
-		}
+		uniqueKeys(instance).forEach(missing::remove);
 		return List.copyOf(missing.values());
 	}
 
@@ -349,8 +277,8 @@ final class InstanceWorkload {
 	}
 
 	/**
-	 * Deletes all but the most recent unique keys, so that the store and its backups stay
-	 * small in a long test. If a deletion fails, the next call repeats it.
+	 * Deletes all but the most recent unique keys, so that the store and its snapshots
+	 * stay small in a long test. If a deletion fails, the next call repeats it.
 	 */
 	void deleteOldKeys(Instance instance) {
 		List<String> old = uniqueKeys(instance).stream()
@@ -366,11 +294,6 @@ final class InstanceWorkload {
 	void startHistory() {
 		this.prefix = "shared-%s/".formatted(this.numbers.incrementAndGet());
 		this.history = new HistoryRecorder();
-	}
-
-	/** Stops recording, and verifies that the recorded history is linearizable. */
-	void checkHistory(Instance instance) {
-		assertThat(finishHistory(instance).violations()).isEmpty();
 	}
 
 	/** Stops recording, and completes the history with a read of each key. */
@@ -405,13 +328,8 @@ final class InstanceWorkload {
 		}
 	}
 
-	/** An acknowledged write, whose times are values of {@link System#nanoTime()}. */
-	record Write(String key, long revision, long sent, long acknowledged) {
-
-		boolean isInDataSetOf(long otherRevision) {
-			return Math.abs(this.revision - otherRevision) < TAKEOVER_GAP;
-		}
-
+	/** An acknowledged write, whose time is a value of {@link System#nanoTime()}. */
+	record Write(String key, long revision, long sent) {
 	}
 
 	private record Holder(Instance instance, long token) {

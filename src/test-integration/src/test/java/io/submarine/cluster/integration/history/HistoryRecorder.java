@@ -75,26 +75,6 @@ public final class HistoryRecorder {
 		return HistoryChecker.check(List.copyOf(this.calls)).stream().limit(SHOWN).map(Violation::toString).toList();
 	}
 
-	/**
-	 * Checks only the results that had arrived by the given time, for a store that has
-	 * reported a loss of data afterward.
-	 * @param nanos a value of {@link System#nanoTime()}
-	 * @return the texts of the first violations
-	 */
-	public List<String> violationsUntil(long nanos) {
-		List<Call> known = this.calls.stream()
-			.filter((call) -> call.end() <= nanos || call.isWrite())
-			.map((call) -> (call.end() <= nanos) ? call
-					: new Call(Call.Kind.UNKNOWN, call.key(), call.value(), 0, call.begin(), call.end()))
-			.toList();
-		return HistoryChecker.check(known)
-			.stream()
-			.filter((violation) -> violation.rule() != Violation.Rule.NO_LAST_READ)
-			.limit(SHOWN)
-			.map(Violation::toString)
-			.toList();
-	}
-
 	/** A write that is in flight. */
 	public final class Write {
 

@@ -14,19 +14,15 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.MetadataChange;
 import io.submarine.cluster.metadata.MetadataEntry;
@@ -37,8 +33,6 @@ import io.submarine.cluster.metadata.WatchOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -55,7 +49,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /**
  * A Spring Boot application with a data source. After startup, it executes one command
  * for each line that it receives on its command port. A test can therefore send its load
- * through every instance, including the instances on both sides of a partition.
+ * through every instance, including those that cannot reach the database.
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ ClusterAutoConfiguration.class, SslAutoConfiguration.class })
@@ -66,12 +60,6 @@ public class DatabaseInstanceMain {
 
 	/** The response to a failed read, or to a write whose outcome is unknown. */
 	public static final String FAILED = "failed";
-
-	/** The response after the server has written a snapshot. */
-	public static final String SNAPSHOT_TAKEN = "snapshot taken";
-
-	/** Printed when the instance loses a lock, followed by the name of the lock. */
-	public static final String LOST = "instance lost the lock ";
 
 	/** Printed when a write fails, followed by the exception. */
 	public static final String WRITE_FAILED = "instance failed to write: ";
@@ -91,10 +79,6 @@ public class DatabaseInstanceMain {
 			System.in.transferTo(OutputStream.nullOutputStream());
 			Runtime.getRuntime().halt(1);
 		});
-		run(arguments);
-	}
-
-	static void run(String[] arguments) throws IOException {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(DatabaseInstanceMain.class)
 			.web(WebApplicationType.NONE)
 			.run(arguments);
@@ -117,20 +101,8 @@ public class DatabaseInstanceMain {
 	}
 
 	@Bean
-	@ConditionalOnBooleanProperty("never-ready")
-	ApplicationRunner endlessStartup() {
-		return (arguments) -> new CountDownLatch(1).await();
-	}
-
-	@Bean
-	@ConditionalOnBooleanProperty("write-during-startup")
-	ApplicationRunner firstWrite(Cluster cluster) {
-		return (arguments) -> cluster.metadata().put("startup", "written");
-	}
-
-	@Bean
-	Commands commands(Cluster cluster, ObjectProvider<JRaftClusterServer> server) {
-		return new Commands(cluster, server);
+	Commands commands(Cluster cluster) {
+		return new Commands(cluster);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -168,17 +140,14 @@ public class DatabaseInstanceMain {
 
 		private final Cluster cluster;
 
-		private final ObjectProvider<JRaftClusterServer> server;
-
 		private volatile boolean stopped;
 
 		private volatile Queue<String> watched = new ConcurrentLinkedQueue<>();
 
 		private @Nullable Watch watch;
 
-		Commands(Cluster cluster, ObjectProvider<JRaftClusterServer> server) {
+		Commands(Cluster cluster) {
 			this.cluster = cluster;
-			this.server = server;
 		}
 
 		private void serve(Socket socket) throws IOException {
@@ -207,13 +176,7 @@ public class DatabaseInstanceMain {
 					case "watch" -> watch(words.get(1));
 					case "watched" -> String.join(" ", this.watched);
 					case "locks" -> heldLocks(words.subList(1, words.size()));
-					case "status" -> status(this.cluster.view());
-					case "waiting" -> String.valueOf(this.server.getObject().voters().waitingFor());
-					case "snapshot" -> this.server.getObject()
-						.takeSnapshot()
-						.handle((done, failure) -> (failure != null) ? failure.toString() : SNAPSHOT_TAKEN)
-						.join();
-					case "losses" -> Long.toString(this.server.getObject().dataLossReports());
+					case "status" -> this.cluster.view().status().name();
 					default -> throw new IllegalArgumentException("Unknown command " + words);
 				};
 			}
@@ -271,11 +234,6 @@ public class DatabaseInstanceMain {
 			return "watching";
 		}
 
-		private static String status(ClusterView view) {
-			return view.role() + " " + view.status() + " "
-					+ view.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(" "));
-		}
-
 		/**
 		 * Competes for the given locks from now on, and returns the names and tokens of
 		 * the locks that this instance believes it holds.
@@ -294,15 +252,28 @@ public class DatabaseInstanceMain {
 			while (!this.stopped) {
 				try (ClusterLock lock = this.cluster.locks().acquire(name)) {
 					this.locks.put(name, lock);
-					CountDownLatch lost = new CountDownLatch(1);
-					lock.onLost(lost::countDown);
-					if (lost.await(name.equals(BRIEF_LOCK) ? 200 : Long.MAX_VALUE, TimeUnit.MILLISECONDS)) {
-						System.out.println(LOST + name);
+					if (name.equals(BRIEF_LOCK)) {
+						Thread.sleep(200);
+					}
+					else {
+						awaitLoss(lock);
 					}
 				}
 				catch (ClusterException ex) {
 					Thread.sleep(100);
 				}
+			}
+		}
+
+		/**
+		 * Gives a lock that is in doubt two seconds to recover. A callback for the loss
+		 * would make every lapse final.
+		 */
+		private static void awaitLoss(ClusterLock lock) throws InterruptedException {
+			int misses = 0;
+			while (misses < 20) {
+				Thread.sleep(100);
+				misses = lock.isHeld() ? 0 : misses + 1;
 			}
 		}
 

@@ -13,14 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 
 import io.submarine.cluster.testing.FreePorts;
 
 /**
- * Forwards connections to a loopback port, so that a test can interrupt, delay or count
- * them without root privileges. This class is thread-safe.
+ * Forwards connections to a loopback port, so that a test can interrupt or delay them
+ * without root privileges. This class is thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
 
@@ -29,11 +27,7 @@ public final class TcpProxy implements AutoCloseable {
 
 	private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-	private final AtomicInteger connections = new AtomicInteger();
-
 	private final int port = FreePorts.next();
-
-	private final Predicate<Socket> partitioned;
 
 	private volatile int target;
 
@@ -41,73 +35,27 @@ public final class TcpProxy implements AutoCloseable {
 
 	private volatile Latency latency = Latency.NONE;
 
-	private ServerSocket listener;
+	private final ServerSocket listener;
 
-	private Thread acceptor;
-
-	private boolean closed;
-
-	TcpProxy(int target) throws IOException {
-		this(target, (caller) -> false);
-	}
-
-	/**
-	 * Creates a proxy that also stalls individual connections.
-	 * @param partitioned whether the traffic of an accepted connection is currently held
-	 * back. Call {@link #partitionChanged} when the result changes
-	 */
-	TcpProxy(int target, Predicate<Socket> partitioned) throws IOException {
-		this.partitioned = partitioned;
+	public TcpProxy(int target) throws IOException {
 		this.target = target;
-		listen();
-	}
-
-	private void listen() throws IOException {
-		ServerSocket socket = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress());
-		this.listener = socket;
-		this.acceptor = background(() -> {
-			while (!socket.isClosed()) {
-				Socket caller = socket.accept();
-				this.connections.incrementAndGet();
+		this.listener = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress());
+		background(() -> {
+			while (!this.listener.isClosed()) {
+				Socket caller = this.listener.accept();
 				background(() -> forward(caller));
 			}
 		});
 	}
 
-	int port() {
-		return this.port;
-	}
-
-	/**
-	 * Makes the operating system refuse new connections, as it does after a process has
-	 * exited. Existing connections are not affected.
-	 */
-	public synchronized void closePort() throws IOException {
-		this.listener.close();
-		try {
-			// The port stays open until the blocked call of accept() has returned.
-			this.acceptor.join();
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	/** Reverts {@link #closePort}, unless the whole proxy has been closed. */
-	public synchronized void openPort() throws IOException {
-		if (this.listener.isClosed() && !this.closed) {
-			listen();
-		}
+	/** Returns a JDBC URL that leads to the same database through this proxy. */
+	public String inFrontOf(String url) {
+		return url.replaceFirst(":\\d+/", ":" + this.port + "/");
 	}
 
 	/** Delays the traffic in each direction, on existing and new connections. */
 	public void set(Latency latency) {
 		this.latency = latency;
-	}
-
-	/** Returns how many connections the proxy has accepted so far. */
-	public int connections() {
-		return this.connections.get();
 	}
 
 	public synchronized void set(State state) {
@@ -135,12 +83,8 @@ public final class TcpProxy implements AutoCloseable {
 		}
 	}
 
-	synchronized void partitionChanged() {
-		notifyAll();
-	}
-
-	private synchronized boolean awaitOpen(Socket caller) throws InterruptedException {
-		while (this.state == State.STALLED || (this.state == State.OPEN && this.partitioned.test(caller))) {
+	private synchronized boolean awaitOpen() throws InterruptedException {
+		while (this.state == State.STALLED) {
 			wait();
 		}
 		return this.state == State.OPEN;
@@ -149,10 +93,10 @@ public final class TcpProxy implements AutoCloseable {
 	private void forward(Socket caller) throws IOException, InterruptedException {
 		this.sockets.add(caller);
 		try (caller) {
-			if (awaitOpen(caller)) {
+			if (awaitOpen()) {
 				Socket callee = new Socket(InetAddress.getLoopbackAddress(), this.target);
-				background(() -> copy(callee, caller, caller));
-				copy(caller, callee, caller);
+				background(() -> copy(callee, caller));
+				copy(caller, callee);
 			}
 		}
 		finally {
@@ -164,7 +108,7 @@ public final class TcpProxy implements AutoCloseable {
 	 * Reads and writes on separate threads, so that the delays of consecutive chunks
 	 * overlap instead of adding up.
 	 */
-	private void copy(Socket from, Socket to, Socket caller) throws IOException, InterruptedException {
+	private void copy(Socket from, Socket to) throws IOException, InterruptedException {
 		this.sockets.add(from);
 		BlockingQueue<Chunk> inTransit = new LinkedBlockingQueue<>(CHUNKS_IN_TRANSIT);
 		Thread reader = background(() -> read(from, inTransit));
@@ -174,7 +118,7 @@ public final class TcpProxy implements AutoCloseable {
 				Chunk chunk = inTransit.take();
 				TimeUnit.NANOSECONDS.sleep(chunk.dueNanos - System.nanoTime());
 				// A stalled network does not deliver the end of the stream either.
-				if (!awaitOpen(caller) || chunk.bytes.length == 0) {
+				if (!awaitOpen() || chunk.bytes.length == 0) {
 					return;
 				}
 				to.getOutputStream().write(chunk.bytes);
@@ -218,7 +162,6 @@ public final class TcpProxy implements AutoCloseable {
 
 	@Override
 	public synchronized void close() throws IOException {
-		this.closed = true;
 		this.listener.close();
 		set(State.REJECTING);
 	}
@@ -241,7 +184,7 @@ public final class TcpProxy implements AutoCloseable {
 
 		public static final Latency NONE = new Latency(Duration.ZERO, Duration.ZERO);
 
-		/** A round trip takes about as long as the default election timeout. */
+		/** A write needs several round trips, so some calls time out. */
 		public static final Latency SLOW_LINK = new Latency(Duration.ofMillis(400), Duration.ofMillis(700));
 
 		private long nextNanos() {
