@@ -1,12 +1,8 @@
 package io.submarine.cluster.internal.jdbc;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.util.Enumeration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -17,12 +13,15 @@ import org.slf4j.Logger;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.instance.QuorumWait;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.sqllog.Chunks;
 import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotReader;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+
+import com.google.protobuf.ByteString;
 
 /**
  * Imports a cluster from the tables {@code submarine_cluster} and
@@ -193,32 +192,15 @@ public final class JdbcEarlierTables implements EarlierTables {
 
 	private @Nullable Backup newestBackup() {
 		return !exists("submarine_backup") ? null : first("""
-				SELECT log_position, COUNT(*) FROM submarine_backup WHERE name = ? GROUP BY log_position
+				SELECT log_position FROM submarine_backup WHERE name = ? GROUP BY log_position
 				HAVING COUNT(*) = MAX(chunk) + 1 AND MAX(CASE WHEN last_chunk THEN 1 ELSE 0 END) = 1
-				ORDER BY log_position DESC""", (row) -> new Backup(row.getString(1), row.getInt(2)), this.name);
+				ORDER BY log_position DESC""", (row) -> new Backup(row.getString(1)), this.name);
 	}
 
-	@SuppressWarnings("JdkObsolete") // SequenceInputStream requires an Enumeration.
 	private ClusterState load(Backup backup) {
-		Enumeration<InputStream> chunks = new Enumeration<>() {
-
-			private int next;
-
-			@Override
-			public boolean hasMoreElements() {
-				return this.next < backup.chunks();
-			}
-
-			@Override
-			public InputStream nextElement() {
-				return readChunk(backup, this.next++);
-			}
-
-		};
 		try {
-			// The stream is not closed, because closing it would download all other
-			// chunks.
-			return SnapshotReader.read(new SequenceInputStream(chunks), this.cluster, FormatLevel.NEWEST);
+			return SnapshotReader.read(Chunks.stream((chunk) -> readChunk(backup, chunk)), this.cluster,
+					FormatLevel.NEWEST);
 		}
 		catch (IOException ex) {
 			throw new ClusterStartException(
@@ -232,12 +214,10 @@ public final class JdbcEarlierTables implements EarlierTables {
 		}
 	}
 
-	/** Returns no bytes for a deleted chunk, which the snapshot's checksums reveal. */
-	private InputStream readChunk(Backup backup, int chunk) {
-		InputStream content = first(
-				"SELECT content FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?",
-				(row) -> new ByteArrayInputStream(row.getBytes(1)), this.name, backup.position(), chunk);
-		return (content != null) ? content : InputStream.nullInputStream();
+	/** A deleted chunk ends the stream early, which the snapshot's checksums reveal. */
+	private @Nullable ByteString readChunk(Backup backup, int chunk) {
+		return first("SELECT content FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?",
+				(row) -> ByteString.copyFrom(row.getBytes(1)), this.name, backup.position(), chunk);
 	}
 
 	/**
@@ -296,7 +276,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 
 	}
 
-	private record Backup(String position, int chunks) {
+	private record Backup(String position) {
 	}
 
 }

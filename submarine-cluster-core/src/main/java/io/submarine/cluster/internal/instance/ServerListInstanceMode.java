@@ -50,16 +50,20 @@ public final class ServerListInstanceMode implements InstanceMode {
 
 	@Override
 	public String describe(ProcessRole role) {
-		ServerAddress address = (this.server != null) ? this.server.address() : null;
-		String directory = (this.server != null) ? ". The data directory is " + this.server.dataDirectory() + "." : "";
+		return (this.server != null)
+				? describe(role, this.server.address()) + ". The data directory is " + this.server.dataDirectory() + "."
+				: describe(role, null);
+	}
+
+	/** Describes the role. The address is {@code null} for a client. */
+	public static String describe(ProcessRole role, @Nullable ServerAddress address) {
 		if (role.embedded()) {
-			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s%s".formatted(role.cluster(),
-					address, role.reason(), directory);
+			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s".formatted(role.cluster(),
+					address, role.reason());
 		}
-		return "This instance is %s of cluster '%s' (server list %s): %s%s".formatted(
+		return "This instance is %s of cluster '%s' (server list %s): %s".formatted(
 				role.server() ? "server " + address : "a client", role.cluster(),
-				role.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(", ")), role.reason(),
-				directory);
+				role.servers().stream().map(ServerAddress::toString).collect(Collectors.joining(", ")), role.reason());
 	}
 
 	@Override

@@ -60,7 +60,7 @@ class MetricsDocumentationTests {
 
 	@Test
 	void documentationListsExactlyTheMetersRegisteredInDatabaseMode() throws IOException {
-		this.database = () -> new DatabaseView("The database is read-only");
+		this.database = () -> new DatabaseView("The database is read-only", Duration.ZERO, 1, 1, null, Duration.ZERO);
 		bind(Optional.empty());
 		Map<String, String> documented = documented("All instances");
 		documented.putAll(documented("Database mode"));

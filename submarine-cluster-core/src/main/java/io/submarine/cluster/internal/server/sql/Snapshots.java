@@ -2,15 +2,12 @@ package io.submarine.cluster.internal.server.sql;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
-import java.util.Enumeration;
-import java.util.Objects;
 
 import com.google.protobuf.ByteString;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import io.submarine.cluster.internal.sqllog.Chunks;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
@@ -54,25 +51,8 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 	 * @throws IOException if the snapshot is incomplete, corrupt or too new
 	 */
 	ClusterState read(RowId row) throws IOException {
-		return SnapshotReader.read(new SequenceInputStream(new Enumeration<InputStream>() {
-
-			private int number;
-
-			private @Nullable ByteString next = Snapshots.this.store.readChunk(row, 0);
-
-			@Override
-			public boolean hasMoreElements() {
-				return this.next != null;
-			}
-
-			@Override
-			public InputStream nextElement() {
-				ByteString chunk = Objects.requireNonNull(this.next);
-				this.next = Snapshots.this.store.readChunk(row, ++this.number);
-				return chunk.newInput();
-			}
-
-		}), this.cluster, this.formatLevel);
+		return SnapshotReader.read(Chunks.stream((chunk) -> this.store.readChunk(row, chunk)), this.cluster,
+				this.formatLevel);
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.entity.LogId;
@@ -35,14 +34,6 @@ public final class OldDirectory {
 	public static ClusterState state(Path root, String cluster, boolean databaseMode) {
 		return read(root, cluster, databaseMode,
 				(identity, opened, snapshots) -> LogReplay.read(identity, opened, snapshots));
-	}
-
-	/**
-	 * Returns whether the given directory contains the current or archived files of a
-	 * server.
-	 */
-	public static boolean isDataDirectory(Path root) {
-		return Files.exists(root.resolve(IdentityFile.NAME));
 	}
 
 	private static <T> T read(Path root, String cluster, boolean databaseMode, Reader<T> reader) {
