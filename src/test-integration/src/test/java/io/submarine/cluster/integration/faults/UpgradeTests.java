@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.ReleasedJar;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -53,6 +54,7 @@ class UpgradeTests extends ClusterUnderLoad {
 		assertThat(serverIds()).isEqualTo(ids);
 	}
 
+	@LongFormOnly
 	@ParameterizedTest
 	@MethodSource(ReleasedJar.ALL)
 	void serversKeepTheirDataWhenTheyCrashDuringAnUpgradeAndARollback(ReleasedJar release) throws Exception {

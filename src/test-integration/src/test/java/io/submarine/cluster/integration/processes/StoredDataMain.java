@@ -57,8 +57,10 @@ public final class StoredDataMain {
 		}
 		catch (RuntimeException ex) {
 			ex.printStackTrace();
+			Runtime.getRuntime().halt(1);
 		}
-		Runtime.getRuntime().halt(1);
+		// The input ends when the test's JVM has exited.
+		Runtime.getRuntime().halt(0);
 	}
 
 	private static void answer(String command, List<String> lines) throws IOException {

@@ -47,6 +47,7 @@ record ClusterCreator(LogSettings settings, LogStore store, EarlierTables earlie
 		if (this.snapshots.upload(first, state) && this.store.create(first.tag(), writer)) {
 			logger.info("Created cluster '{}' in the database with {} entries", this.settings.displayName(),
 					state.entryCount());
+			this.earlier.requireTakenOver();
 		}
 	}
 
