@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.support.caller.AfterCommit;
@@ -217,6 +218,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	@Override
 	public <T> Watch subscribe(Class<T> type, WatchListener<ClusterEvent<T>> listener, WatchOptions... options) {
 		return EventWatch.open(this, type, listener, WatchOptions.of(options));
+	}
+
+	/** See {@link LocalServer#isBehind()}. */
+	public boolean isBehind() {
+		LocalServer local = this.client.localServer();
+		return local != null && local.isBehind();
 	}
 
 	EventMessage encode(Object event, String target) {

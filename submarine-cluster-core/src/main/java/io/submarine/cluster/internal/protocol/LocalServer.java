@@ -99,6 +99,15 @@ public interface LocalServer extends ClusterService {
 	long stalenessMillis();
 
 	/**
+	 * Returns whether this instance may have missed events for more than a second. The
+	 * check does not rely on timers, because a throttled process runs none.
+	 * @return always {@code false} with a server list
+	 */
+	default boolean isBehind() {
+		return false;
+	}
+
+	/**
 	 * Returns whether the server is the only server, and has been available and idle for
 	 * several seconds.
 	 * @return {@code true} if the client does not need to poll the server's status

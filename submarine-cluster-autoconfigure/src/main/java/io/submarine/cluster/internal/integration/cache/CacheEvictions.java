@@ -216,6 +216,12 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
 	}
 
+	/** Returns whether evictions of other instances may be overdue. */
+	boolean isBehind() {
+		ClusterEventTemplate events = this.publisher;
+		return events != null && events.isBehind();
+	}
+
 	private int slot(String cache, @Nullable Object key) {
 		return Math.floorMod(Objects.hash(cache, key), this.changes.length());
 	}

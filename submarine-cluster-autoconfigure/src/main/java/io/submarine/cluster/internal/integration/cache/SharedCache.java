@@ -48,17 +48,28 @@ final class SharedCache implements Cache {
 
 	@Override
 	public @Nullable ValueWrapper get(Object key) {
-		return found(key, this.local.get(key));
+		return found(key, forReading(key).get(key));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-		return found(key, this.local.get(key, type));
+		return found(key, forReading(key).get(key, type));
 	}
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		return found(key, this.local.retrieve(key));
+		return found(key, forReading(key).retrieve(key));
+	}
+
+	/**
+	 * Turns the read into a miss while this instance may lack evictions. The value that
+	 * is then loaded can be cached as usual, because the overdue evictions still arrive.
+	 */
+	private Cache forReading(Object key) {
+		if (this.evictions.isBehind()) {
+			CacheEvictions.locally(() -> this.local.evictIfPresent(key));
+		}
+		return this.local;
 	}
 
 	private <T> @Nullable T found(Object key, @Nullable T value) {
@@ -70,7 +81,7 @@ final class SharedCache implements Cache {
 	@Override
 	public <T> @Nullable T get(Object key, Callable<T> loader) {
 		AtomicReference<@Nullable Load> load = new AtomicReference<>();
-		T value = this.local.get(key, () -> {
+		T value = forReading(key).get(key, () -> {
 			load.set(beginLoad(key));
 			return loader.call();
 		});
@@ -81,7 +92,7 @@ final class SharedCache implements Cache {
 	@Override
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
 		AtomicReference<@Nullable Load> load = new AtomicReference<>();
-		return this.local.retrieve(key, () -> {
+		return forReading(key).retrieve(key, () -> {
 			load.set(beginLoad(key));
 			return loader.get();
 		}).whenComplete((value, failure) -> endLoad(load.get()));

@@ -193,6 +193,12 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 	}
 
 	@Override
+	public boolean isBehind() {
+		LogRuntime runtime = runtime(0);
+		return runtime == null || runtime.follower().isBehind(this.lifecycle.reloads() > 0);
+	}
+
+	@Override
 	public long stalenessMillis() {
 		LogRuntime runtime = runtime(0);
 		return (runtime != null) ? TimeUnit.NANOSECONDS.toMillis(runtime.follower().stalenessNanos()) : Long.MAX_VALUE;

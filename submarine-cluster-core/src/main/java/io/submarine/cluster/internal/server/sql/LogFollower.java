@@ -26,6 +26,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  */
 final class LogFollower {
 
+	private static final long MAX_LAG_NANOS = 1_000_000_000;
+
 	private static final Logger logger = Loggers.get(LogFollower.class);
 
 	private final LogStore store;
@@ -49,6 +51,10 @@ final class LogFollower {
 
 	private volatile long currentAtNanos;
 
+	private volatile long resumedAtNanos;
+
+	private volatile boolean resumed;
+
 	private volatile @Nullable OwnRow own;
 
 	LogFollower(LogStore store, Replica replica, RowId anchor, int formatLevel, Listener listener, Ending.Holder end,
@@ -62,6 +68,7 @@ final class LogFollower {
 		this.clock = clock;
 		this.trouble = new Trouble(clock);
 		this.currentAtNanos = clock.nanoTime();
+		this.resumedAtNanos = this.currentAtNanos;
 	}
 
 	RowId anchor() {
@@ -75,6 +82,17 @@ final class LogFollower {
 	/** Returns the time since the start of the last complete poll. */
 	long stalenessNanos() {
 		return Math.max(0, this.clock.nanoTime() - this.currentAtNanos);
+	}
+
+	/**
+	 * Returns whether the last complete poll is over a second old. The result stays
+	 * {@code true} for another second after the poll that ends such a lag, because
+	 * listeners receive the missed events on their own threads.
+	 * @param reloaded whether the loading of this follower's state has ended a lag
+	 */
+	boolean isBehind(boolean reloaded) {
+		return stalenessNanos() > MAX_LAG_NANOS
+				|| ((reloaded || this.resumed) && this.clock.nanoTime() - this.resumedAtNanos < MAX_LAG_NANOS);
 	}
 
 	/** Announces the row that this instance is about to append. */
@@ -121,6 +139,10 @@ final class LogFollower {
 				Page page = apply(rows);
 				this.trouble.succeeded();
 				if (page == Page.LAST) {
+					if (stalenessNanos() > MAX_LAG_NANOS) {
+						this.resumedAtNanos = this.clock.nanoTime();
+						this.resumed = true;
+					}
 					this.currentAtNanos = begun;
 				}
 				if (page != Page.MORE) {
