@@ -13,7 +13,7 @@ tests:
         alertname: SubmarineClusterNoLeader
         exp_alerts:
           - exp_labels: {cluster: c, severity: critical}
-            exp_annotations: {summary: "Cluster c has no Raft leader, so all writes fail"}
+            exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
   - name: NoLeader does not fire
     interval: 1m
     input_series:
@@ -23,6 +23,69 @@ tests:
       - eval_time: 2m
         alertname: SubmarineClusterNoLeader
         exp_alerts: []
+  - name: NoLeader fires while the database is down, but not while only clients are running
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{cluster="c",instance="a"}', values: '0x20'}
+      - {series: 'submarine_cluster_database_available{cluster="c",instance="a"}', values: '1x5 0x15'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SubmarineClusterNoLeader
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: SubmarineClusterNoLeader
+        exp_alerts:
+          - exp_labels: {cluster: c, severity: critical}
+            exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
+  - name: No alert is pending in database mode with one, two or three instances
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{cluster="c1",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{cluster="c1",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{cluster="c1",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c1",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_term{cluster="c1",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{cluster="c2",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{cluster="c2",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{cluster="c2",instance="a"}', values: '2x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c2",instance="a"}', values: '2x30'}
+      - {series: 'submarine_cluster_term{cluster="c2",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leading{cluster="c2",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{cluster="c2",instance="b"}', values: '2x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c2",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{cluster="c3",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{cluster="c3",instance="a"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="a"}', values: '3x30'}
+      - {series: 'submarine_cluster_term{cluster="c3",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="b"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{cluster="c3",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{cluster="c3",instance="b"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_term{cluster="c3",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="c"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{cluster="c3",instance="c"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{cluster="c3",instance="c"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="c"}', values: '0x30'}
+      - {series: 'submarine_cluster_term{cluster="c3",instance="c"}', values: '0x30'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+  - name: CompactionBehind fires only if no instance has seen a compaction
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="c",instance="a"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="c",instance="loading"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="busy",instance="a"}', values: '50x30'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="busy",instance="b"}', values: '0+60x30'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SubmarineClusterCompactionBehind
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: SubmarineClusterCompactionBehind
+        exp_alerts:
+          - exp_labels: {cluster: c, severity: warning}
+            exp_annotations: {summary: "Compaction of cluster c is overdue by 20m 0s, so its log keeps growing"}
   - name: ServerUnreachable fires
     interval: 1m
     input_series:
@@ -37,7 +100,7 @@ tests:
         alertname: SubmarineClusterServerUnreachable
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "The Raft leader of cluster c cannot reach 1 of the servers"}
+            exp_annotations: {summary: "The leader of cluster c cannot reach 1 of the servers"}
   - name: ServerUnreachable does not fire
     interval: 1m
     input_series:
@@ -85,7 +148,7 @@ tests:
     input_series:
       - {series: 'submarine_cluster_term{cluster="c",instance="a"}', values: '0 0 7x20'}
       - {series: 'submarine_cluster_term{cluster="c",instance="b"}', values: '0 7x20'}
-      - {series: 'submarine_cluster_term{cluster="taken-over",instance="a"}', values: '9x5 1x15'}
+      - {series: 'submarine_cluster_term{cluster="restored",instance="a"}', values: '9x5 1x15'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften
@@ -305,7 +368,7 @@ tests:
         alertname: SubmarineClusterFeedReaderBehind
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "A watch or listener that reads from server a is 60000 revisions behind"}
+            exp_annotations: {summary: "A watch or listener that reads from server a is 60000 changes behind"}
   - name: FeedReaderBehind does not fire
     interval: 1m
     input_series:
@@ -413,7 +476,7 @@ tests:
         alertname: SubmarineClusterListenerBehind
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes on instance a is 20000 revisions behind"}
+            exp_annotations: {summary: "Listener notes on instance a is 20000 changes behind"}
   - name: ListenerBehind does not fire
     interval: 1m
     input_series:

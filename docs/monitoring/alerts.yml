@@ -4,11 +4,12 @@ groups:
   - name: submarine-cluster
     rules:
       - alert: SubmarineClusterNoLeader
-        expr: max by (cluster) (submarine_cluster_leader_known) == 0
+        # In database mode, clients can write even if no server is running.
+        expr: max by (cluster) (submarine_cluster_leader_known) == 0 unless on (cluster) submarine_cluster_database_available == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has no Raft leader, so all writes fail"
+          summary: "Cluster {{ $labels.cluster }} has no Raft leader or cannot use its database, so all writes fail"
       - alert: SubmarineClusterServerUnreachable
         expr: >
           max by (cluster) (submarine_cluster_servers)
@@ -16,7 +17,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The Raft leader of cluster {{ $labels.cluster }} cannot reach {{ $value }} of the servers"
+          summary: "The leader of cluster {{ $labels.cluster }} cannot reach {{ $value }} of the servers"
       - alert: SubmarineClusterUnavailableToInstance
         expr: submarine_cluster_status{status="AVAILABLE"} == 0
         for: 1m
@@ -24,7 +25,7 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} is not fully available to instance {{ $labels.instance }}"
       - alert: SubmarineClusterLeaderChangesOften
-        # The term can decrease after a takeover, so the rule uses the current term instead of the highest one.
+        # The term can decrease after a restore, so the rule uses the current term instead of the highest one.
         expr: >
           max by (cluster) (submarine_cluster_term)
           - min by (cluster) (min_over_time(submarine_cluster_term[15m]) > 0) > 4
@@ -52,6 +53,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} is {{ $value }} log entries behind"
+      - alert: SubmarineClusterCompactionBehind
+        # The other instances notice a compaction up to a minute late, so under constant load only the lowest value returns to 0.
+        expr: min by (cluster) (submarine_cluster_database_compaction_delay_seconds) > 900
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Compaction of cluster {{ $labels.cluster }} is overdue by {{ $value | humanizeDuration }}, so its log keeps growing"
       - alert: SubmarineClusterDiskNearlyFull
         expr: submarine_cluster_disk_free_bytes < 1e9 and submarine_cluster_disk_free_bytes >= 0
         for: 1m
@@ -115,7 +123,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A watch or listener that reads from server {{ $labels.instance }} is {{ $value }} revisions behind"
+          summary: "A watch or listener that reads from server {{ $labels.instance }} is {{ $value }} changes behind"
       - alert: SubmarineClusterSubmissionsStuck
         expr: submarine_cluster_retry_age_seconds > 60
         for: 1m
@@ -148,7 +156,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} on instance {{ $labels.instance }} is {{ $value }} revisions behind"
+          summary: "Listener {{ $labels.listener }} on instance {{ $labels.instance }} is {{ $value }} changes behind"
       - alert: SubmarineClusterEventsFailed
         expr: sum by (cluster, listener) (increase(submarine_cluster_listener_dead_letters_total[5m])) > 0
         labels: {severity: warning}

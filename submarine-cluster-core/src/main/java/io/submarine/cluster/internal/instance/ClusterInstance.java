@@ -326,6 +326,10 @@ public final class ClusterInstance implements EventSource {
 		return this.role.server() ? this.server : null;
 	}
 
+	@Nullable MonitoredServer localServer() {
+		return this.server;
+	}
+
 	/** Returns the Raft server, or {@code null} for a client and in database mode. */
 	public @Nullable JRaftClusterServer raftServer() {
 		return this.mode.raftServer();

@@ -22,24 +22,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the bean that the application uses
  * @param server the server, or {@code null} for a client or a replaced bean
+ * @param localServer the server in this process, which a client has too in database mode
  * @param database the state of database mode, or {@code null} if that mode is not in use
  * @param retryQueue the state of the retry queue, which is empty for a replaced bean
  * @param services the other components, or {@code null} for a replaced bean
  */
-public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable Supplier<DatabaseView> database,
-		Supplier<RetryQueueView> retryQueue, @Nullable Services services) {
+public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable MonitoredServer localServer,
+		@Nullable Supplier<DatabaseView> database, Supplier<RetryQueueView> retryQueue, @Nullable Services services) {
 
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterInstance> instances) {
 		for (ClusterInstance instance : instances) {
 			if (instance.name().equals(cluster.name())) {
-				return new ClusterParts(cluster, instance.monitoredServer(), instance.databaseView(),
-						instance::retryQueue,
+				return new ClusterParts(cluster, instance.monitoredServer(), instance.localServer(),
+						instance.databaseView(), instance::retryQueue,
 						new Services(instance.name(), instance.displayName(), instance.applicationName(),
 								instance.members(), instance.locks(), instance.localJobs(), instance.events(),
 								instance.topics(), instance.transientEntries()));
 			}
 		}
-		return new ClusterParts(cluster, null, null, () -> RetryQueueView.EMPTY, null);
+		return new ClusterParts(cluster, null, null, null, () -> RetryQueueView.EMPTY, null);
 	}
 
 	/**

@@ -52,6 +52,8 @@ public record Scraping(SampleServers servers) {
 
 	private static void awaitPanels(Prometheus prometheus) throws IOException {
 		List<String> empty = new ArrayList<>(Dashboard.expressions());
+		// These servers use a server list.
+		empty.removeIf((expression) -> expression.contains("submarine_cluster_database_"));
 		assertThat(empty).hasSizeGreaterThan(30);
 		await().atMost(LIMIT).untilAsserted(() -> {
 			empty.removeIf((expression) -> !prometheus.query(expression).isEmpty());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
@@ -22,6 +23,7 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.MemberLocation;
 import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.Incident;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -42,8 +44,10 @@ final class ClusterDescriptors {
 	private ClusterDescriptors() {
 	}
 
-	private static VotersView voters(@Nullable MonitoredServer server) {
-		return (server != null) ? server.voters() : VotersView.NONE;
+	/** Database mode has no voters, and therefore no quorum. */
+	private static VotersView voters(ClusterParts parts) {
+		MonitoredServer server = parts.server();
+		return (server != null && parts.database() == null) ? server.voters() : VotersView.NONE;
 	}
 
 	record Clusters(Map<String, Status> clusters) implements OperationResponseBody {
@@ -53,21 +57,23 @@ final class ClusterDescriptors {
 	record Status(String cluster, String displayName, @Nullable String application, String self, String role,
 			String status, @Nullable String reason, @Nullable String waitingFor, @Nullable String serverFailure,
 			@Nullable String leader, @Nullable Quorum quorum, long term, long revision, Duration staleness,
-			boolean drained, boolean databaseMode, @Nullable Server server) implements OperationResponseBody {
+			boolean drained, @Nullable DatabaseView database,
+			@Nullable Server server) implements OperationResponseBody {
 
 		static Status of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
 			MonitoredServer server = parts.server();
-			VotersView voters = voters(server);
+			VotersView voters = voters(parts);
+			MonitoredServer local = parts.localServer();
+			Supplier<DatabaseView> database = parts.database();
 			Services services = parts.services();
 			String application = (services != null) ? services.applicationName() : null;
 			String displayName = (services != null) ? services.displayName() : view.cluster();
 			return new Status(view.cluster(), displayName, application, view.self(), view.role().name(),
-					view.status().name(), view.detail(), voters.waitingFor(),
-					(server != null) ? server.failure() : null, Objects.toString(view.leader(), null),
-					Quorum.of(view, voters), view.term(), view.revision(), view.staleness(),
-					parts.cluster().isDrained(), parts.database() != null,
-					(server != null) ? Server.of(server.stats()) : null);
+					view.status().name(), view.detail(), voters.waitingFor(), (local != null) ? local.failure() : null,
+					Objects.toString(view.leader(), null), Quorum.of(view, voters), view.term(), view.revision(),
+					view.staleness(), parts.cluster().isDrained(), (database != null) ? database.get() : null,
+					(server != null) ? Server.of(server.stats(), database == null) : null);
 		}
 
 	}
@@ -94,14 +100,14 @@ final class ClusterDescriptors {
 	}
 
 	record Server(long lastIndex, long committedIndex, long appliedIndex, int waitingChanges, int feedReaders,
-			int entries, long storeBytes, long maxStoreBytes, long logBytes, long diskFreeBytes,
-			@Nullable Instant lastSnapshot, int connections) {
+			int entries, long storeBytes, long maxStoreBytes, long logBytes, @Nullable Long diskFreeBytes,
+			@Nullable Instant lastSnapshot, @Nullable Integer connections) {
 
-		static Server of(ServerStats stats) {
+		static Server of(ServerStats stats, boolean raft) {
 			return new Server(stats.lastIndex(), stats.committedIndex(), stats.appliedIndex(), stats.writes().waiting(),
 					stats.feed().readers(), stats.store().entries(), stats.store().bytes(), stats.store().maxBytes(),
-					stats.disk().logBytes(), stats.disk().freeBytes(), stats.disk().snapshotAt(),
-					stats.port().connections());
+					stats.disk().logBytes(), raft ? stats.disk().freeBytes() : null, stats.disk().snapshotAt(),
+					raft ? stats.port().connections() : null);
 		}
 
 	}
@@ -111,7 +117,7 @@ final class ClusterDescriptors {
 
 		static Servers of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
-			VotersView voters = voters(parts.server());
+			VotersView voters = voters(parts);
 			return new Servers(Objects.toString(view.leader(), null), voters.waitingFor(),
 					voters.servers().isEmpty()
 							? view.servers().stream().map((address) -> Peer.of(parts, view, address, null)).toList()
@@ -124,8 +130,8 @@ final class ClusterDescriptors {
 	}
 
 	/**
-	 * Describes a server. A client does not know the state of the servers, so it only
-	 * fills in {@code address}, {@code self}, {@code leader} and the location.
+	 * Describes a server. Only a Raft server fills in {@code id}, {@code voter},
+	 * {@code reachable} and {@code lag}.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
 			@Nullable Boolean reachable, @Nullable Long lag, @Nullable String httpAddress, @Nullable String hostName) {

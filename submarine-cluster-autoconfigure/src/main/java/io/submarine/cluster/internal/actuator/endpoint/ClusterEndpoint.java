@@ -44,7 +44,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * {@link Endpoint @Endpoint} for inspecting and administering the clusters that this
  * instance belongs to.
  * <p>
- * Read operations also work without a quorum. They do not expose keys, lock names or
+ * Read operations also work during an outage. They do not expose keys, lock names or
  * stored values unless {@link ShowEntries} allows it. Write operations are disabled
  * unless you set {@code management.endpoint.cluster.access=unrestricted}.
  */
@@ -217,6 +217,14 @@ public class ClusterEndpoint {
 		return server;
 	}
 
+	private static MonitoredServer raftServer(ClusterParts parts) {
+		if (parts.database() != null) {
+			throw new EndpointProblemException(409, "This operation applies only to a server list. In database mode, "
+					+ "the database holds all data, and every instance writes to it.");
+		}
+		return server(parts);
+	}
+
 	private static ReplicaView replica(ClusterParts parts) {
 		return server(parts).replica().orElseThrow(() -> noServer(parts.cluster()));
 	}
@@ -274,12 +282,12 @@ public class ClusterEndpoint {
 			@Nullable String value, @Nullable String valueBase64, @Nullable String job) {
 		ClusterParts operated = cluster(this.clusters, cluster);
 		String outcome = switch (operation) {
-			case "transfer-leadership" -> transferLeadership(server(operated), server);
+			case "transfer-leadership" -> transferLeadership(raftServer(operated), server);
 			case "snapshot" -> takeSnapshot(server(operated));
 			case "expel" -> expel(operated.cluster(), member);
-			case "drain" -> drain(operated.cluster());
+			case "drain" -> drain(operated);
 			case "undrain" -> undrain(operated.cluster());
-			case "recover" -> recover(server(operated), lost);
+			case "recover" -> recover(raftServer(operated), lost);
 			case "run-job" ->
 				"A run of job '%s' was requested.".formatted(control(job, operated.cluster().jobs()::runNow));
 			case "pause-job" ->
@@ -356,7 +364,7 @@ public class ClusterEndpoint {
 
 	private static String takeSnapshot(ClusterServer server) {
 		await("No snapshot was written", server.takeSnapshot(), SNAPSHOT_TIMEOUT);
-		return "An up-to-date snapshot is on disk.";
+		return "An up-to-date snapshot is stored.";
 	}
 
 	/**
@@ -388,13 +396,17 @@ public class ClusterEndpoint {
 			.formatted(id, member.incarnation());
 	}
 
-	private static String drain(Cluster cluster) {
+	private static String drain(ClusterParts parts) {
+		Cluster cluster = parts.cluster();
 		try {
 			cluster.drain(TRANSFER_TIMEOUT);
 		}
 		catch (IllegalStateException ex) {
 			throw new EndpointProblemException(409, "This instance could not be drained. Cause: " + ex.getMessage(),
 					ex);
+		}
+		if (parts.database() != null) {
+			return "This instance is drained and has left the cluster directory.";
 		}
 		return (cluster.view().role() == RaftRole.LEADER)
 				? "This instance is drained and has left the cluster directory. It remains the Raft leader "

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.actuator.health;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterStatus;
@@ -27,8 +28,8 @@ import org.springframework.boot.health.contributor.Status;
  * The check makes no network calls, so it always returns immediately.
  * <p>
  * Do not use this indicator in a probe. In a readiness probe, it would take all instances
- * out of service when the quorum is lost. In a liveness probe, it would restart them,
- * which does not restore the quorum.
+ * out of service when the database is down or the quorum is lost. In a liveness probe, it
+ * would restart them, which does not end the outage.
  */
 public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
@@ -52,32 +53,48 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("revision", view.revision())
 			.withDetail("staleness", view.staleness().toString())
 			.withDetail("retryQueue", describe(this.parts.retryQueue().get()));
-		MonitoredServer server = this.parts.server();
+		MonitoredServer server = this.parts.localServer();
 		Supplier<DatabaseView> database = this.parts.database();
-		if (server != null) {
-			VotersView voters = server.voters();
-			builder.withDetail("server", describe(view, server.stats()))
-				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
-			if (view.leader() != null) {
-				builder.withDetail("failuresTolerated", voters.failuresTolerated());
-			}
-			String failure = server.failure();
-			if (failure != null) {
-				builder.withDetail("serverFailure", failure);
-			}
-			if (voters.waitingFor() != null) {
-				builder.withDetail("waitingFor", voters.waitingFor());
-			}
-		}
 		if (database != null) {
-			addDetails(builder, database.get());
+			addDatabaseDetails(builder, view, database.get());
+		}
+		else if (server != null) {
+			addRaftDetails(builder, view, server);
+		}
+		String failure = (server != null) ? server.failure() : null;
+		if (failure != null) {
+			builder.withDetail("serverFailure", failure);
 		}
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());
 		}
 	}
 
-	private static void addDetails(Health.Builder builder, DatabaseView database) {
+	private static void addRaftDetails(Health.Builder builder, ClusterView view, MonitoredServer server) {
+		VotersView voters = server.voters();
+		builder.withDetail("server", describe(view, server.stats()))
+			.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
+		if (view.leader() != null) {
+			builder.withDetail("failuresTolerated", voters.failuresTolerated());
+		}
+		if (voters.waitingFor() != null) {
+			builder.withDetail("waitingFor", voters.waitingFor());
+		}
+	}
+
+	private static void addDatabaseDetails(Health.Builder builder, ClusterView view, DatabaseView database) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		details.put("writable", database.problem() == null);
+		if (database.lag() != null) {
+			details.put("lag", database.lag().toString());
+			details.put("logRows", database.logRows());
+			details.put("logBytes", database.logBytes());
+			details.put("lastSnapshot", Objects.toString(database.snapshotAt(), "none"));
+			details.put("compactionDelay", database.compactionDelay().toString());
+		}
+		builder.withDetail("database", details)
+			.withDetail("servers",
+					view.servers().stream().map((server) -> Map.of("address", server.toString())).toList());
 		if (database.problem() != null) {
 			builder.withDetail("databaseProblem", database.problem());
 		}

@@ -102,13 +102,12 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {
-				meters.gauge("database.available", "Whether the last poll of the database succeeded (1) or not (0)",
-						() -> (database.get().problem() == null) ? 1 : 0);
+				bindDatabase(database, meters);
 			}
-			MonitoredServer server = parts.server();
+			MonitoredServer server = parts.localServer();
 			if (server != null) {
 				server.observe(updates.defer(ServerObserver.class,
-						new ServerMeters(server, meters, updates, Clock.SYSTEM::nanoTime)));
+						new ServerMeters(server, database == null, meters, updates, Clock.SYSTEM::nanoTime)));
 			}
 		}
 		updates.start();
@@ -124,17 +123,35 @@ public final class ClusterMetrics implements MeterBinder {
 				.gauge("status", "Whether this instance currently sees the cluster in the tagged status (1) or not (0)",
 						() -> (cluster.status() == status) ? 1 : 0);
 		}
-		meters.gauge("leading", "Whether this instance is the Raft leader (1) or not (0)",
+		meters.gauge("leading", "Whether this instance is the leader (1) or not (0)",
 				() -> (cluster.view().role() == RaftRole.LEADER) ? 1 : 0);
-		meters.gauge("leader.known", "Whether this instance knows a Raft leader (1) or not (0)",
+		meters.gauge("leader.known", "Whether this instance knows a leader (1) or not (0)",
 				() -> (cluster.view().leader() != null) ? 1 : 0);
-		meters.count("leader.changes", "Number of times that Raft leadership moved to a different server",
+		meters.count("leader.changes", "Number of times that leadership moved to a different server",
 				() -> this.leaderChanges.getOrDefault(cluster.name(), 0));
-		meters.time("leader.contact", "Time since this instance last had contact with a Raft leader",
+		meters.time("leader.contact", "Time since this instance last had contact with a Raft leader or the database",
 				() -> cluster.view().staleness());
-		meters.gauge("term", "Current Raft term, which can decrease after a restore", () -> cluster.view().term());
+		meters.gauge("term", "Current Raft term, or 0 in database mode", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
-		meters.gauge("servers", "Number of voting servers in the cluster", () -> cluster.view().servers().size());
+		meters.gauge("servers", "Number of voting servers, or of running servers in database mode",
+				() -> cluster.view().servers().size());
+	}
+
+	private static void bindDatabase(Supplier<DatabaseView> database, Meters meters) {
+		meters.gauge("database.available", "Whether this instance can write to the log in the database (1) or not (0)",
+				() -> (database.get().problem() == null) ? 1 : 0);
+		meters.time("database.lag", "Time since this instance last read the log to its end",
+				() -> database.get().lag());
+		meters.gauge("database.log.rows", "Number of rows in the log", () -> {
+			DatabaseView view = database.get();
+			return (view.lag() != null) ? view.logRows() : Double.NaN;
+		});
+		// An instance without a state must not report that nothing is due.
+		meters.time("database.compaction.delay", "Time for which a snapshot or the deletion of old rows has been due",
+				() -> {
+					DatabaseView view = database.get();
+					return (view.lag() != null) ? view.compactionDelay() : null;
+				});
 	}
 
 	private static void bindTopics(Topics topics, Meters meters) {

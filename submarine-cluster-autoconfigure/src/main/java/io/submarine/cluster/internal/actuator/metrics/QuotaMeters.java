@@ -39,8 +39,8 @@ final class QuotaMeters {
 	}
 
 	/**
-	 * Registers the missing meters. This method is called for every write to the Raft
-	 * log, so it checks at most once per second.
+	 * Registers the missing meters. This method is called for every write to the log, so
+	 * it checks at most once per second.
 	 */
 	void bindUsedQuotas() {
 		long now = this.clock.getAsLong();

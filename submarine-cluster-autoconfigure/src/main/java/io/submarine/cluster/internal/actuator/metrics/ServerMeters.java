@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The meters of a server. The server updates the counters and timers through the
  * {@link ServerObserver} callbacks. The gauges read their values from the server's
- * statistics.
+ * statistics. In database mode, clients have these meters too, because every instance
+ * applies the log.
  */
 final class ServerMeters implements ServerObserver {
 
@@ -43,7 +44,7 @@ final class ServerMeters implements ServerObserver {
 
 	private final DistributionSummary batches;
 
-	private final Timer logWrites;
+	private final @Nullable Timer logWrites;
 
 	private final Timer snapshots;
 
@@ -62,7 +63,7 @@ final class ServerMeters implements ServerObserver {
 
 	private volatile @Nullable TimedStats latest;
 
-	ServerMeters(MonitoredServer server, Meters meters, MeterUpdates updates, LongSupplier clock) {
+	ServerMeters(MonitoredServer server, boolean raft, Meters meters, MeterUpdates updates, LongSupplier clock) {
 		this.server = server;
 		this.clock = clock;
 		for (ChangeOutcome outcome : ChangeOutcome.values()) {
@@ -76,16 +77,13 @@ final class ServerMeters implements ServerObserver {
 			this.rejectedReads.put(consistency, reads.with("outcome", "REFUSED")
 				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
 		}
-		this.batches = meters.summary("batch",
-				"Number of writes batched into each Raft log entry (recorded on the Raft leader only)");
-		this.logWrites = meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries");
+		this.batches = meters.summary("batch", "Number of writes batched into each log entry that this instance wrote");
+		this.logWrites = raft ? meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries") : null;
 		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
-		meters.count("heartbeats", "Number of heartbeats that this server received while it was the Raft leader",
-				server::heartbeats);
-		this.expiredLeases = meters.counter("leases.expired",
-				"Number of leases that expired while this server was the Raft leader");
+		meters.count("heartbeats", "Number of heartbeats that this server accepted", server::heartbeats);
+		this.expiredLeases = meters.counter("leases.expired", "Number of leases that this server has expired");
 		this.events = meters.counter("events.published",
-				"Number of published events that this server applied while it was the Raft leader");
+				"Number of published events that this server has written to the log");
 		meters.gauge("server.failed",
 				"Whether this server has failed and has not yet restarted and caught up (1) or not (0)",
 				() -> (server.failure() != null) ? 1 : 0);
@@ -100,30 +98,33 @@ final class ServerMeters implements ServerObserver {
 		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);
 		this.differentStates = meters.with("outcome", "DIFFERENT").counter("state.comparisons", compared);
 		bindLog(meters);
-		Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
-		server.addListener((before, now) -> rebind.run());
-		bindPeers(meters);
 		bindWork(meters);
 		bindStore(meters);
 		this.quotas = new QuotaMeters(server, meters, clock);
 		this.quotas.bindUsedQuotas();
-		bindDisk(meters);
-		bindPort(meters);
+		bindCompaction(meters);
+		if (raft) {
+			Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
+			server.addListener((before, now) -> rebind.run());
+			bindPeers(meters);
+			bindDisk(meters);
+			bindPort(meters);
+		}
 	}
 
 	private void bindLog(Meters meters) {
-		meters.gauge("index.last", "Index of the last Raft log entry on the disk of this server",
+		meters.gauge("index.last", "Index of the last log entry that this server has stored or read",
 				() -> stats().lastIndex());
-		meters.gauge("index.committed", "Index of the last Raft log entry that this server knows to be committed",
+		meters.gauge("index.committed", "Index of the last log entry that this server knows to be committed",
 				() -> stats().committedIndex());
-		meters.gauge("index.applied", "Index of the last Raft log entry that this server has applied",
+		meters.gauge("index.applied", "Index of the last log entry that this server has applied",
 				() -> stats().appliedIndex());
-		meters.gauge("index.lag", "Number of committed Raft log entries that this server has not applied yet", () -> {
+		meters.gauge("index.lag", "Number of committed log entries that this server has not applied yet", () -> {
 			ServerStats stats = stats();
 			return Math.max(0, stats.committedIndex() - stats.appliedIndex());
 		});
 		meters.gauge("servers.reachable",
-				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
+				"Number of servers that the leader sees running, including itself (0 on other servers)",
 				() -> stats().reachableServers());
 	}
 
@@ -159,9 +160,9 @@ final class ServerMeters implements ServerObserver {
 	}
 
 	private void bindWork(Meters meters) {
-		meters.gauge("queue.depth", "Number of pending writes on the Raft leader", () -> stats().writes().waiting());
+		meters.gauge("queue.depth", "Number of pending writes on this server", () -> stats().writes().waiting());
 		meters.bytes()
-			.gauge("queue.size", "Total size of the pending writes on the Raft leader", () -> stats().writes().bytes());
+			.gauge("queue.size", "Total size of the pending writes on this server", () -> stats().writes().bytes());
 		meters.gauge("feed.readers", "Number of readers that consume the change feed from this server",
 				() -> stats().feed().readers());
 		meters.gauge("feed.lag",
@@ -190,8 +191,11 @@ final class ServerMeters implements ServerObserver {
 		meters.bytes()
 			.gauge("disk.free", "Free space on the disk that holds the data directory",
 					() -> stats().disk().freeBytes());
-		meters.bytes().gauge("log.size", "Size of the Raft log on disk", () -> stats().disk().logBytes());
 		meters.bytes().gauge("snapshot.size", "Size of the latest snapshot", () -> stats().disk().snapshotBytes());
+	}
+
+	private void bindCompaction(Meters meters) {
+		meters.bytes().gauge("log.size", "Size of the log on disk or in the database", () -> stats().disk().logBytes());
 		meters.time("snapshot.age", "Age of the latest snapshot (NaN if there is no snapshot)", () -> {
 			Instant written = stats().disk().snapshotAt();
 			Duration age = (written != null) ? Duration.between(written, Clock.SYSTEM.instant()) : null;
@@ -246,6 +250,8 @@ final class ServerMeters implements ServerObserver {
 	@Override
 	public void proposed(int count) {
 		this.batches.record(count);
+		// Database mode reports no fsyncs.
+		this.quotas.bindUsedQuotas();
 	}
 
 	@Override
@@ -255,7 +261,7 @@ final class ServerMeters implements ServerObserver {
 
 	@Override
 	public void logFsynced(long nanos) {
-		this.logWrites.record(nanos, TimeUnit.NANOSECONDS);
+		Objects.requireNonNull(this.logWrites).record(nanos, TimeUnit.NANOSECONDS);
 		this.quotas.bindUsedQuotas();
 	}
 

@@ -322,9 +322,14 @@ function searchBox(app, label, onSearch) {
 
 // Status banner
 
+/** The threshold of the alert SubmarineClusterCompactionBehind. */
+const COMPACTION_WARNING_MILLIS = 900_000;
+
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
 function verdict(status, jobs, quotas, localState, incidents) {
-	const { quorum, reason, waitingFor, serverFailure } = status;
+	const { quorum, database, reason, waitingFor, serverFailure } = status;
+	// Only the instance that compacts the log knows at once that it has succeeded.
+	const uncompacted = database && status.role === 'LEADER' && isoMillis(database.compactionDelay) > COMPACTION_WARNING_MILLIS;
 	const available = status.status === 'AVAILABLE';
 	const spare = quorum && quorum.reachable - quorum.needed;
 	const electing = !available && spare >= 0 && Boolean(quorum) && !status.leader;
@@ -332,9 +337,10 @@ function verdict(status, jobs, quotas, localState, incidents) {
 		: status.status === 'STOPPED' ? ['bad', 'Stopped']
 			: !available && spare < 0 ? ['bad', 'No quorum'] : electing ? ['warn', 'Electing a leader']
 				: !available ? ['bad', status.status === 'READ_ONLY' ? 'Read-only' : 'Unavailable']
-					: serverFailure || quorum?.reachable < quorum?.voters ? ['warn', 'Degraded']
-						: waitingFor ? ['warn', 'Waiting'] : ['good', quorum ? 'Healthy' : 'Available'];
-	const voters = !quorum ? 'This instance cannot tell which servers are reachable. To see that, open the console on a server.'
+					: serverFailure || uncompacted || quorum?.reachable < quorum?.voters ? ['warn', 'Degraded']
+						: waitingFor ? ['warn', 'Waiting'] : ['good', quorum || database ? 'Healthy' : 'Available'];
+	const voters = database ? `This instance ${database.problem ? 'cannot' : 'can'} write to the database, which stores all data of the cluster.`
+		: !quorum ? 'This instance cannot tell which servers are reachable. To see that, open the console on a server.'
 		: quorum.voters === 1 ? 'The cluster has only one server, so it cannot tolerate a server failure.'
 			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
 				: !available ? `. A quorum requires ${quorum.needed}.`
@@ -344,7 +350,8 @@ function verdict(status, jobs, quotas, localState, incidents) {
 		: localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
-		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
+		serverFailure && !database && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
+		uncompacted && [h('b', {}, 'Compaction: '), `Compaction is ${duration(isoMillis(database.compactionDelay))} overdue, so the log keeps growing. Check this instance's log for the cause.`],
 		incidents,
 		...jobs.lines,
 		...quotas,
@@ -364,9 +371,10 @@ function jobReport(app, summary) {
 const hasData = ({ server, status, role }) => server && status !== 'STARTING' && role !== 'CLIENT';
 
 function figures(app) {
-	const { leader, server } = app.status;
+	const { leader, server, database } = app.status;
 	return facts({
-		'Raft leader': leader ? instance(app, leader) : 'None',
+		'Raft leader': !database && (leader ? instance(app, leader) : 'None'),
+		Log: isPresent(database?.lag) && bytes(database.logBytes),
 		Entries: hasData(app.status) && [number(server.entries), h('small', {}, `${bytes(server.storeBytes)} of ${bytes(server.maxStoreBytes)}`)],
 	});
 }
@@ -595,7 +603,7 @@ function localStateSection(app) {
 function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
-	const role = ({ leader, voter }) => (leader ? badge('Raft leader', 'accent') : voter === false ? 'Not joined' : 'Server');
+	const role = ({ leader, voter }) => (leader ? badge(app.status.database ? 'Housekeeper' : 'Raft leader', 'accent') : voter === false ? 'Not joined' : 'Server');
 	panel(app, body, () => app.read('servers'), ({ servers }) => {
 		const { status } = app;
 		app.unreachable = servers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
@@ -608,10 +616,10 @@ function serversSection(app) {
 		return table([
 			{ title: 'Instance', kind: 'wide', cell: ({ address, self }) => [instance(app, address), self && badge('This instance')] },
 			{ title: 'Role', cell: role },
-			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
+			!status.database && { title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
 			{ title: 'Host name', cell: ({ address }) => text(app.locations.get(address)?.hostName || '–') },
-			{ title: 'Cluster address', cell: ({ address }) => text(address) },
-			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
+			{ title: status.database ? 'ID' : 'Cluster address', cell: ({ address }) => text(address) },
+			app.writable && !status.database && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
 		], servers, ({ address }) => address);
 	});
@@ -628,9 +636,23 @@ function raftSection(app) {
 				{ title: 'Server', kind: 'wide', cell: ({ address, leader }) => [instance(app, address), leader && badge('Raft leader', 'accent')] },
 				{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
 			], servers, ({ address }) => address),
-			note('The term increases with each election, and the revision increases with each change. In database mode and after a restore, revisions start at a large number that is derived from the time.')];
+			note('The term increases with each election, and the revision increases with each change. After a restore, revisions start at a large number that is derived from the time.')];
 	});
 	return h('section', { 'aria-label': 'Raft' }, h('h2', {}, 'Raft'), body);
+}
+
+function databaseSection(app) {
+	const body = h('div', { class: 'card raft' });
+	panel(app, body, () => app.read('status').then(({ revision, database }) => ({ revision, ...database })), ({ revision, problem: cause, lag, logRows, logBytes, snapshotAt, compactionDelay }) => [
+		facts({ Writes: cause ? badge('Failing', 'bad') : badge('Working', 'good'), ...(isPresent(lag) && {
+			Lag: isoMillis(lag) < 1000 ? `${Math.round(isoMillis(lag))} ms` : duration(isoMillis(lag)),
+			'Log size': [bytes(logBytes), h('small', {}, count(logRows, 'row'))],
+			'Last snapshot': snapshotAt ? time(snapshotAt) : 'Unknown',
+			Compaction: isoMillis(compactionDelay) > 0 ? `Due for ${duration(isoMillis(compactionDelay))}` : 'Up to date',
+			Revision: revision,
+		}) }),
+		note('The lag is the time since this instance last read the log to its end. The housekeeper takes the snapshots, and deletes the rows before a snapshot ten minutes later.')]);
+	return h('section', { 'aria-label': 'Database' }, h('h2', {}, 'Database'), body);
 }
 
 // Entries
@@ -801,10 +823,11 @@ function confirmOnThisProcess(app, operation, action, title, explanation, parame
 }
 
 const snapshot = (app) => confirmOnThisProcess(app, 'snapshot', 'Write snapshot', (self) => ['Write a snapshot on ', self, '?'],
-	'The server writes a snapshot of its state to disk and truncates its Raft log. Reads and writes continue in the meantime.');
+	`The server writes a snapshot of its state to ${app.status.database ? 'the database' : 'disk and truncates its Raft log'}. Reads and writes continue in the meantime.`);
 
 const drain = (app) => confirmOnThisProcess(app, 'drain', 'Drain', (self) => ['Drain ', self, '?'],
-	'The instance deregisters from the member directory and withdraws from its leader elections. If it is the Raft leader, it transfers leadership to another server. A drained server continues to vote and to store data.');
+	['The instance deregisters from the member directory and withdraws from its leader elections.',
+		!app.status.database && ' If it is the Raft leader, it transfers leadership to another server. A drained server continues to vote and to store data.']);
 
 const undrain = (app) => confirmOnThisProcess(app, 'undrain', 'Undrain', (self) => ['Put ', self, ' back into service?'],
 	'The instance registers as a member again and rejoins its leader elections.');
@@ -880,7 +903,10 @@ const VIEWS = {
 	...Object.fromEntries(Object.keys(LISTS).map((name) => [name, (app) => [listSection(app, name, false)]])),
 	entries: (app) => [entriesSection(app)],
 	raft: (app) => [raftSection(app)],
+	database: (app) => [databaseSection(app)],
 };
+
+const hasView = ({ database }, view) => view !== (database ? 'raft' : 'database');
 
 /** Returns whether a page from another origin embeds the console. Write operations are hidden in that case to prevent clickjacking. */
 const isInForeignFrame = (frame = window) => frame !== top && (!frame.frameElement || isInForeignFrame(frame.parent));
@@ -1008,7 +1034,8 @@ class ClusterConsole extends HTMLElement {
 		}
 		this.failure = error;
 		if (loaded) {
-			const isOther = JSON.stringify(loaded.settings) !== JSON.stringify(this.settings) || loaded.status.cluster !== this.cluster;
+			const isOther = JSON.stringify(loaded.settings) !== JSON.stringify(this.settings) || loaded.status.cluster !== this.cluster
+				|| !hasView(loaded.status, this.route.view);
 			this.#selfChanges += this.status?.cluster === loaded.status.cluster && this.status.self !== loaded.status.self && !wasAway ? 1 : 0;
 			Object.assign(this, loaded);
 			this.#answeredAt = new Date();
@@ -1065,6 +1092,7 @@ class ClusterConsole extends HTMLElement {
 
 	#openView() {
 		this.onKeyChange = null;
+		this.route.view = hasView(this.status, this.route.view) ? this.route.view : 'overview';
 		this.#view.replaceChildren(...VIEWS[this.route.view](this));
 	}
 
@@ -1100,7 +1128,7 @@ class ClusterConsole extends HTMLElement {
 			settings.clusters.filter((name) => name !== status.cluster).map((name) => h('a', { href: this.link({ cluster: name, view: this.route.view }) }, text(name))),
 			h('small', { class: 'rest' }, 'as seen by ', instance(this, status.self)), status.drained && badge('Drained', 'warn'), !this.writable && badge('View only'),
 			button('Pause updates', () => this.#togglePause(), { 'aria-pressed': String(this.#paused) }));
-		show(this.#tabs, Object.keys(VIEWS).map((view) => h('a', { href: this.link({ view }), 'aria-current': view === this.route.view && 'page' }, capitalized(view))));
+		show(this.#tabs, Object.keys(VIEWS).filter((view) => hasView(status, view)).map((view) => h('a', { href: this.link({ view }), 'aria-current': view === this.route.view && 'page' }, capitalized(view))));
 	}
 
 }

@@ -23,6 +23,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.RetryQueueView;
@@ -41,6 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
@@ -103,7 +105,7 @@ class ClusterEndpointTests {
 	}
 
 	private void createEndpoint(@Nullable MonitoredServer own) {
-		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, null, () -> QUEUE, null)),
+		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, own, null, () -> QUEUE, null)),
 				ClusterEndpoint.ShowEntries.KEYS, null);
 		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of, false);
 	}
@@ -114,11 +116,32 @@ class ClusterEndpointTests {
 	}
 
 	@Test
+	void databaseModeShowsTheLogAndNeitherAQuorumNorRaftOperations() {
+		given(this.server.voters())
+			.willReturn(new VotersView(List.of(new VotersView.Server(SELF, null, true, true, null)), null));
+		DatabaseView database = new DatabaseView(null, Duration.ofMillis(50), 7, 900, TIME, Duration.ZERO);
+		this.endpoint = new ClusterEndpoint(
+				List.of(new ClusterParts(this.cluster, this.server, this.server, () -> database, () -> QUEUE, null)),
+				ClusterEndpoint.ShowEntries.KEYS, null);
+		assertThat(this.json.writeValueAsString(this.endpoint.status(NAME)))
+			.contains("\"database\":{\"lag\":\"PT0.05S\",\"logRows\":7,\"logBytes\":900,")
+			.doesNotContain("quorum", "diskFreeBytes", "connections");
+		assertThat(this.json.writeValueAsString(this.endpoint.look(NAME, "servers", null, null, null, null)))
+			.doesNotContain("voter", "reachable");
+		for (String operation : List.of("transfer-leadership", "recover")) {
+			assertThatExceptionOfType(EndpointProblemException.class)
+				.isThrownBy(
+						() -> this.endpoint.operate(NAME, operation, null, null, null, null, null, null, null, null))
+				.withMessageContaining("only to a server list");
+		}
+	}
+
+	@Test
 	void statusOfEachClusterIsShown() {
 		String status = """
 				{"cluster":"submarine-server","displayName":"submarine-server",\
 				"self":"a:1","role":"LEADER","status":"AVAILABLE","leader":"a:1","term":3,\
-				"revision":42,"staleness":"PT1.5S","drained":false,"databaseMode":false,"server":{"lastIndex":12,"committedIndex":10,\
+				"revision":42,"staleness":"PT1.5S","drained":false,"server":{"lastIndex":12,"committedIndex":10,\
 				"appliedIndex":7,"waitingChanges":4,"feedReaders":6,"entries":20,"storeBytes":2000,"maxStoreBytes":9000,\
 				"logBytes":41,"diskFreeBytes":40000,"lastSnapshot":"2026-01-02T03:04:05Z","connections":50}}""";
 		assertThat(this.json.writeValueAsString(this.endpoint.clusters()))
@@ -134,7 +157,7 @@ class ClusterEndpointTests {
 		assertShown("status", """
 				{"cluster":"submarine-server","displayName":"submarine-server",\
 				"self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\
-				"staleness":"PT1.5S","drained":false,"databaseMode":false}""");
+				"staleness":"PT1.5S","drained":false}""");
 		assertShown("servers",
 				"""
 						{"servers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
@@ -306,7 +329,7 @@ class ClusterEndpointTests {
 		assertDone("transfer-leadership", null, "This server is no longer the Raft leader.");
 		assertDone("transfer-leadership", "b:2", "This server is no longer the Raft leader.");
 		verify(this.server).transferLeadership(PEER, Duration.ofSeconds(5));
-		assertDone("snapshot", null, "An up-to-date snapshot is on disk.");
+		assertDone("snapshot", null, "An up-to-date snapshot is stored.");
 		given(this.server.takeSnapshot())
 			.willReturn(CompletableFuture.failedFuture(new IllegalStateException("disk full")));
 		assertProblem(operate("snapshot", null), 409, "disk full");

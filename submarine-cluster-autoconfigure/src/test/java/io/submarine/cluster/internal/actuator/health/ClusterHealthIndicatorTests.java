@@ -11,6 +11,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -35,7 +36,7 @@ class ClusterHealthIndicatorTests {
 
 	private final Cluster cluster = mock(Cluster.class);
 
-	private ClusterParts parts = new ClusterParts(this.cluster, null, null, () -> QUEUE, null);
+	private ClusterParts parts = new ClusterParts(this.cluster, null, null, null, () -> QUEUE, null);
 
 	@ParameterizedTest
 	@CsvSource({ "AVAILABLE,UP", "STARTING,OUT_OF_SERVICE", "READ_ONLY,OUT_OF_SERVICE", "UNAVAILABLE,DOWN",
@@ -70,7 +71,7 @@ class ClusterHealthIndicatorTests {
 						List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
 								new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
 						"start b:2"));
-		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
+		this.parts = new ClusterParts(this.cluster, server, server, null, () -> QUEUE, null);
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
 		assertThat(health.getStatus()).isEqualTo(Status.UP);
 		assertThat(health.getDetails()).containsEntry("waitingFor", "start b:2")
@@ -91,9 +92,34 @@ class ClusterHealthIndicatorTests {
 					new VotersView.Server(ServerAddress.parse("b:1"), 2, true, true, 0L),
 					new VotersView.Server(ServerAddress.parse("c:1"), 3, true, true, 0L),
 					new VotersView.Server(ServerAddress.parse("d:1"), 4, false, true, null)), null));
-		this.parts = new ClusterParts(this.cluster, server, null, () -> QUEUE, null);
+		this.parts = new ClusterParts(this.cluster, server, server, null, () -> QUEUE, null);
 		Map<String, Object> details = health(ClusterStatus.AVAILABLE, ServerAddress.parse("a:1"), null).getDetails();
 		assertThat(details).containsEntry("failuresTolerated", 1);
+	}
+
+	@Test
+	void detailsInDatabaseModeDescribeTheLogAndNoQuorum() {
+		MonitoredServer server = mock(MonitoredServer.class);
+		DatabaseView database = new DatabaseView(null, Duration.ofMillis(50), 7, 900, Instant.EPOCH,
+				Duration.ofSeconds(3));
+		this.parts = new ClusterParts(this.cluster, server, server, () -> database, () -> QUEUE, null);
+		assertThat(health(ClusterStatus.AVAILABLE, ServerAddress.parse("a:1"), null).getDetails())
+			.containsEntry("database",
+					Map.of("writable", true, "lag", "PT0.05S", "logRows", 7L, "logBytes", 900L, "lastSnapshot",
+							"1970-01-01T00:00:00Z", "compactionDelay", "PT3S"))
+			.doesNotContainKeys("server", "failuresTolerated", "databaseProblem");
+	}
+
+	@Test
+	void clientInDatabaseModeReportsItsFailure() {
+		MonitoredServer local = mock(MonitoredServer.class);
+		given(local.failure()).willReturn("heap too small");
+		DatabaseView database = new DatabaseView("heap too small", null, 0, 0, null, Duration.ZERO);
+		this.parts = new ClusterParts(this.cluster, null, local, () -> database, () -> QUEUE, null);
+		assertThat(health(ClusterStatus.UNAVAILABLE, null, null).getDetails())
+			.containsEntry("database", Map.of("writable", false))
+			.containsEntry("databaseProblem", "heap too small")
+			.containsEntry("serverFailure", "heap too small");
 	}
 
 	@Test

@@ -45,7 +45,7 @@ class ClusterMetricsTests {
 		given(cluster.view()).willReturn(view);
 		given(cluster.status()).willReturn(view.status());
 		RetryQueueView queue = new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6);
-		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, () -> queue, null)), null)
+		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, null, () -> queue, null)), null)
 			.bindTo(this.registry);
 		assertThat(gauge("status", "status", "READ_ONLY")).isOne();
 		assertThat(gauge("status", "status", "AVAILABLE")).isZero();

@@ -60,25 +60,33 @@ class MetricsDocumentationTests {
 
 	@Test
 	void documentationListsExactlyTheMetersRegisteredInDatabaseMode() throws IOException {
-		this.database = () -> new DatabaseView("The database is read-only", Duration.ZERO, 1, 1, null, Duration.ZERO);
-		bind(Optional.empty());
+		this.database = () -> new DatabaseView("The database is read-only", null, 0, 0, null, Duration.ZERO);
+		useQuota();
+		bind(Optional.of(this.server));
 		Map<String, String> documented = documented("All instances");
+		documented.putAll(documented("Servers"));
 		documented.putAll(documented("Database mode"));
 		assertThat(registered()).isEqualTo(documented);
 		assertThat(this.registry.get("submarine.cluster.database.available").gauge().value()).isZero();
+		assertThat(this.registry.get("submarine.cluster.database.compaction.delay").gauge().value()).isNaN();
 	}
 
-	@Test
-	void documentationListsExactlyTheMetersRegisteredOnAServer() throws IOException {
+	private void useQuota() {
 		ReplicaView replica = mock(ReplicaView.class);
 		given(replica.quotas()).willReturn(
 				List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
 		given(this.server.replica()).willReturn(Optional.of(replica));
+	}
+
+	@Test
+	void documentationListsExactlyTheMetersRegisteredOnAServer() throws IOException {
+		useQuota();
 		bind(Optional.of(this.server));
 		bindListener();
 		Map<String, String> documented = documented("All instances");
 		documented.putAll(documented("Event listeners"));
 		documented.putAll(documented("Servers"));
+		documented.putAll(documented("Server list"));
 		assertThat(registered()).isEqualTo(documented);
 	}
 
@@ -141,8 +149,8 @@ class MetricsDocumentationTests {
 		given(this.server.view()).willReturn(view);
 		Services services = new Services("submarine-server", "shop", "shop", null, locks, jobs, null,
 				mock(Topics.class), null);
-		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), this.database,
-				() -> RetryQueueView.EMPTY, services)), null)
+		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), server.orElse(null),
+				this.database, () -> RetryQueueView.EMPTY, services)), null)
 			.bindTo(this.registry);
 	}
 

@@ -61,7 +61,7 @@ class ServerMetersTests {
 				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
 				new ServerStats.Disk(40_000, 41, 42, Instant.now().plusSeconds(3600)),
 				new ServerStats.Port(50, Map.of(ConnectionRefusal.TOO_MANY, 51L), 52, 53)));
-		this.meters = new ServerMeters(this.server, new Meters(this.registry, Tags.empty()), this.updates,
+		this.meters = new ServerMeters(this.server, true, new Meters(this.registry, Tags.empty()), this.updates,
 				() -> this.now);
 	}
 
