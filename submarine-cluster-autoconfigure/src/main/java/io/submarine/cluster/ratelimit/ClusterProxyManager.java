@@ -23,6 +23,10 @@ import io.submarine.cluster.OutcomeUnknownException;
  * get an exception instead. Removing a bucket never falls back. If a thread is
  * interrupted while it waits, the call throws an {@link OutcomeUnknownException}.
  * <p>
+ * In database mode, all buckets together may write 1 MB per second. Beyond that, a bucket
+ * behaves as if it were empty, and a call that would change even an empty bucket throws a
+ * {@link ClusterException} without being applied.
+ * <p>
  * The bean is thread-safe. The methods of {@link #asAsync()} do not block, and stages
  * that depend on their futures are allowed to block.
  * <p>

@@ -38,6 +38,7 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes transient entries. All keys are complete keys that start with
@@ -57,6 +58,8 @@ public final class TransientEntries {
 	private static final int MAX_WRITES_PER_QUOTA = 64;
 
 	private static final int MAX_SEGMENT_LENGTH = 128;
+
+	private static final String OVER_BUDGET = " was not applied, in order to protect the database: ";
 
 	private final ClusterClient client;
 
@@ -125,11 +128,20 @@ public final class TransientEntries {
 		Refusal overBudget = (local != null) ? local.budgetRefusal(command) : null;
 		if (overBudget != null) {
 			return CompletableFuture.failedFuture(new NotAppliedException(NotAppliedException.Reason.QUEUE_FULL,
-					"%s was not applied: %s".formatted(what, overBudget.getMessage()), null));
+					what + OVER_BUDGET + overBudget.getMessage(), null));
 		}
 		return Objects.requireNonNull(this.windows.get(quota))
 			.write(what, owner(quota, transaction), command, timeout)
 			.thenApply(Reply::getTransaction);
+	}
+
+	/**
+	 * Returns whether a commit was rejected because its quota has written too much to the
+	 * database. Unlike other failures, anybody can cause this one with a flood of
+	 * requests.
+	 */
+	public static boolean isOverBudget(@Nullable Throwable failure) {
+		return failure instanceof NotAppliedException && String.valueOf(failure.getMessage()).contains(OVER_BUDGET);
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.ratelimit;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
@@ -90,6 +91,10 @@ class DefaultClusterProxyManager extends ClusterProxyManager {
 			return call.result;
 		}
 		return call.result.exceptionally((failure) -> {
+			// A local bucket would let a flood lift the limit.
+			if (TransientEntries.isOverBudget(failure)) {
+				throw new CompletionException(failure);
+			}
 			this.local.failed(hash, call.stateRead, failure);
 			return this.local.execute(hash, command);
 		});

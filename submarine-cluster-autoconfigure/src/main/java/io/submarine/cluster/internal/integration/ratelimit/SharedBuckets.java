@@ -58,6 +58,8 @@ final class SharedBuckets {
 
 	private final RateLimitedLog overflowLog = new RateLimitedLog(Loggers.get(ClusterProxyManager.class));
 
+	private final RateLimitedLog budgetLog = new RateLimitedLog(Loggers.get(ClusterProxyManager.class));
+
 	private final LongAdder overflows = new LongAdder();
 
 	private final TransientEntries entries;
@@ -199,7 +201,16 @@ final class SharedBuckets {
 			.addSuccess(TransientEntries.charge(put, bucket.owner(), Duration.ZERO, bucket.usedTokens()))
 			.build();
 		return this.entries.commit(WHAT, Quota.RATE_LIMITS, write, this.timeout)
-			.thenApply(TransactionResult::getSucceeded);
+			.thenApply(TransactionResult::getSucceeded)
+			.whenComplete((applied, failure) -> {
+				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+				if (cause != null && TransientEntries.isOverBudget(cause)) {
+					this.budgetLog
+						.warn("A rate limit is denying requests although their buckets have tokens. Limit the "
+								+ "requests at your proxy. Cause: " + cause.getMessage());
+					calls.forEach((call) -> call.deny(bucket));
+				}
+			});
 	}
 
 	/**
@@ -233,6 +244,17 @@ final class SharedBuckets {
 			if (!this.result.isDone()) {
 				this.stateRead = state;
 				this.tentative = bucket.execute(this.command);
+			}
+		}
+
+		/**
+		 * Responds like an empty bucket, which callers turn into status 429. An exception
+		 * would instead cause a stack trace for each request of a flood.
+		 */
+		private synchronized void deny(StoredBucket bucket) {
+			CommandResult<T> denial = bucket.executeAsEmpty(this.command);
+			if (denial != null) {
+				this.result.complete(denial);
 			}
 		}
 

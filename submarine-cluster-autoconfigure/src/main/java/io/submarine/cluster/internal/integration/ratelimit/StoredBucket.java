@@ -101,6 +101,20 @@ final class StoredBucket extends MutableBucketEntry {
 				&& (this.assumed == null || !Arrays.equals(this.assumed, getStateBytes(Versions.getLatest())));
 	}
 
+	/**
+	 * Executes a command as if the bucket had no tokens, without changing the bucket.
+	 * @return the result, or {@code null} if the command would change even an empty
+	 * bucket
+	 */
+	<T> @Nullable CommandResult<T> executeAsEmpty(RemoteCommand<T> command) {
+		RemoteBucketState state = get().copy();
+		state.refillAllBandwidth(this.nowNanos);
+		state.consume(Math.max(0, state.getAvailableTokens()));
+		MutableBucketEntry empty = new MutableBucketEntry(state);
+		CommandResult<T> result = command.execute(empty, this.nowNanos);
+		return empty.isStateModified() ? null : result;
+	}
+
 	/** Gives each limit the fewest tokens that any of the bounds leaves it. */
 	private void applyStrictest(BucketState state, List<QuotaUse> bounds) {
 		BucketConfiguration limits = state.getConfiguration();

@@ -8,6 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -67,14 +69,23 @@ final class Budgets {
 
 	/** Sessions and buckets are written in a transaction that starts with their put. */
 	private List<Budget> budgetsOf(Command command, ClusterState state) {
-		Put put = (command.getTransaction().getSuccessCount() > 0) ? command.getTransaction().getSuccess(0).getPut()
-				: Put.getDefaultInstance();
+		List<Operation> operations = command.getTransaction().getSuccessList();
+		Put put = operations.isEmpty() ? Put.getDefaultInstance() : operations.get(0).getPut();
 		Budget budget = this.all.get(put.getQuota());
 		if (budget == null) {
 			return List.of();
 		}
-		return (state.get(put.getKey()) != null) ? List.of(budget)
-				: List.of(budget, Objects.requireNonNull(this.created.get(put.getQuota())));
+		// A flood must prevent neither the removal of a bucket, which deletes the key
+		// that it has put, nor a logout that
+		// keeps the session, which puts a guest's session and deletes the user's index
+		// entry.
+		String deleted = operations.get(operations.size() - 1).getDelete().getKey();
+		if (deleted.equals(put.getKey()) || deleted.startsWith(Keys.PRINCIPALS)) {
+			return List.of();
+		}
+		// A session that changes its ID deletes its previous key.
+		boolean exists = !deleted.isEmpty() || state.get(put.getKey()) != null;
+		return exists ? List.of(budget) : List.of(budget, Objects.requireNonNull(this.created.get(put.getQuota())));
 	}
 
 	/** A leaky bucket that allows a burst of one second. */
