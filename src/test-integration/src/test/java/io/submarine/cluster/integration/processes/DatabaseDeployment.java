@@ -86,7 +86,7 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 	 * instances see every intermediate state.
 	 */
 	public void restorePostgres(String url) {
-		run("pg_restore", "--clean", "--dbname=" + uri(url), "dump.archive");
+		run("pg_restore", "--clean", "--if-exists", "--dbname=" + uri(url), "dump.archive");
 	}
 
 	private void run(String... command) {

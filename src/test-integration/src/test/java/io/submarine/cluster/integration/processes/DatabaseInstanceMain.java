@@ -33,6 +33,7 @@ import io.submarine.cluster.metadata.WatchOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -42,6 +43,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -53,6 +55,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ ClusterAutoConfiguration.class, SslAutoConfiguration.class })
+@Import(OrderJob.Beans.class)
 public class DatabaseInstanceMain {
 
 	/** The response to a write that was certainly not applied. */
@@ -101,8 +104,8 @@ public class DatabaseInstanceMain {
 	}
 
 	@Bean
-	Commands commands(Cluster cluster) {
-		return new Commands(cluster);
+	Commands commands(Cluster cluster, ObjectProvider<OrderJob> orderJob) {
+		return new Commands(cluster, orderJob);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -140,13 +143,16 @@ public class DatabaseInstanceMain {
 
 		private final Cluster cluster;
 
+		private final ObjectProvider<OrderJob> orderJob;
+
 		private volatile boolean stopped;
 
 		private volatile Queue<String> watched = new ConcurrentLinkedQueue<>();
 
 		private @Nullable Watch watch;
 
-		Commands(Cluster cluster) {
+		Commands(Cluster cluster, ObjectProvider<OrderJob> orderJob) {
+			this.orderJob = orderJob;
 			this.cluster = cluster;
 		}
 
@@ -177,6 +183,10 @@ public class DatabaseInstanceMain {
 					case "watched" -> String.join(" ", this.watched);
 					case "locks" -> heldLocks(words.subList(1, words.size()));
 					case "status" -> this.cluster.view().status().name();
+					case "finish" -> {
+						this.orderJob.getObject().finish();
+						yield "finishing";
+					}
 					default -> throw new IllegalArgumentException("Unknown command " + words);
 				};
 			}
