@@ -13,6 +13,8 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -89,6 +91,18 @@ final class ClusterViews {
 				this.executor.execute(() -> this.listeners.forEach((listener) -> notify(listener, before, now)));
 			}
 		}
+	}
+
+	/**
+	 * Explains in database mode why a write timed out before its first attempt. Returns
+	 * {@code null} with a server list, where the reason is a missing Raft leader.
+	 */
+	@Nullable Refusal reasonForUnsentWrite() {
+		if (this.local == null || !this.local.handlesAllCalls()) {
+			return null;
+		}
+		return RequestRefusals.unavailable(
+				Objects.requireNonNullElse(this.local.view().detail(), "the database did not accept writes in time"));
 	}
 
 	private boolean hasOnlyLocalServer() {

@@ -338,8 +338,10 @@ final class WriteDispatcher {
 	void expired(PendingWrite write) {
 		if (this.queue.abandon(write)) {
 			String limit = ExceptionTranslator.describe(write.limit);
+			Refusal refusal = (write.refusal == null && write.failure == null) ? this.views.reasonForUnsentWrite()
+					: write.refusal;
 			fail(write, "no result was received within " + limit,
-					() -> ExceptionTranslator.notAccepted(write.what, limit, write.refusal, write.failure));
+					() -> ExceptionTranslator.notAccepted(write.what, limit, refusal, write.failure));
 			flushIfBlocked();
 		}
 	}

@@ -240,13 +240,15 @@ class DatabaseFailuresTests {
 	}
 
 	@Test
-	void onlyAStartingInstanceCreatesAClusterInRecreatedTables() {
+	void onlyAStartingInstanceReplacesALostLog() {
 		Cluster running = start(this.url);
 		running.metadata().put("key", "dropped");
 		long token = running.locks().acquire("lock").token();
-		dropTables();
+		this.admin.execute("DELETE FROM submarine_log");
 		assertCallsFail(running, "Restore the tables, or start an instance");
 		assertThat(this.admin.queryForObject("SELECT COUNT(*) FROM submarine_log", Long.class)).isZero();
+		dropTables();
+		assertCallsFail(running, "A table or function of the cluster does not exist");
 
 		Cluster started = start(this.url);
 
