@@ -53,7 +53,7 @@
 			<artifactId>postgresql</artifactId>
 			<scope>runtime</scope>
 		</dependency>
-		<!-- The script "cluster" runs H2's server from the sample's jar, so that users do not have to install a database. -->
+		<!-- Lets users try database mode with one instance, without installing a database. -->
 		<dependency>
 			<groupId>com.h2database</groupId>
 			<artifactId>h2</artifactId>

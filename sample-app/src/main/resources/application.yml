@@ -73,8 +73,9 @@ management:
           show-details: always
 
 ---
-# On Kubernetes, the readiness probe decides whether a pod receives requests, so it must not fail when the quorum is
-# lost. The readiness state alone is enough there, because it waits until the instance has joined the cluster.
+# On Kubernetes, the readiness probe decides whether a pod receives requests, so it must not fail when the database
+# or the quorum is lost. The readiness state alone is enough there, because it waits until the instance has joined the
+# cluster.
 spring:
   config:
     activate:

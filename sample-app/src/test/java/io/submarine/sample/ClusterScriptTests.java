@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests the script {@code cluster} with a Java command that only prints its arguments. An
- * instance in database mode exits immediately, because it would never be ready.
+ * Tests the script {@code cluster} with Java and PostgreSQL programs that only print
+ * their arguments. The Java program exits immediately in database mode, because it would
+ * never be ready. {@code .ci/try-it} runs the script with the real programs.
  */
 class ClusterScriptTests {
 
@@ -27,9 +29,14 @@ class ClusterScriptTests {
 			#!/usr/bin/env bash
 			[ "$1" != -version ] || { echo 'version "17"'; exit; }
 			echo "$@"
-			[[ "$*" != *org.h2.tools.Server* ]] || echo 'TCP server running'
-			[[ "$*" != *addr=database:*data-dir=* ]] || exit
+			[[ "$*" != *addr=database:* ]] || { echo "password=$SPRING_DATASOURCE_PASSWORD"; exit; }
 			exec -a "java $*" sleep 60
+			""";
+
+	private static final String POSTGRES = """
+			#!/usr/bin/env bash
+			echo "uid=$EUID $* ready to accept connections"
+			exec sleep 60
 			""";
 
 	@TempDir
@@ -42,12 +49,17 @@ class ClusterScriptTests {
 		this.app = Files.createDirectories(this.root.resolve("sample-app"));
 		Files.copy(Path.of("cluster"), this.app.resolve("cluster"));
 		install("java", JAVA);
+		install("postgres", POSTGRES);
+		install("initdb", "#!/bin/sh\nmkdir \"$2\" && echo \"$@\" > \"$2/arguments\"\n");
+		// If the test runs as root, the user "nobody" runs PostgreSQL's programs.
+		Files.setPosixFilePermissions(this.root, PosixFilePermissions.fromString("rwxr-xr-x"));
 		Files.createDirectories(this.app.resolve("target"));
 	}
 
 	@AfterEach
 	void stop() throws Exception {
 		run("stop");
+		run("wipe", "db");
 	}
 
 	@Test
@@ -95,24 +107,52 @@ class ClusterScriptTests {
 	}
 
 	@Test
-	void scriptStartsALoopbackDatabaseInDatabaseModeAndDeletesItOnStop() throws Exception {
+	void databaseListensOnLoopbackAndRequiresAPasswordThatIsOnNoCommandLine() throws Exception {
+		build("one");
+		run(1, "scale", "1");
+		Path file = this.app.resolve(".cluster/postgres-password");
+		String password = Files.readString(file);
+		assertThat(password).hasSize(32);
+		assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+		assertThat(this.app.resolve(".cluster/postgres/data/arguments")).content().contains("-A scram-sha-256");
+		assertThat(run(0, "logs", "db")).contains("-h 127.0.0.1 ").doesNotContain("uid=0 ");
+		assertThat(run(0, "logs", "1"))
+			.contains("--submarine.server.addr=database:workbench",
+					"--spring.datasource.url=jdbc:postgresql://127.0.0.1:")
+			.containsOnlyOnce(password)
+			.endsWith("\npassword=" + password + "\n")
+			.contains("--submarine.cluster.self=127.0.0.1:8081 ");
+	}
+
+	@Test
+	void databaseSurvivesStopAndIsDeletedOnlyOnRequest() throws Exception {
 		build("one");
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
-		Path instance = Files.createDirectories(this.app.resolve(".cluster/instance-1"));
-		Path tables = Files.createDirectories(this.app.resolve(".cluster/database"));
-		Path numbers = Files.writeString(this.app.resolve(".cluster/instances"), "1\n");
-		start();
-		assertThat(this.app.resolve(".cluster/interp.log")).content()
-			.contains("--submarine.server.addr=database:workbench", "--spring.datasource.url=jdbc:h2:tcp://127.0.0.1:");
-		assertThat(run(0, "logs", "db")).contains("-Dh2.bindAddress=127.0.0.1", "-baseDir " + tables);
+		run(1, "scale", "1");
+		Path tables = Files.createFile(this.app.resolve(".cluster/postgres/data/tables")).toRealPath();
 		ProcessHandle database = process("db");
 		assertThat(run(2, "grow")).contains("Use 'scale'");
-		assertThat(run(0, "stop")).containsSubsequence("Stopping interpreter", "Stopping database");
+		assertThat(run(1, "wipe", "db")).contains("stop' first");
+		assertThat(run(0, "stop")).contains("Stopping database");
 		assertThat(database.isAlive()).isFalse();
+		assertThat(run(2, "wipe", "all")).contains("requires a cluster in database mode");
+
+		run(1, "scale", "1");
+		run("stop");
+		assertThat(tables).exists();
+		run("wipe", "db");
 		assertThat(tables).doesNotExist();
-		assertThat(instance).doesNotExist();
-		assertThat(numbers).doesNotExist();
 		assertThat(listed).exists();
+	}
+
+	@Test
+	void missingPostgresIsReportedBeforeTheRunningClusterIsStopped() throws Exception {
+		build("one");
+		start();
+		Files.delete(this.root.resolve("jdk/bin/postgres"));
+		assertThat(run(1, "scale", "3")).contains("apt install postgresql", "POSTGRES_BIN");
+		assertThat(process("interp").isAlive()).isTrue();
+		assertThat(this.app.resolve(".cluster/instances")).doesNotExist();
 	}
 
 	private ProcessHandle process(String name) throws IOException {
@@ -123,7 +163,7 @@ class ClusterScriptTests {
 	private void install(String command, String script) throws IOException {
 		Path file = Files.createDirectories(this.root.resolve("jdk/bin")).resolve(command);
 		Files.writeString(file, script);
-		assertThat(file.toFile().setExecutable(true)).isTrue();
+		assertThat(file.toFile().setExecutable(true, false)).isTrue();
 	}
 
 	private void build(String content) throws IOException {
@@ -154,6 +194,7 @@ class ClusterScriptTests {
 					.toList());
 		builder.environment().put("JAVA_HOME", this.root.resolve("jdk").toString());
 		builder.environment().put("PATH", this.root.resolve("jdk/bin") + File.pathSeparator + System.getenv("PATH"));
+		builder.environment().put("POSTGRES_BIN", this.root.resolve("jdk/bin").toString());
 		Path output = this.root.resolve("output");
 		Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
 		assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

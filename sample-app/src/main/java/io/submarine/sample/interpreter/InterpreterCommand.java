@@ -11,12 +11,11 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.workbench.InterpreterStart;
 import io.submarine.sample.SampleApplication;
+import io.submarine.sample.cluster.DatabaseAddress;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.system.ApplicationHome;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -58,7 +57,7 @@ class InterpreterCommand {
 			command.add("--server.address=" + address);
 		}
 		String property = cluster.name().replace('-', '.') + ".addr";
-		command.add("--%s=%s".formatted(property, addresses(property, cluster)));
+		command.add("--%s=%s".formatted(property, addresses(cluster)));
 		command.addAll(this.settings.arguments());
 		command.addAll(start.arguments());
 		ProcessBuilder builder = new ProcessBuilder(command);
@@ -79,18 +78,16 @@ class InterpreterCommand {
 	}
 
 	/**
-	 * Returns the server addresses to pass to the interpreter. In database mode, this is
-	 * the configured name instead of the current addresses, because the set of servers
-	 * changes over time.
+	 * Returns the address setting of the interpreter. In database mode, the servers have
+	 * no cluster port, so the interpreter connects to the database itself.
 	 */
-	private String addresses(String property, Cluster cluster) {
-		List<String> configured = Binder.get(this.environment)
-			.bind(property, Bindable.listOf(String.class))
-			.orElseGet(List::of);
-		if (configured.size() == 1 && configured.get(0).strip().matches("(?i)database:.*")) {
-			return configured.get(0);
-		}
-		return cluster.view().servers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));
+	private String addresses(Cluster cluster) {
+		return DatabaseAddress.of(cluster.name(), this.environment)
+			.orElseGet(() -> cluster.view()
+				.servers()
+				.stream()
+				.map(ServerAddress::toString)
+				.collect(Collectors.joining(",")));
 	}
 
 	/**

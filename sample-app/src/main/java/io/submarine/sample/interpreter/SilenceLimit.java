@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
+import io.submarine.sample.cluster.DatabaseAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,16 +43,20 @@ class SilenceLimit implements DisposableBean {
 	SilenceLimit(ConfigurableApplicationContext context, InterpreterSettings settings) {
 		this.context = context;
 		this.settings = settings;
-		changed(ClusterStatus.STARTING);
+		setSilent(true);
 	}
 
 	@EventListener
 	void changed(ClusterStatusChangedEvent event) {
-		changed(event.status());
+		ClusterStatus status = event.status();
+		// With a server list, READ_ONLY means that a server still responds. In database
+		// mode, it means that the interpreter has only its own copy of the data.
+		boolean databaseDown = status == ClusterStatus.READ_ONLY
+				&& DatabaseAddress.of(event.now().cluster(), this.context.getEnvironment()).isPresent();
+		setSilent(databaseDown || status == ClusterStatus.UNAVAILABLE || status == ClusterStatus.STARTING);
 	}
 
-	private synchronized void changed(ClusterStatus status) {
-		boolean silent = status == ClusterStatus.UNAVAILABLE || status == ClusterStatus.STARTING;
+	private synchronized void setSilent(boolean silent) {
 		if (silent && this.end == null) {
 			this.end = this.timer.schedule(this::end, this.settings.silenceLimit().toMillis(), TimeUnit.MILLISECONDS);
 		}
@@ -62,7 +67,7 @@ class SilenceLimit implements DisposableBean {
 	}
 
 	private void end() {
-		log.warn("This interpreter is shutting down because it has been unable to reach any server for {} "
+		log.warn("This interpreter is shutting down because it has been unable to reach the cluster for {} "
 				+ "(sample.interpreter.silence-limit)", this.settings.silenceLimit());
 		new Thread(() -> System.exit(SpringApplication.exit(this.context)), "silence-limit").start();
 	}

@@ -9,6 +9,7 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
+import org.springframework.core.env.Environment;
 import org.springframework.web.socket.config.annotation.EnableWebSocket;
 import org.springframework.web.socket.config.annotation.WebSocketConfigurer;
 
@@ -33,8 +34,8 @@ class NotebookConfiguration {
 
 	@Bean
 	NotebookServer notebookServer(Browsers browsers, Clusters clusters, PageAddresses pages, ParagraphRuns runs,
-			FolderChanges folders, JsonMapper mapper) {
-		return new NotebookServer(browsers, clusters, pages, runs, folders, mapper);
+			FolderChanges folders, JsonMapper mapper, Environment environment) {
+		return new NotebookServer(browsers, clusters, pages, runs, folders, mapper, environment);
 	}
 
 	@Bean

@@ -7,6 +7,7 @@ import java.util.Objects;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterView;
 import io.submarine.sample.cluster.Clusters;
+import io.submarine.sample.cluster.DatabaseAddress;
 import io.submarine.sample.interpreter.ParagraphRuns;
 import io.submarine.sample.web.BadRequestException;
 import io.submarine.sample.web.PageAddresses;
@@ -15,6 +16,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.core.env.Environment;
 import org.springframework.web.socket.BinaryMessage;
 import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.TextMessage;
@@ -34,6 +36,8 @@ class NotebookServer extends AbstractWebSocketHandler {
 
 	private final Cluster cluster;
 
+	private final boolean databaseMode;
+
 	private final PageAddresses pages;
 
 	private final JsonMapper mapper;
@@ -41,9 +45,10 @@ class NotebookServer extends AbstractWebSocketHandler {
 	private final NotebookOperations operations;
 
 	NotebookServer(Browsers browsers, Clusters clusters, PageAddresses pages, ParagraphRuns runs, FolderChanges folders,
-			JsonMapper mapper) {
+			JsonMapper mapper, Environment environment) {
 		this.browsers = browsers;
 		this.cluster = clusters.primary();
+		this.databaseMode = DatabaseAddress.of(this.cluster.name(), environment).isPresent();
 		this.pages = pages;
 		this.mapper = mapper;
 		this.operations = new NotebookOperations(this.cluster, runs, folders);
@@ -93,6 +98,7 @@ class NotebookServer extends AbstractWebSocketHandler {
 		data.put("cluster", view.cluster());
 		data.put("self", view.self());
 		data.put("status", view.status());
+		data.put("database", this.databaseMode);
 		data.put("leader", (view.leader() != null) ? view.leader().toString() : null);
 		data.put("stalenessMillis", view.staleness().toMillis());
 		data.put("pages", this.pages.seenFrom(host(browser.session())));
