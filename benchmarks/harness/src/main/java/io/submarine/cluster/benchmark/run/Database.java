@@ -3,40 +3,26 @@ package io.submarine.cluster.benchmark.run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.Message;
-import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PostgresServer;
 
 /**
- * Measures database mode with PostgreSQL: the cost of an idle cluster, the time to join a
- * cluster, the throughput relative to a server list, and the duration of the final
- * backup.
+ * Measures database mode with PostgreSQL, and prints each result beside its target.
  */
 public final class Database implements AutoCloseable {
 
-	private static final int SERVERS = 3;
+	private static final Duration LIMIT = Duration.ofMinutes(20);
 
-	private static final Duration LIMIT = Duration.ofMinutes(3);
-
-	private static final List<String> PARTS = List.of("idle", "join", "throughput", "backup");
-
-	private static final List<Cell> LOADS = List.of(new Cell("PUT", 128, 64), new Cell("READ", 128, 64));
+	private static final List<String> PARTS = List.of("idle", "writes", "leases", "watches", "load");
 
 	private final Path folder = Path.of("benchmarks/target/database-" + ProcessHandle.current().pid()).toAbsolutePath();
 
@@ -44,264 +30,170 @@ public final class Database implements AutoCloseable {
 
 	private final PostgresServer postgres;
 
-	private final boolean smokeTest;
+	/** The duration of a basic measurement. All other durations are multiples of it. */
+	private final Duration period;
 
-	private Database(PostgresServer postgres, boolean smokeTest) throws IOException {
+	private Database(PostgresServer postgres, Duration period) throws IOException {
 		this.postgres = postgres;
-		this.smokeTest = smokeTest;
+		this.period = period;
 		Files.createDirectories(this.folder);
 	}
 
 	public static void main(String[] arguments) throws IOException, SQLException {
-		boolean smokeTest = false;
+		Duration period = Duration.ofSeconds(12);
 		List<String> parts = PARTS;
-		List<String> systems = List.of("product");
 		for (String argument : arguments) {
 			List<String> values = List.of(argument.substring(argument.indexOf('=') + 1).split(","));
 			if (argument.equals("--smoke-test")) {
-				smokeTest = true;
+				period = Duration.ofSeconds(1);
+			}
+			else if (argument.equals("--full")) {
+				period = Duration.ofSeconds(150);
 			}
 			else if (argument.startsWith("--only=") && PARTS.containsAll(values)) {
 				parts = values;
-			}
-			else if (argument.startsWith("--systems=")) {
-				systems = values;
 			}
 			else {
 				throw new IllegalArgumentException(
 						"Unknown option '%s'. See benchmarks/README.md.".formatted(argument));
 			}
 		}
-		try (PostgresServer postgres = PostgresServer.start(); Database benchmark = new Database(postgres, smokeTest)) {
-			if (parts.contains("idle") || parts.contains("join")) {
-				benchmark.measureIdleClusters(systems, parts);
-			}
-			if (parts.contains("throughput")) {
-				benchmark.compareClusters();
-			}
-			if (parts.contains("backup")) {
-				benchmark.measureFinalBackups();
+		try (PostgresServer postgres = PostgresServer.start(true);
+				Database benchmark = new Database(postgres, period)) {
+			allowFiftyInstances(postgres);
+			for (String part : parts) {
+				Benchmark.progress("measuring " + part);
+				benchmark.measure(part);
 			}
 		}
 	}
 
-	private void measureIdleClusters(List<String> systems, List<String> parts) throws IOException, SQLException {
-		for (String system : systems) {
-			Benchmark.progress("starting three servers of " + system);
-			String url = this.postgres.createDatabase();
-			List<Child> servers = startServers(system, databaseMode(url), addresses());
-			if (parts.contains("idle")) {
-				measureIdleCost(url, servers);
-			}
-			if (parts.contains("join")) {
-				measureJoins(system, url);
-			}
-			this.processes.forEach(Child::close);
+	private static void allowFiftyInstances(PostgresServer postgres) throws SQLException {
+		try (Connection connection = DriverManager.getConnection(postgres.createDatabase());
+				Statement statement = connection.createStatement()) {
+			statement.execute("ALTER SYSTEM SET max_connections = 300");
 		}
+		postgres.crash();
+		postgres.restart();
 	}
 
-	/**
-	 * Times the startup of a fourth instance. The time after the instance has registered
-	 * in the database excludes most of the startup of the JVM and Spring.
-	 */
-	private void measureJoins(String system, String url) throws IOException, SQLException {
-		double[] sinceLaunch = new double[this.smokeTest ? 1 : 7];
-		double[] sinceRegistration = new double[sinceLaunch.length];
-		try (Connection connection = DriverManager.getConnection(url);
-				PreparedStatement query = connection
-					.prepareStatement("SELECT COUNT(*) FROM submarine_instance WHERE address = ?")) {
-			for (int round = 0; round < sinceLaunch.length; round++) {
-				// Vary the launch time relative to the servers' polls of the database.
-				TestCluster.sleep(Duration.ofMillis(2_000 + 300L * round));
-				String address = address();
-				query.setString(1, address);
-				long launched = System.nanoTime();
-				Child process = process(system);
-				CompletableFuture<Message> startup = start(process, databaseMode(url), address);
-				while (!startup.isDone() && count(query) == 0) {
-					TestCluster.sleep(Duration.ofMillis(50));
-				}
-				long registered = System.nanoTime();
-				startup.join();
-				sinceLaunch[round] = (System.nanoTime() - launched) / 1e9;
-				sinceRegistration[round] = (System.nanoTime() - registered) / 1e9;
-				process.ask(Message.of("stop"), LIMIT);
-				process.close();
+	private void measure(String part) throws IOException, SQLException {
+		switch (part) {
+			case "idle" -> measureIdleCost();
+			case "writes" -> measureWrites();
+			case "leases" -> measureSaturation();
+			case "watches" -> {
+				measureWatches(true, 20);
+				measureWatches(false, 150);
 			}
+			default -> measureLoading();
 		}
-		Liveness.say("joining instance", "ready %.2f s after its launch and %.2f s after its registration",
-				Numbers.median(sinceLaunch), Numbers.median(sinceRegistration));
+		close();
 	}
 
-	private void compareClusters() throws IOException {
-		Benchmark.progress("starting three servers in database mode");
+	/** Uses two instances, so that only one of them does the housekeeping. */
+	private void measureIdleCost() throws IOException, SQLException {
 		String url = this.postgres.createDatabase();
-		List<Child> servers = startServers("product", databaseMode(url), addresses());
-		Contestant database = new Contestant(servers, startClient(databaseMode(url)));
-		Benchmark.progress("starting three servers with a server list");
-		// Database mode encrypts its traffic, so the server list must do the same.
-		byte[] secret = new byte[32];
-		new SecureRandom().nextBytes(secret);
-		List<String> addresses = addresses();
-		Message serverList = Message.of("start")
-			.with("submarine.server.addr", String.join(",", addresses))
-			.with("submarine.cluster.security.secret", Base64.getEncoder().encodeToString(secret));
-		Contestant list = new Contestant(startServers("product", serverList, addresses), startClient(serverList));
-		for (Cell load : LOADS) {
-			compare(load, list, database);
-		}
-		this.processes.forEach(Child::close);
+		Child first = start(instances(1, url));
+		Child second = start(instances(1, url));
+		Duration window = this.period.multipliedBy(5).dividedBy(2);
+		TestCluster.sleep(this.period);
+		long wal = walBytes(url);
+		Duration firstBefore = first.processorTime();
+		Duration secondBefore = second.processorTime();
+		TestCluster.sleep(window);
+		Liveness.say("idle instance, CPU", "%.2f %% of a core for the housekeeper, %.2f %% for another (target: 2 %%)",
+				100.0 * first.processorTime().minus(firstBefore).toNanos() / window.toNanos(),
+				100.0 * second.processorTime().minus(secondBefore).toNanos() / window.toNanos());
+		Liveness.say("idle instance, WAL", "%.0f MB per day (target: 60 MB)",
+				(walBytes(url) - wal) / 2e6 * Duration.ofDays(1).toMillis() / window.toMillis());
 	}
 
-	/**
-	 * Every statement is a separate transaction, so PostgreSQL's transaction counters
-	 * count the statements. They are read through another database.
-	 */
-	private void measureIdleCost(String url, List<Child> servers) throws SQLException {
-		Duration period = Duration.ofSeconds(this.smokeTest ? 4 : 60);
-		try (Connection connection = DriverManager.getConnection(this.postgres.createDatabase());
-				PreparedStatement query = connection
-					.prepareStatement("SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = ?")) {
-			query.setString(1, url.substring(url.lastIndexOf('/') + 1, url.indexOf('?')));
-			TestCluster.sleep(period.dividedBy(2));
-			long before = count(query);
-			List<Duration> used = servers.stream().map(Child::processorTime).toList();
-			TestCluster.sleep(period);
-			double[] percent = IntStream.range(0, SERVERS)
-				.mapToDouble(
-						(i) -> 100.0 * servers.get(i).processorTime().minus(used.get(i)).toNanos() / period.toNanos())
-				.sorted()
-				.toArray();
-			Liveness.say("three idle servers", "%.2f %% of a core in total (%.2f, %.2f and %.2f)",
-					Arrays.stream(percent).sum(), percent[2], percent[1], percent[0]);
-			Liveness.say("three idle servers", "%.1f SQL statements per second",
-					(count(query) - before) / (double) period.toSeconds());
-		}
-	}
-
-	private static long count(PreparedStatement query) throws SQLException {
-		try (ResultSet result = query.executeQuery()) {
-			if (!result.next()) {
-				throw new IllegalStateException("PostgreSQL has no statistics for the benchmark's database");
-			}
+	private static long walBytes(String url) throws SQLException {
+		try (Connection connection = DriverManager.getConnection(url);
+				Statement statement = connection.createStatement();
+				ResultSet result = statement.executeQuery("SELECT pg_current_wal_insert_lsn() - '0/0'")) {
+			result.next();
 			return result.getLong(1);
 		}
 	}
 
-	/** Alternates the order within each pair, so that a drift favors neither cluster. */
-	private void compare(Cell load, Contestant list, Contestant database) {
-		Benchmark.progress("measuring " + load);
-		int pairs = this.smokeTest ? 1 : 8;
-		if (!this.smokeTest) {
-			int warmUpMillis = load.isRead() ? 15_000 : 35_000;
-			list.run(load, warmUpMillis);
-			database.run(load, warmUpMillis);
-		}
-		List<Message> listRuns = new ArrayList<>();
-		List<Message> databaseRuns = new ArrayList<>();
-		for (int run = 0; run < 2 * pairs; run++) {
-			if (run % 4 == 0 || run % 4 == 3) {
-				listRuns.add(list.run(load, 2_500));
-			}
-			else {
-				databaseRuns.add(database.run(load, 2_500));
-			}
-		}
-		report(load + ", server list", listRuns);
-		report(load + ", database", databaseRuns);
-		double[] ratios = IntStream.range(0, pairs)
-			.mapToDouble((pair) -> databaseRuns.get(pair).decimal("rate") / listRuns.get(pair).decimal("rate"))
-			.sorted()
-			.toArray();
-		Liveness.say(load + ", ratio", "%.2f (from %.2f to %.2f in %d pairs)", Numbers.median(ratios), ratios[0],
-				ratios[pairs - 1], pairs);
+	private void measureWrites() throws IOException {
+		Child process = start(instances(10, this.postgres.createDatabase()));
+		process.ask(request("writes", this.period), LIMIT);
+		Message result = process.ask(request("writes", this.period.multipliedBy(2)), LIMIT);
+		Liveness.say("10 instances, 100 writes/s", "median %.2f ms, plain UPDATE %.2f ms, ratio %.2f (target: 2)",
+				result.decimal("cluster"), result.decimal("plain"),
+				result.decimal("cluster") / result.decimal("plain"));
 	}
 
-	private static void report(String what, List<Message> runs) {
-		Liveness.say(what, "%.0f ops/s, %.0f microseconds of server CPU per operation, %d failures",
-				Numbers.median(runs.stream().mapToDouble((run) -> run.decimal("rate")).toArray()),
-				Numbers.median(runs.stream().mapToDouble((run) -> run.decimal("cpu")).toArray()),
-				runs.stream().mapToLong((run) -> run.number("failures")).sum());
+	private void measureSaturation() throws IOException {
+		// By default, each of the fifty change feeds could use 1/16 of the shared heap.
+		Child process = start(
+				instances(50, this.postgres.createDatabase()).with("submarine.cluster.feed.max-size", "8MB"));
+		Message result = process.ask(request("saturate", this.period.multipliedBy(2)), LIMIT);
+		Liveness.say("50 saturated instances", "%d leases lost (target: 0), %.0f writes/s, %d failed writes",
+				result.number("lost"), result.decimal("rate"), result.number("failures"));
 	}
 
-	/**
-	 * Times the shutdown of the only instance, and the startup of a successor with an
-	 * empty disk. The empty store shows how much of each time is unrelated to the data.
-	 */
-	private void measureFinalBackups() throws IOException {
-		Child process = process("product");
-		for (int megabytes : List.of(0, 1, 100)) {
-			Message start = databaseMode(this.postgres.createDatabase());
-			process.ask(server(start, address()), LIMIT);
-			process.ask(Message.of("fill").with("megabytes", megabytes), LIMIT);
-			long stopping = System.nanoTime();
+	private void measureWatches(boolean notify, int targetMillis) throws IOException {
+		Child process = start(instances(2, this.postgres.createDatabase()).with("benchmark.notify", notify));
+		process.ask(request("watch", this.period.dividedBy(4)), LIMIT);
+		Message result = process.ask(request("watch", this.period), LIMIT);
+		Liveness.say(notify ? "watch with NOTIFY" : "watch without NOTIFY",
+				"p99 %.1f ms (target: %d ms), median %.1f ms, %d changes", result.decimal("tail"), targetMillis,
+				result.decimal("median"), result.number("count"));
+		process.close();
+	}
+
+	/** The startup with an empty store shows how much time is unrelated to the data. */
+	private void measureLoading() throws IOException {
+		Message start = instances(1, this.postgres.createDatabase());
+		Child writer = start(start);
+		double empty = startupSeconds(start, 0);
+		writer.ask(Message.of("fill").with("megabytes", 64), LIMIT);
+		writer.ask(Message.of("stop"), LIMIT);
+		double full = startupSeconds(start, 64);
+		Liveness.say("loading 64 MB", "%.2f s (target: 5 s); startup %.2f s with the data, %.2f s without",
+				full - empty, full, empty);
+	}
+
+	private double startupSeconds(Message start, int megabytes) throws IOException {
+		try (Child process = process()) {
+			long begin = System.nanoTime();
+			long loaded = process.ask(start, LIMIT).number("megabytes");
+			double seconds = (System.nanoTime() - begin) / 1e9;
+			if (loaded != megabytes) {
+				throw new IllegalStateException("The instance has loaded %s MB instead of %s MB. See %s."
+					.formatted(loaded, megabytes, this.folder));
+			}
 			process.ask(Message.of("stop"), LIMIT);
-			long stopped = System.nanoTime();
-			long restored = process.ask(server(start, address()), LIMIT).number("megabytes");
-			if (restored != megabytes) {
-				throw new IllegalStateException(
-						"The final backup of %s MB lacks the last write. See %s.".formatted(megabytes, this.folder));
-			}
-			Liveness.say("final backup of %s MB".formatted(megabytes), "shutdown %.2f s, startup of a successor %.2f s",
-					(stopped - stopping) / 1e9, (System.nanoTime() - stopped) / 1e9);
-			process.ask(Message.of("stop"), LIMIT);
+			return seconds;
 		}
 	}
 
-	private List<Child> startServers(String system, Message start, List<String> addresses) throws IOException {
-		List<Child> servers = new ArrayList<>();
-		List<CompletableFuture<Message>> startups = new ArrayList<>();
-		for (String address : addresses) {
-			Child process = process(system);
-			servers.add(process);
-			startups.add(start(process, start, address));
-		}
-		startups.forEach(CompletableFuture::join);
-		long deadline = System.nanoTime() + LIMIT.toNanos();
-		while (servers.stream()
-			.anyMatch((server) -> server.ask(Message.of("servers"), LIMIT).number("count") != SERVERS)) {
-			if (System.nanoTime() - deadline > 0) {
-				throw new IllegalStateException("The cluster did not grow to three servers. See " + this.folder);
-			}
-			TestCluster.sleep(Duration.ofMillis(100));
-		}
-		return servers;
+	private static Message request(String verb, Duration duration) {
+		return Message.of(verb).with("millis", duration.toMillis());
 	}
 
-	private CompletableFuture<Message> start(Child process, Message start, String address) {
-		return CompletableFuture.supplyAsync(() -> process.ask(server(start, address), LIMIT),
-				(task) -> new Thread(task).start());
-	}
-
-	private Child startClient(Message start) throws IOException {
-		Child client = process("product");
-		client.ask(start.with("submarine.cluster.role", "client"), LIMIT);
-		return client;
-	}
-
-	private static Message databaseMode(String url) {
+	private Message instances(int count, String url) {
 		return Message.of("start")
+			.with("benchmark.instances", count)
+			.with("benchmark.folder", this.folder.resolve("data"))
 			.with("submarine.server.addr", "database:benchmark")
 			.with("spring.datasource.url", url);
 	}
 
-	private Message server(Message start, String address) {
-		return start.with("submarine.cluster.self", address)
-			.with("submarine.cluster.data-dir", this.folder.resolve("data").resolve(address.replace(':', '_')));
+	private Child start(Message start) throws IOException {
+		Child process = process();
+		process.ask(start, LIMIT);
+		return process;
 	}
 
-	private static List<String> addresses() {
-		return Stream.generate(Database::address).limit(SERVERS).toList();
-	}
-
-	private static String address() {
-		return "127.0.0.1:" + FreePorts.next();
-	}
-
-	private Child process(String name) throws IOException {
-		String main = "io.submarine.cluster.benchmark.product.BootInstance";
-		SystemUnderTest system = new SystemUnderTest(name, SystemUnderTest.named(name, Path.of("benchmarks")).module(),
-				main, main, this.smokeTest ? List.of("-XX:TieredStopAtLevel=1") : List.of());
+	private Child process() throws IOException {
+		String main = "io.submarine.cluster.benchmark.product.BootInstances";
+		SystemUnderTest system = new SystemUnderTest("product", Path.of("benchmarks/product"), main, main,
+				List.of("-Xmx2g"));
 		Child process = Child.start(system.command(main, List.of()),
 				this.folder.resolve("process-%s.log".formatted(this.processes.size())));
 		this.processes.add(process);
@@ -311,24 +203,6 @@ public final class Database implements AutoCloseable {
 	@Override
 	public void close() {
 		this.processes.forEach(Child::close);
-		TestCluster.removeData(this.folder.resolve("data"));
-	}
-
-	private record Contestant(List<Child> servers, Child client) {
-
-		Message run(Cell load, int millis) {
-			String pids = this.servers.stream()
-				.map((server) -> Long.toString(server.pid()))
-				.collect(Collectors.joining(","));
-			return this.client.ask(Message.of("load")
-				.with("operation", load.operation())
-				.with("bytes", load.bytes())
-				.with("callers", load.callers())
-				.with("warm", 500)
-				.with("measure", millis)
-				.with("pids", pids), LIMIT);
-		}
-
 	}
 
 }

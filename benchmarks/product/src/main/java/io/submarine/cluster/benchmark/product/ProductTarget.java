@@ -27,11 +27,7 @@ final class ProductTarget implements Target {
 	private final Map<String, ClusterMetadataTemplate> watching = new ConcurrentHashMap<>();
 
 	ProductTarget(ClusterClient client) {
-		this(MetadataTemplates.of(client).async());
-	}
-
-	ProductTarget(AsyncClusterMetadataOperations metadata) {
-		this.metadata = metadata;
+		this.metadata = MetadataTemplates.of(client).async();
 	}
 
 	@Override

@@ -9,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -25,14 +27,17 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Runs the same application with Tomcat's sessions, Redis, PostgreSQL and a cluster of
- * three servers. One caller sends requests to the applications in alternating rounds, so
- * that changes in the machine's speed affect all stores alike.
+ * three instances, which use a server list or database mode. One caller sends requests to
+ * the applications in alternating rounds, so that changes in the machine's speed affect
+ * all stores alike.
  */
 public final class SessionBenchmark {
 
 	private static final String REDIS = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration";
 
 	private static final String JDBC = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
+
+	private static final String JDBC_SESSIONS = "org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration";
 
 	private static final String NO_CLUSTER = "--submarine.cluster.enabled=false";
 
@@ -53,32 +58,29 @@ public final class SessionBenchmark {
 	}
 
 	public static void main(String[] args) throws Exception {
-		int warmUp = (args.length > 0) ? Integer.parseInt(args[0]) : 20_000;
-		int requests = (args.length > 1) ? Integer.parseInt(args[1]) : 1_000;
+		List<String> numbers = new ArrayList<>(List.of(args));
+		boolean databaseMode = numbers.remove("--database");
+		int warmUp = !numbers.isEmpty() ? Integer.parseInt(numbers.get(0)) : 20_000;
+		int requests = (numbers.size() > 1) ? Integer.parseInt(numbers.get(1)) : 1_000;
 		SessionBenchmark benchmark = new SessionBenchmark();
 		Runtime.getRuntime().addShutdownHook(new Thread(benchmark::stop));
 		try (PostgresServer postgres = PostgresServer.start(true)) {
-			benchmark.run(postgres, warmUp, requests);
+			benchmark.run(postgres, databaseMode, warmUp, requests);
 		}
 	}
 
-	private void run(PostgresServer postgres, int warmUp, int requests) throws Exception {
-		String redisPort = Integer.toString(FreePorts.next());
-		start("redis-server", List.of("redis-server", "--bind", "127.0.0.1", "--port", redisPort, "--save", "", "--dir",
-				this.data.toString()));
+	private void run(PostgresServer postgres, boolean databaseMode, int warmUp, int requests) throws Exception {
 		Target tomcat = application("tomcat", REDIS + "," + JDBC, NO_CLUSTER);
-		Target redis = application("redis", JDBC, NO_CLUSTER, "--spring.data.redis.host=127.0.0.1",
-				"--spring.data.redis.port=" + redisPort);
 		Target jdbc = application("jdbc", REDIS, NO_CLUSTER, "--spring.datasource.url=" + postgres.createDatabase(),
 				"--spring.session.jdbc.initialize-schema=always");
-		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
-		List<Target> cluster = new ArrayList<>();
-		for (String self : addresses) {
-			String name = "server" + cluster.size();
-			cluster.add(application(name, REDIS + "," + JDBC, "--submarine.server.addr=" + String.join(",", addresses),
-					"--submarine.cluster.self=" + self, "--submarine.cluster.data-dir=" + this.data.resolve(name)));
+		Map<String, Target> others = new TreeMap<>(Map.of("Spring Session JDBC", jdbc));
+		if (!databaseMode) {
+			others.put("Redis", withRedis());
 		}
-		List<Target> targets = Stream.concat(Stream.of(tomcat, redis, jdbc), cluster.stream()).toList();
+		List<Target> cluster = databaseMode ? inDatabaseMode(postgres.createDatabase()) : withServerList();
+		List<Target> targets = Stream.of(List.of(tomcat), others.values(), cluster)
+			.flatMap(Collection::stream)
+			.toList();
 		System.out.println("Starting the applications. Their logs are in " + this.logs);
 		for (Target target : targets) {
 			target.logIn();
@@ -100,9 +102,39 @@ public final class SessionBenchmark {
 			}
 			double added = cluster.stream().mapToDouble((target) -> target.millis(path, 0.5)).average().orElseThrow()
 					- baseline;
-			System.out.printf(Locale.ROOT, "On average, a server adds %.3f ms: %.2f x Redis, %.2f x PostgreSQL%n",
-					added, added / (redis.millis(path, 0.5) - baseline), added / (jdbc.millis(path, 0.5) - baseline));
+			others.forEach(
+					(name, other) -> System.out.printf(Locale.ROOT, "On average, an instance adds %.3f ms: %.2f x %s%n",
+							added, added / (other.millis(path, 0.5) - baseline), name));
 		}
+	}
+
+	private Target withRedis() throws IOException {
+		String port = Integer.toString(FreePorts.next());
+		start("redis-server", List.of("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dir",
+				this.data.toString()));
+		return application("redis", JDBC, NO_CLUSTER, "--spring.data.redis.host=127.0.0.1",
+				"--spring.data.redis.port=" + port);
+	}
+
+	private List<Target> inDatabaseMode(String url) throws IOException {
+		List<Target> cluster = new ArrayList<>();
+		for (int i = 0; i < 3; i++) {
+			cluster.add(application("instance" + i, REDIS + "," + JDBC_SESSIONS,
+					"--submarine.server.addr=database:sessions", "--spring.datasource.url=" + url,
+					"--submarine.cluster.data-dir=" + this.data.resolve("instance" + i)));
+		}
+		return cluster;
+	}
+
+	private List<Target> withServerList() throws IOException {
+		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
+		List<Target> cluster = new ArrayList<>();
+		for (String self : addresses) {
+			String name = "server" + cluster.size();
+			cluster.add(application(name, REDIS + "," + JDBC, "--submarine.server.addr=" + String.join(",", addresses),
+					"--submarine.cluster.self=" + self, "--submarine.cluster.data-dir=" + this.data.resolve(name)));
+		}
+		return cluster;
 	}
 
 	private Target application(String name, String excluded, String... arguments) throws IOException {
