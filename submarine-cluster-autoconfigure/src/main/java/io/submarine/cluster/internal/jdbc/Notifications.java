@@ -107,7 +107,11 @@ final class Notifications {
 			}
 		}
 		finally {
-			opened.close();
+			// Restoring the settings of an aborted connection would make HikariCP log a
+			// warning. The caller closes the whole pool anyway.
+			if (!this.stopped) {
+				opened.close();
+			}
 		}
 	}
 
