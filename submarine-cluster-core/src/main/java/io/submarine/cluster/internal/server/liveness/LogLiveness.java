@@ -47,6 +47,9 @@ public final class LogLiveness {
 
 	private volatile long appliedNanos;
 
+	/** The time of the last row, which the log time exceeds after a setback. */
+	private volatile long rowMillis;
+
 	/** The value of {@link #trackedIndex} before the deadlines were checked. */
 	private long decidedAt;
 
@@ -73,9 +76,11 @@ public final class LogLiveness {
 	}
 
 	/** Records a row, whose state must already be the current one. */
-	public void applied(long index, List<Long> renewals, List<Reply> replies, List<Heartbeat> heartbeats) {
+	public void applied(long index, long timeMillis, List<Long> renewals, List<Reply> replies,
+			List<Heartbeat> heartbeats) {
 		ClusterState present = this.state.get();
 		this.appliedNanos = this.clock.nanoTime();
+		this.rowMillis = timeMillis - present.wallOffsetMillis();
 		this.time.raiseUpperBound(this.appliedNanos);
 		List<Long> renewed = new ArrayList<>(renewals);
 		replies.stream().filter(Reply::hasLease).forEach((reply) -> renewed.add(reply.getLease().getId()));
@@ -134,7 +139,7 @@ public final class LogLiveness {
 	 * fallen back, an estimate from earlier rows would propose one expiry after another.
 	 */
 	private long logMillis() {
-		return this.state.get().timeMillis() + TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.appliedNanos);
+		return this.rowMillis + TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.appliedNanos);
 	}
 
 	/**

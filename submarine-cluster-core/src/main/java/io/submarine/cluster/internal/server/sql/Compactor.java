@@ -63,6 +63,9 @@ final class Compactor {
 
 	private volatile Survey survey;
 
+	/** The surveys that follow a snapshot must not postpone the periodic deletion. */
+	private long periodicNanos;
+
 	Compactor(Snapshots snapshots, Seal loaded, LogAppender appender, Instances instances, LogSize size,
 			Instrumentation instrumentation, Clock clock) {
 		this.snapshots = snapshots;
@@ -72,21 +75,26 @@ final class Compactor {
 		this.instrumentation = instrumentation;
 		this.clock = clock;
 		this.overdue = new Trouble(clock);
-		this.survey = new Survey(loaded.row().index(), List.of(loaded), clock.nanoTime() - SURVEY_NANOS);
+		this.survey = new Survey(loaded.row().index(), List.of(loaded));
+		this.periodicNanos = clock.nanoTime() - SURVEY_NANOS;
 	}
 
 	void run() {
 		try {
-			boolean surveyDue = this.clock.nanoTime() - this.survey.atNanos() >= SURVEY_NANOS;
+			boolean surveyDue = this.clock.nanoTime() - this.periodicNanos >= SURVEY_NANOS;
 			boolean acts = this.instances.isHousekeeper();
 			if (surveyDue || (acts && isSnapshotDue())) {
 				survey();
 			}
-			if (acts && isSnapshotDue()) {
-				takeSnapshot();
+			if (surveyDue) {
+				this.periodicNanos = this.clock.nanoTime();
 			}
+			// The deletion comes first, because a full database rejects snapshots.
 			if (acts && surveyDue) {
 				deleteOldRows();
+			}
+			if (acts && isSnapshotDue()) {
+				takeSnapshot();
 			}
 		}
 		catch (LogStoreException ex) {
@@ -108,7 +116,7 @@ final class Compactor {
 	private void survey() {
 		LogStore store = this.snapshots.store();
 		List<Seal> seals = store.seals().stream().filter((seal) -> !this.corrupt.contains(seal.row())).toList();
-		this.survey = new Survey(store.firstIndex(), seals, this.clock.nanoTime());
+		this.survey = new Survey(store.firstIndex(), seals);
 		this.size.forgetBelow(this.survey.firstIndex());
 	}
 
@@ -177,7 +185,7 @@ final class Compactor {
 		return this.overdue.duration();
 	}
 
-	private record Survey(long firstIndex, List<Seal> seals, long atNanos) {
+	private record Survey(long firstIndex, List<Seal> seals) {
 	}
 
 }

@@ -23,6 +23,9 @@ final class Instances {
 	/** Two heartbeats. */
 	private static final long LIVE_MILLIS = 3000;
 
+	/** A late heartbeat. */
+	private static final long MAX_ROW_GAP_MILLIS = 2000;
+
 	/** How long a silent instance still keeps the format level from rising. */
 	private static final long REMEMBERED_MILLIS = 60_000;
 
@@ -38,7 +41,11 @@ final class Instances {
 
 	private final Map<Long, Instance> known = new HashMap<>();
 
-	private final long firstMillis;
+	/**
+	 * The time that the applied rows cover. It excludes outages and steps of the
+	 * database's clock, during which a running instance cannot show itself.
+	 */
+	private long coveredMillis;
 
 	private final boolean fromFirstRow;
 
@@ -46,20 +53,21 @@ final class Instances {
 
 	Instances(long self, Seal loaded) {
 		this.self = self;
-		this.firstMillis = loaded.timeMillis();
 		this.fromFirstRow = loaded.row().index() == 1;
 		this.newestMillis = loaded.timeMillis();
 	}
 
 	synchronized void applied(AppliedRow row) {
 		long writer = row.row().writer();
+		this.coveredMillis += Math.min(Math.abs(row.row().timeMillis() - this.newestMillis), MAX_ROW_GAP_MILLIS);
 		this.newestMillis = row.row().timeMillis();
 		if (row.content().getReport().getStopped()) {
 			this.known.remove(writer);
 		}
 		else if (row.content().hasReport()) {
-			if (this.known.put(writer, new Instance(writer, row.content().getReport(), this.newestMillis)) == null) {
-				this.known.values().removeIf((instance) -> !isSeenWithin(instance, REMEMBERED_MILLIS));
+			Instance seen = new Instance(writer, row.content().getReport(), this.newestMillis, this.coveredMillis);
+			if (this.known.put(writer, seen) == null) {
+				this.known.values().removeIf((instance) -> !isRemembered(instance));
 			}
 		}
 	}
@@ -70,21 +78,25 @@ final class Instances {
 	}
 
 	/** The database's clock can move in both directions. */
-	private boolean isSeenWithin(Instance instance, long millis) {
-		return Math.abs(this.newestMillis - instance.seenMillis()) <= millis;
+	private boolean isLive(Instance instance) {
+		return Math.abs(this.newestMillis - instance.seenMillis()) <= LIVE_MILLIS;
 	}
 
-	private synchronized List<Instance> seenWithin(long millis) {
-		return this.known.values().stream().filter((instance) -> isSeenWithin(instance, millis)).toList();
+	private boolean isRemembered(Instance instance) {
+		return this.coveredMillis - instance.coveredMillis() <= REMEMBERED_MILLIS;
+	}
+
+	private synchronized List<Instance> live() {
+		return this.known.values().stream().filter(this::isLive).toList();
 	}
 
 	/** Returns whether the applied rows cover enough time to show every live instance. */
 	synchronized boolean isComplete() {
-		return this.fromFirstRow || Math.abs(this.newestMillis - this.firstMillis) > LIVE_MILLIS;
+		return this.fromFirstRow || this.coveredMillis > LIVE_MILLIS;
 	}
 
 	boolean isAlone() {
-		return seenWithin(LIVE_MILLIS).size() <= 1;
+		return live().size() <= 1;
 	}
 
 	boolean isHousekeeper() {
@@ -97,7 +109,7 @@ final class Instances {
 	}
 
 	private Optional<Instance> housekeeper() {
-		return seenWithin(LIVE_MILLIS).stream().min(BY_SUITABILITY);
+		return live().stream().min(BY_SUITABILITY);
 	}
 
 	List<ServerAddress> servers() {
@@ -105,7 +117,7 @@ final class Instances {
 	}
 
 	private List<Instance> liveServers() {
-		return seenWithin(LIVE_MILLIS).stream().filter((instance) -> !instance.isClient()).toList();
+		return live().stream().filter((instance) -> !instance.isClient()).toList();
 	}
 
 	/** Returns whether the given instance has joined before this one. */
@@ -154,14 +166,20 @@ final class Instances {
 	 * Returns the format level that all instances support, or 0 while one of them is
 	 * starting, because its deployment may yet be rolled back.
 	 */
-	int formatLevel() {
-		return seenWithin(REMEMBERED_MILLIS).stream()
+	synchronized int formatLevel() {
+		if (!this.fromFirstRow && this.coveredMillis <= REMEMBERED_MILLIS) {
+			// The last row of a silent instance may precede the loaded snapshot.
+			return 0;
+		}
+		return this.known.values()
+			.stream()
+			.filter(this::isRemembered)
 			.mapToInt((instance) -> instance.report().getReady() ? instance.report().getFormatLevel() : 0)
 			.min()
 			.orElse(0);
 	}
 
-	private record Instance(long writer, InstanceReport report, long seenMillis) {
+	private record Instance(long writer, InstanceReport report, long seenMillis, long coveredMillis) {
 
 		boolean isClient() {
 			return this.report.getAddress().isEmpty();

@@ -156,15 +156,15 @@ final class LogLifecycle {
 					.createIfMissing(this.identity.writer());
 				return load(context);
 			}
+			catch (UnsuitableInstanceException ex) {
+				throw startFailure(ex);
+			}
 			catch (LogStoreException ex) {
 				failure = ex;
 			}
 			if (failure.problem() != Problem.UNAVAILABLE
 					|| (attempt > 1 && context.clock().nanoTime() - begun > this.settings.startupTimeout().toNanos())) {
-				throw new ClusterStartException(
-						"Cluster '%s' cannot start in database mode. %s".formatted(this.settings.displayName(),
-								failure.getMessage()),
-						"Correct the problem, and start the application again.", failure);
+				throw startFailure(failure);
 			}
 			if (attempt > 1 && waitWarning.once()) {
 				logger.warn(
@@ -174,6 +174,12 @@ final class LogLifecycle {
 			}
 			pause(RETRY);
 		}
+	}
+
+	private ClusterStartException startFailure(RuntimeException cause) {
+		return new ClusterStartException("Cluster '%s' cannot start in database mode. %s"
+			.formatted(this.settings.displayName(), cause.getMessage()),
+				"Correct the problem, and start the application again.", cause);
 	}
 
 	private void pause(Duration duration) {
@@ -187,18 +193,17 @@ final class LogLifecycle {
 			runtime = LogRuntime.load(context, this::wasRecentlyInDoubt);
 		}
 		catch (OutOfMemoryError ex) {
-			throw new LogStoreException(Problem.MISCONFIGURED,
+			throw new UnsuitableInstanceException(
 					("The cluster's data does not fit into this instance's heap of %s MB. In database mode, every "
 							+ "instance holds all data, so increase the heap size (-Xmx).")
 						.formatted(this.settings.heapBytes() >> 20),
-					false, ex);
+					ex);
 		}
 		Ending ending = runtime.end().get();
 		if (ending != null) {
-			throw new LogStoreException(
-					(ending.kind() == Ending.Kind.PERMANENT) ? Problem.MISCONFIGURED : Problem.UNAVAILABLE,
-					"This instance cannot load the cluster's state, because %s.".formatted(ending.reason()), false,
-					null);
+			String message = "This instance cannot load the cluster's state, because %s.".formatted(ending.reason());
+			throw (ending.kind() == Ending.Kind.PERMANENT) ? new UnsuitableInstanceException(message, null)
+					: new LogStoreException(Problem.UNAVAILABLE, message, false, null);
 		}
 		return runtime;
 	}
@@ -251,8 +256,7 @@ final class LogLifecycle {
 		// waiting calls run the client's code.
 		context.threads().timer().execute(() -> runtime.close(RequestRefusals.unavailable(detail)));
 		if (permanent) {
-			logger.error("{} Its calls to cluster '{}' fail until it is restarted.", detail,
-					this.settings.displayName());
+			logGivingUp(detail);
 			return;
 		}
 		if (ending.kind() == Ending.Kind.STATE_IN_DOUBT) {
@@ -283,6 +287,12 @@ final class LogLifecycle {
 			}
 			run(context, runtime, reloading);
 		}
+		catch (UnsuitableInstanceException ex) {
+			String detail = "This instance has stopped taking part in the cluster. " + ex.getMessage();
+			if (change(reloading, new Phase(context, null, detail, true))) {
+				logGivingUp(detail);
+			}
+		}
 		catch (RuntimeException ex) {
 			Phase next = new Phase(context, null,
 					"This instance cannot load the cluster's state again. " + ex.getMessage(), false);
@@ -290,6 +300,10 @@ final class LogLifecycle {
 				context.threads().writer().schedule(() -> reload(next, missingIndex), RETRY);
 			}
 		}
+	}
+
+	private void logGivingUp(String detail) {
+		logger.error("{} Its calls to cluster '{}' fail until it is restarted.", detail, this.settings.displayName());
 	}
 
 	private void reportDataLoss(long missingIndex) {
@@ -310,8 +324,8 @@ final class LogLifecycle {
 	}
 
 	private void stop(@Nullable LogContext context) {
-		LogRuntime runtime = phase().runtime();
-		this.phase.set(Phase.STOPPED);
+		// A reload can install a runtime at any time, which must then be closed too.
+		LogRuntime runtime = Objects.requireNonNull(this.phase.getAndSet(Phase.STOPPED)).runtime();
 		this.onChange.run();
 		if (runtime != null) {
 			runtime.end().report(Ending.Kind.STOPPED, "it has been stopped");

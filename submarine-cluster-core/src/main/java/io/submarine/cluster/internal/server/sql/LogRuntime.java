@@ -183,7 +183,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		}
 		RowContent content = row.content();
 		this.housekeeper.liveness()
-			.applied(row.index(), content.getRenewalsList(), row.applied().replies(), content.getHeartbeatsList());
+			.applied(row.index(), row.row().timeMillis(), content.getRenewalsList(), row.applied().replies(),
+					content.getHeartbeatsList());
 		this.effects.applied(row.before(), row.applied());
 		this.budgets.applied(row);
 		this.checksums.applied(row.state(), row.index());

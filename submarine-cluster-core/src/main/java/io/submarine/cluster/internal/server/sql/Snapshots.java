@@ -68,8 +68,8 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 			catch (IOException ex) {
 				problem = "has a snapshot at row %s that %s".formatted(seal.row().index(), ex.getMessage());
 				if (ex instanceof SnapshotFormatException format && format.isNewer()) {
-					throw new LogStoreException(Problem.MISCONFIGURED,
-							"The cluster %s. Upgrade this instance.".formatted(problem), false, ex);
+					throw new UnsuitableInstanceException("The cluster %s. Upgrade this instance.".formatted(problem),
+							ex);
 				}
 				logger.warn("The cluster {}. This instance tries an older snapshot.", problem);
 			}
