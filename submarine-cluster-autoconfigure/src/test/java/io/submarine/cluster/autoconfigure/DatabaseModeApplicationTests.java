@@ -18,6 +18,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.metrics.micrometer.MicrometerMetricsTrackerFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
 import io.submarine.cluster.internal.instance.ClusterInstance;
@@ -100,7 +101,20 @@ class DatabaseModeApplicationTests {
 			assertWritten(first);
 			await().atMost(LIMIT).until(() -> node(second).view().servers().size() == 2);
 		}));
-		assertThat(log).doesNotContain("ERROR");
+		assertThat(log).doesNotContain("ERROR", "marked as broken");
+	}
+
+	@Test
+	void twoInstancesWithTheSameConfiguredIdEndUpWithDifferentOnes() {
+		ApplicationContextRunner copy = instance();
+		copy.run((first) -> copy.run((second) -> await().atMost(LIMIT).untilAsserted(() -> {
+			List<String> ids = List.of(node(first).view().self(), node(second).view().self());
+			assertThat(ids).doesNotHaveDuplicates()
+				.contains(first.getEnvironment().getProperty("submarine.cluster.self"));
+			assertThat(node(first).members().list()).extracting(ClusterMember::id)
+				.containsExactlyInAnyOrderElementsOf(ids);
+			assertThat(node(second).view().servers()).map(String::valueOf).containsExactlyInAnyOrderElementsOf(ids);
+		})));
 	}
 
 	@Test
@@ -155,11 +169,11 @@ class DatabaseModeApplicationTests {
 	@Test
 	void serverReconnectsToTheDatabaseWithARotatedPassword() {
 		instance().run((context) -> assertThat(context).hasNotFailed());
+		int loginTimeout = DriverManager.getLoginTimeout();
 		instance().withPropertyValues(user("rotating", "ALL")).run((context) -> {
 			HikariDataSource pool = context.getBean(HikariDataSource.class);
 			SimpleMeterRegistry meters = new SimpleMeterRegistry();
 			pool.setMetricsTrackerFactory(new MicrometerMetricsTrackerFactory(meters));
-			int loginTimeout = DriverManager.getLoginTimeout();
 			this.admin.execute("ALTER USER rotating PASSWORD 'second'");
 			write(context);
 			this.admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'rotating'");
@@ -169,7 +183,9 @@ class DatabaseModeApplicationTests {
 			await().atMost(LIMIT)
 				.until(() -> !health(context).containsKey("databaseProblem")
 						&& node(context).status() == ClusterStatus.AVAILABLE);
-			assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
+			// The connection for notifications may still be logging in.
+			await().atMost(LIMIT)
+				.untilAsserted(() -> assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout));
 			assertThat(meters.getMeters()).isEmpty();
 			write(context);
 		});
@@ -200,7 +216,7 @@ class DatabaseModeApplicationTests {
 	void sharedDataSourceIsClosedOnlyAfterTheLastWrite(CapturedOutput log) {
 		instance().withBean(LateWriter.class)
 			.withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url))
-			.run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
+			.run((context) -> assertThat(log).contains("keeps two connections of the application's DataSource"));
 		instance().run(DatabaseModeApplicationTests::assertWritten);
 	}
 

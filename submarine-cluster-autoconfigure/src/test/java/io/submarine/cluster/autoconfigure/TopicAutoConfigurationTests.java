@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import io.submarine.cluster.topic.ClusterTopics;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Tests the {@link ClusterTopics} bean, its properties and its meters.
  */
 @Tag("server")
+@InBothModes
 class TopicAutoConfigurationTests {
 
 	@RegisterExtension

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.integration.cloud;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 @Tag("server")
+@InBothModes
 class ClusterDiscoveryClientTests {
 
 	@RegisterExtension

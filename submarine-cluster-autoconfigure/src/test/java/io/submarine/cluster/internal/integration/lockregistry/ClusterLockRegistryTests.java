@@ -11,6 +11,7 @@ import java.util.concurrent.locks.Lock;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Tag("server")
+@InBothModes
 class ClusterLockRegistryTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);

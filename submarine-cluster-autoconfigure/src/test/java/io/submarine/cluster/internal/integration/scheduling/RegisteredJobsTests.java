@@ -28,6 +28,7 @@ import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.job.RepeatIfInterrupted;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 @Tag("server")
+@InBothModes
 @ExtendWith(OutputCaptureExtension.class)
 class RegisteredJobsTests {
 
