@@ -30,7 +30,10 @@ public final class WebInstances implements AutoCloseable {
 
 	private final Path directory;
 
-	public WebInstances(Path directory) {
+	private final String[] common;
+
+	public WebInstances(Path directory, String... common) {
+		this.common = common;
 		this.directory = directory;
 	}
 
@@ -41,6 +44,7 @@ public final class WebInstances implements AutoCloseable {
 					"submarine.server.addr=127.0.0.1:" + this.port, "submarine.cluster.data-dir=" + this.directory,
 					"submarine.cluster.await-quorum=60s", "submarine.cluster.sessions.enabled=false",
 					"submarine.cluster.role=" + (this.started.isEmpty() ? "server" : "client"))
+			.properties(this.common)
 			.properties(properties)
 			.run();
 		this.started.push(context);

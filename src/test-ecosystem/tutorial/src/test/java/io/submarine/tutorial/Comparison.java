@@ -3,16 +3,19 @@ package io.submarine.tutorial;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.submarine.tutorial.additions.RecordedWork;
+
 /** The results of both sides for one event, and the verdict on them. */
 record Comparison(Event event, Measurement library, Measurement alternative) {
 
-	private static final long OUTAGE_TOLERANCE_MILLIS = 20_000;
+	/** Covers the intervals of the readiness probes and of the requests. */
+	private static final long OUTAGE_TOLERANCE_MILLIS = 3_000;
 
 	/**
-	 * Detects a wait of 36 seconds for a takeover even on a slow machine, where the
-	 * outage limit is too generous for that.
+	 * Limits the part of the startup in which the library could wait for another instance
+	 * or for its lease. The rest is work, which takes longer on a slow machine.
 	 */
-	private static final long READINESS_TOLERANCE_MILLIS = 30_000;
+	private static final long READINESS_TOLERANCE_MILLIS = 8_000;
 
 	/** Returns the reasons for which the test fails. */
 	List<String> violations() {
@@ -43,6 +46,10 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 		if (this.library.runs().repeated() > 0) {
 			violations.add("%s repeated runs".formatted(this.library.runs().repeated()));
 		}
+		if (this.library.runs().missed() > missedRunsLimit()) {
+			violations.add("%s missed runs instead of %s".formatted(this.library.runs().missed(),
+					this.alternative.runs().missed()));
+		}
 		// A restart of the database aborts whichever transactions are open at that
 		// moment.
 		long rolledBack = this.library.runs().rolledBackOnHealthy();
@@ -52,14 +59,25 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 		return violations.stream().map((violation) -> this.event.title + ": " + violation).toList();
 	}
 
-	/**
-	 * Returns the longest acceptable outage. The library lengthens startup with fixed
-	 * waits, which the tolerance covers, and with work that takes longer on a slow
-	 * machine, which the alternative's startup time covers.
-	 */
+	/** Returns the alternative's outage, extended by the library's longer startup. */
 	private long outageLimit() {
-		return this.alternative.requests().longestOutageMillis() + OUTAGE_TOLERANCE_MILLIS
-				+ this.alternative.millisUntilReady();
+		return this.alternative.requests().longestOutageMillis() + extraStartupMillis() + OUTAGE_TOLERANCE_MILLIS;
+	}
+
+	/**
+	 * Returns the alternative's missed runs, and those that are due during the library's
+	 * longer startup if no replica is ready. One more is allowed if the alternative has
+	 * missed any, because the events of the two sides begin at different times.
+	 */
+	private long missedRunsLimit() {
+		long missed = this.alternative.runs().missed();
+		long startup = (this.library.requests().unrouted() > 0) ? extraStartupMillis() : 0;
+		long period = RecordedWork.FREQUENT * 1000L;
+		return missed + Math.min(missed, 1) + (startup + period - 1) / period;
+	}
+
+	private long extraStartupMillis() {
+		return Math.max(0, this.library.millisUntilReady() - this.alternative.millisUntilReady());
 	}
 
 	/**

@@ -23,12 +23,12 @@ class ComparisonTests {
 	}
 
 	@Test
-	void interruptedRequestsAndLostRunsAreOnlyReported() {
+	void interruptedRequestsAndKilledRunsAreOnlyReported() {
 		Measurement library = new Measurement(new RequestCounts(100, 0, 4, 0, 0, 0, 0), 0, 0,
-				new RunCounts(7, 0, 0, 2));
+				new RunCounts(0, 0, 0, 2));
 		assertThat(violations(library, UNAFFECTED)).isEmpty();
 		assertThat(Report.summary(List.of(new Comparison(Event.CRASH, library, UNAFFECTED))))
-			.endsWith("| Crash | 7 missed, 2 killed | No effect |\n");
+			.endsWith("| Crash | 2 killed | No effect |\n");
 	}
 
 	@Test
@@ -53,22 +53,35 @@ class ComparisonTests {
 	}
 
 	@Test
-	void waitingForATakeoverIsAViolation() {
-		assertThat(violations(outage(6 + 36), outage(6))).hasSize(1);
-		assertThat(violations(outage(15 + 36), outage(15))).hasSize(1);
+	void outageThatTheStartupDoesNotExplainIsAViolation() {
+		Measurement library = new Measurement(outage(16).requests(), 12_000, 0, ALL_RUNS);
+		assertThat(violations(library, outage(6)))
+			.containsExactly("Crash: an outage of 16000 ms exceeds the limit of 15000 ms");
 	}
 
 	@Test
-	void waitingForATakeoverIsAViolationOnASlowMachine() {
-		Measurement library = new Measurement(outage(60 + 36).requests(), 96_000, 36_000, ALL_RUNS);
+	void waitingForALeaseDuringTheStartupIsAViolation() {
+		Measurement library = new Measurement(outage(60 + 9).requests(), 69_000, 9_000, ALL_RUNS);
 		assertThat(violations(library, outage(60)))
-			.containsExactly("Crash: readiness was delayed by 36000 ms during an outage");
+			.containsExactly("Crash: readiness was delayed by 9000 ms during an outage");
+	}
+
+	@Test
+	void missingMoreRunsThanTheAlternativeIsAViolationUnlessTheStartupExplainsIt() {
+		assertThat(violations(missing(1, 0), UNAFFECTED)).containsExactly("Crash: 1 missed runs instead of 0");
+		assertThat(violations(missing(3, 6), missing(2, 6))).isEmpty();
+		assertThat(violations(missing(4, 6), missing(2, 6))).hasSize(1);
+		assertThat(violations(missing(4, 7), missing(2, 6))).isEmpty();
 	}
 
 	@Test
 	void brokenAlternativeCannotMakeTheTestPass() {
 		Measurement broken = new Measurement(new RequestCounts(50, 50, 0, 0, 0, 0, 0), 0, 0, ALL_RUNS);
 		assertThat(violations(broken, broken)).hasSize(1);
+	}
+
+	private static Measurement missing(long runs, long outageSeconds) {
+		return new Measurement(outage(outageSeconds).requests(), outageSeconds * 1000, 0, new RunCounts(runs, 0, 0, 0));
 	}
 
 	private static Measurement outage(long seconds) {

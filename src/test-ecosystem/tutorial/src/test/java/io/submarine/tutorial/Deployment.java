@@ -222,8 +222,8 @@ final class Deployment implements AutoCloseable {
 			Platform.await("all replicas as servers").untilAsserted(() -> {
 				JsonNode servers = JsonMapper.shared()
 					.readTree(operator.get(pods.get(0).instance, "/actuator/cluster/submarine-server/servers").body());
-				assertThat(servers.findValuesAsString("voter")).hasSize(this.replicas).containsOnly("true");
-				pods.forEach((pod) -> assertThat(servers.toString()).contains(":" + pod.instance.clusterPort()));
+				assertThat(servers.findValuesAsString("address"))
+					.containsExactlyInAnyOrderElementsOf(pods.stream().map((pod) -> pod.instance.id()).toList());
 			});
 		}
 		this.traffic.awaitRequests();

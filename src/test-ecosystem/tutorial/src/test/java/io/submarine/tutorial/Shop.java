@@ -90,19 +90,18 @@ final class Shop implements AutoCloseable {
 
 	/** Starts an instance with free ports on the loopback interface. */
 	Instance start(String... arguments) throws IOException {
-		int clusterPort = FreePorts.next();
 		int port = FreePorts.next();
 		Path log = Files.createDirectories(Path.of("target/surefire-reports"))
 			.resolve(this.name + "-" + this.processes.size() + ".log");
 		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=128m", "-Xmx512m",
 				"-Duser.home=" + this.home, "io.submarine.examples.shop.ShopApplication", "--server.port=" + port,
-				"--submarine.cluster.self=127.0.0.1:" + clusterPort, "--submarine.cluster.bind-address=127.0.0.1");
+				"--submarine.cluster.self=127.0.0.1", "--server.address=127.0.0.1");
 		builder.command().addAll(List.of(arguments));
 		builder.environment().put("CLASSPATH", classPath());
 		Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
 		this.processes.add(process);
-		return new Instance(process, port, clusterPort, log);
+		return new Instance(process, port, log);
 	}
 
 	private String classPath() {
@@ -124,7 +123,12 @@ final class Shop implements AutoCloseable {
 		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
 	}
 
-	record Instance(Process process, int port, int clusterPort, Path logFile) {
+	record Instance(Process process, int port, Path logFile) {
+
+		/** Returns the ID that this instance has in database mode. */
+		String id() {
+			return "127.0.0.1:" + this.port;
+		}
 
 		String log() throws IOException {
 			// This character set accepts a line that has been written only partly.

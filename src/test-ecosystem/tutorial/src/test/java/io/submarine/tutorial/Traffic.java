@@ -29,10 +29,7 @@ final class Traffic implements AutoCloseable {
 
 	private static final int USERS = 4;
 
-	/**
-	 * Is shorter than the wait for a takeover, so that a request fails if it waits for
-	 * one.
-	 */
+	/** Outlasts a restart of the database. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
 	private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(USERS);

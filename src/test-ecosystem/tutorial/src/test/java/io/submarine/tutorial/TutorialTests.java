@@ -59,9 +59,7 @@ class TutorialTests {
 				await().untilAsserted(() -> assertThat(cluster(instance, "/submarine-server/local-state"))
 					.hasToString("{\"checked\":true,\"findings\":[]}"));
 				assertThat(instance.log()).doesNotContain(WARNING);
-				await().untilAsserted(
-						() -> assertThat(cluster(instance, "/submarine-server/servers").findValuesAsString("voter"))
-							.containsExactly("true", "true"));
+				awaitServers(instance, shared);
 			}
 			assertThatAnOrderReachesAll(shared, 1);
 
@@ -70,11 +68,17 @@ class TutorialTests {
 			List<Instance> survivors = shared.stream().filter((instance) -> !instance.equals(runner)).toList();
 			assertThatAnOrderReachesAll(survivors, 2);
 			awaitJobOnOnlyOne(survivors, 2);
-			assertThat(survivors.get(0).log()).contains("continues as the only server");
+			awaitServers(survivors.get(0), survivors);
 		}
 		finally {
 			database.stop();
 		}
+	}
+
+	private void awaitServers(Instance observer, List<Instance> servers) {
+		await().untilAsserted(
+				() -> assertThat(cluster(observer, "/submarine-server/servers").findValuesAsString("address"))
+					.containsExactlyInAnyOrderElementsOf(servers.stream().map(Instance::id).toList()));
 	}
 
 	private void assertThatStateIsLocal(List<Instance> instances) throws Exception {

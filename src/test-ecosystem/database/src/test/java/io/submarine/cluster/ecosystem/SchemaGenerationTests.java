@@ -6,7 +6,6 @@ import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -57,7 +56,7 @@ class SchemaGenerationTests {
 			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
 					HibernateJpaAutoConfiguration.class))
 			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + url,
-					"spring.jpa.hibernate.ddl-auto=" + action, "submarine.cluster.self=127.0.0.1:" + FreePorts.next(),
+					"spring.jpa.hibernate.ddl-auto=" + action, "submarine.cluster.self=127.0.0.1",
 					"submarine.cluster.data-dir=" + this.directory.resolve(action));
 	}
 

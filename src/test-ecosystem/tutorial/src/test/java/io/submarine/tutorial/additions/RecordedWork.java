@@ -27,7 +27,7 @@ public class RecordedWork {
 
 	/**
 	 * The period of the rare job, in seconds. Only the most recent run is caught up, so a
-	 * takeover could repeat a run only if the period is longer than the outage.
+	 * restart could repeat a run only if the period is longer than the outage.
 	 */
 	public static final int RARE = 120;
 

@@ -6,15 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import javax.sql.DataSource;
+
+import io.submarine.cluster.autoconfigure.ClusterDataSource;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.docs.topics.BrowserSocket;
 import io.submarine.docs.topics.WebInstances;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.SyncTaskExecutor;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.MessageMapping;
@@ -50,6 +56,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests the STOMP bridge with Spring Security and WebSocket clients on three instances.
  */
+@ParameterizedClass(name = "database mode: {0}")
+@ValueSource(booleans = { false, true })
 class StompBridgeTests {
 
 	private static WebInstances instances;
@@ -59,6 +67,9 @@ class StompBridgeTests {
 	private static ApplicationContext second;
 
 	private static ApplicationContext third;
+
+	@Parameter
+	boolean databaseMode;
 
 	private final List<Tab> tabs = new ArrayList<>();
 
@@ -72,15 +83,16 @@ class StompBridgeTests {
 
 	private Tab anonymous;
 
-	@BeforeAll
-	static void start(@TempDir Path directory) {
-		instances = new WebInstances(directory);
+	@BeforeParameterizedClassInvocation
+	static void start(boolean databaseMode, @TempDir Path directory) {
+		instances = databaseMode ? new WebInstances(directory, "submarine.server.addr=database:chat",
+				"submarine.cluster.role=server", "submarine.cluster.self=127.0.0.1") : new WebInstances(directory);
 		first = instances.start(Application.class, "submarine.cluster.web.namespace=");
 		second = instances.start(Application.class, "submarine.cluster.stomp.close-on-gap=false");
 		third = instances.start(Application.class, "spring.main.lazy-initialization=true", "ordered=true");
 	}
 
-	@AfterAll
+	@AfterParameterizedClassInvocation(injectArguments = false)
 	static void stop() {
 		instances.close();
 	}
@@ -311,6 +323,12 @@ class StompBridgeTests {
 		@Bean
 		static AuthorizationManager<Message<?>> rules(MessageMatcherDelegatingAuthorizationManager.Builder messages) {
 			return messages.simpMessageDestMatchers("/topic/**").authenticated().anyMessage().permitAll().build();
+		}
+
+		@Bean(defaultCandidate = false)
+		@ClusterDataSource
+		static DataSource clusterDatabase() {
+			return new DriverManagerDataSource("jdbc:h2:mem:stomp;DB_CLOSE_DELAY=-1");
 		}
 
 		/** Turns off the CSRF check, because the clients do not use cookies. */
