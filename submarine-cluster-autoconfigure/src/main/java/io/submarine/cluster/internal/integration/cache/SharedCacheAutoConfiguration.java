@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.properties.SharedCacheProperties;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -36,9 +37,16 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @EnableConfigurationProperties(SharedCacheProperties.class)
 final class SharedCacheAutoConfiguration {
 
-	@Bean("submarine.cacheEvictions")
+	private static final String EVICTIONS = "submarine.cacheEvictions";
+
+	@Bean(EVICTIONS)
 	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster,
-			ObjectProvider<ClusterInstance> instances) {
+			ObjectProvider<ClusterInstance> instances, ConfigurableListableBeanFactory beans) {
+		// In database mode, the cluster closes together with its DataSource, which Spring
+		// destroys before the post-processors. Pending evictions must be sent first.
+		for (String name : beans.getBeanNamesForType(Cluster.class, false, false)) {
+			beans.registerDependentBean(name, EVICTIONS);
+		}
 		return new CacheEvictions(SharedCacheProperties.of(environment).caches(),
 				() -> ClusterParts.findServices(cluster.getObject(), instances).map(Services::events));
 	}
