@@ -17,6 +17,8 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.testing.InBothModes;
+import io.submarine.cluster.testing.InBothModes.Mode;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +36,10 @@ import org.springframework.core.annotation.Order;
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 @Tag("server")
+@InBothModes
 class LockAutoConfigurationTests {
 
 	@RegisterExtension
@@ -101,6 +105,7 @@ class LockAutoConfigurationTests {
 
 	@Test
 	void acquiringALockFailsWithNoQuorumWhenTheServerIsDown() {
+		assumeTrue(this.instances.mode() == Mode.SERVER_LIST, "In database mode, a client needs no server");
 		ConfigurableApplicationContext server = this.instances.start();
 		ClusterLocks locks = this.instances.start(Object.class, "submarine.cluster.operation-timeout=500ms")
 			.getBean(ClusterLocks.class);
@@ -119,6 +124,9 @@ class LockAutoConfigurationTests {
 		ClusterLock lock = server.locks().acquire("orders/7");
 		assertThat(server.locks().tryAcquire("orders/7", Duration.ZERO)).isNull();
 		for (Cluster cluster : List.of(server, client)) {
+			// The endpoint reads locally, and a client in database mode has its own
+			// state.
+			cluster.metadata().get("latest", String.class);
 			JsonNode page = locks(cluster, null);
 			assertThat(page.get("total").asInt()).isEqualTo(2);
 			assertThat(page.get("locks").toString()).contains(

@@ -22,6 +22,8 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
+import io.submarine.cluster.testing.InBothModes;
+import io.submarine.cluster.testing.InBothModes.Mode;
 import io.submarine.cluster.testing.Instances;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.FilterChain;
@@ -55,9 +57,11 @@ import org.springframework.web.server.session.DefaultWebSessionManager;
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Uses the repositories of a server and a client, which share a controllable clock. */
 @Tag("server")
+@InBothModes
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterSessionRepositoryTests {
 
@@ -348,7 +352,10 @@ class ClusterSessionRepositoryTests {
 		assertThat(load(save(PRINCIPAL, "bob"))).isNotNull();
 		assertThat(load(existing)).isNotNull();
 		assertThat(this.second.findByPrincipalName(mallory)).hasSize(entries().size() / 2 - 2);
-		assertThat(output).containsOnlyOnce("The quota 'sessions' has reached its limit of 1048576 bytes");
+		// In database mode, the client applies the log too.
+		assertThat(output.getAll().lines())
+			.filteredOn((line) -> line.contains("The quota 'sessions' has reached its limit of 1048576 bytes"))
+			.hasSize((this.instances.mode() == Mode.DATABASE) ? 2 : 1);
 	}
 
 	@Test
@@ -366,6 +373,7 @@ class ClusterSessionRepositoryTests {
 
 	@Test
 	void floodOfLargeAnonymousSessionsDoesNotEvictSmallOrRevisitedSessions() {
+		assumeTrue(this.instances.mode() == Mode.SERVER_LIST, "In database mode, a budget rejects the flood");
 		Session small = save("token", 1);
 		Session returned = save("request", new byte[50_000]);
 		returned.setAttribute("token", 1);
@@ -437,6 +445,7 @@ class ClusterSessionRepositoryTests {
 
 	@Test
 	void slowListenerStillReceivesOtherUsersSessionEventsAfterASessionFlood() {
+		assumeTrue(this.instances.mode() == Mode.SERVER_LIST, "In database mode, a budget rejects the flood");
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		List<String> delayed = new CopyOnWriteArrayList<>();
 		new SessionEvents(store(this.server, "shop"), this, (event) -> {
@@ -482,6 +491,7 @@ class ClusterSessionRepositoryTests {
 
 	@Test
 	void floodOfAnonymousSessionsDoesNotEvictAuthenticatedSessions() {
+		assumeTrue(this.instances.mode() == Mode.SERVER_LIST, "In database mode, a budget rejects the flood");
 		List<String> events = listen(this.client);
 		Session login = save(PRINCIPAL, "alice");
 		IntStream.range(0, 25).forEach((i) -> save("data", new byte[50_000]));
