@@ -13,7 +13,7 @@ final class Report {
 	private Report() {
 	}
 
-	/** Returns the table for "What survives what" in {@code docs/database.md}. */
+	/** Returns a Markdown table with one row for each event. */
 	static String summary(List<Comparison> comparisons) {
 		return "| Event | This library | ShedLock and Spring Session JDBC |\n|---|---|---|\n" + comparisons.stream()
 			.map((each) -> row(each.event().title, effects(each.library()), effects(each.alternative())))

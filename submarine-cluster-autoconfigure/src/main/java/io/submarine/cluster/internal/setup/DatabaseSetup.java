@@ -22,6 +22,7 @@ import org.slf4j.Logger;
 
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /**
  * Sets up a cluster whose log is stored in the application's database.
@@ -44,7 +45,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	@Override
 	public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
-				() -> resolver().resolve(this.properties.role(), this.properties.self(), this.properties.bindAddress(),
+				() -> resolver().resolve(this.properties.role(), this.properties.self(), boundAddress(),
 						databaseHost(this.environment), webPort()));
 	}
 
@@ -82,6 +83,13 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
 				this.properties.startupTimeout(), Clock.SYSTEM);
 		return engine.withDatabase(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
+	}
+
+	/** Other instances can reach a web server only at the address that it is bound to. */
+	private @Nullable String boundAddress() {
+		String bound = this.properties.bindAddress();
+		String web = this.environment.getProperty("server.address");
+		return (bound == null && StringUtils.hasText(web)) ? web : bound;
 	}
 
 	/** Returns the port of the web server, or 0 if it is not known in advance. */

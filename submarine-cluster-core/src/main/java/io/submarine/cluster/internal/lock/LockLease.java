@@ -166,7 +166,7 @@ final class LockLease {
 	String describe(Loss loss) {
 		return switch (loss) {
 			case UNCONFIRMED -> ("the cluster has not confirmed a heartbeat for %s ms (possible causes: the cluster is "
-					+ "unreachable or has no quorum, this process was paused, the machine was suspended, or "
+					+ "unavailable, this process was paused, the machine was suspended, or "
 					+ "the system clock was set forward)")
 				.formatted(this.trusted.get().toMillis());
 			case ENDED -> ENDED;

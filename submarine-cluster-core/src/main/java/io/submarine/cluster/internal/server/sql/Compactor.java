@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.sql;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -55,7 +56,9 @@ final class Compactor {
 
 	private final Clock clock;
 
-	private final Trouble overdue;
+	private final Trouble snapshotOverdue;
+
+	private final Trouble deletionOverdue;
 
 	private final LogLimiter failureWarning = new LogLimiter();
 
@@ -74,12 +77,14 @@ final class Compactor {
 		this.size = size;
 		this.instrumentation = instrumentation;
 		this.clock = clock;
-		this.overdue = new Trouble(clock);
+		this.snapshotOverdue = new Trouble(clock);
+		this.deletionOverdue = new Trouble(clock);
 		this.survey = new Survey(loaded.row().index(), List.of(loaded));
 		this.periodicNanos = clock.nanoTime() - SURVEY_NANOS;
 	}
 
 	void run() {
+		Survey before = this.survey;
 		try {
 			boolean surveyDue = this.clock.nanoTime() - this.periodicNanos >= SURVEY_NANOS;
 			boolean acts = this.instances.isHousekeeper();
@@ -105,11 +110,19 @@ final class Compactor {
 						this.snapshots.cluster(), ex.getMessage());
 			}
 		}
-		if (isSnapshotDue() || deletable() != null) {
-			this.overdue.attempting();
+		// Under constant load, more work is due again by the time an instance sees that
+		// the
+		// housekeeper has done some.
+		track(this.snapshotOverdue, isSnapshotDue() && Objects.equals(newestSeal(), before.newestSeal()));
+		track(this.deletionOverdue, deletable() != null && firstIndex() == before.firstIndex());
+	}
+
+	private static void track(Trouble overdue, boolean stuck) {
+		if (stuck) {
+			overdue.attempting();
 		}
 		else {
-			this.overdue.succeeded();
+			overdue.succeeded();
 		}
 	}
 
@@ -176,16 +189,20 @@ final class Compactor {
 	}
 
 	@Nullable Seal newestSeal() {
-		List<Seal> seals = this.survey.seals();
-		return seals.isEmpty() ? null : seals.get(0);
+		return this.survey.newestSeal();
 	}
 
-	/** Returns for how long a snapshot or a deletion has been due. */
+	/** Returns for how long a snapshot or a deletion has been due without progress. */
 	Duration delay() {
-		return this.overdue.duration();
+		return Collections.max(List.of(this.snapshotOverdue.duration(), this.deletionOverdue.duration()));
 	}
 
 	private record Survey(long firstIndex, List<Seal> seals) {
+
+		@Nullable Seal newestSeal() {
+			return this.seals.isEmpty() ? null : this.seals.get(0);
+		}
+
 	}
 
 }

@@ -106,6 +106,17 @@ class CompactorTests extends LogTestSupport {
 		assertThat(second.server.databaseView().compactionDelay()).isZero();
 	}
 
+	@Test
+	void noDelayAccumulatesWhileTheHousekeeperKeepsUpWithConstantLoad() {
+		LogInstance second = start("b");
+		for (int i = 0; i < 45; i++) {
+			snapshot();
+			advance(20);
+		}
+		assertThat(this.database.firstIndex()).isGreaterThan(1);
+		assertThat(second.server.databaseView().compactionDelay()).isLessThan(Duration.ofSeconds(90));
+	}
+
 	private RowId snapshot() {
 		await(this.first.server.takeSnapshot());
 		return this.database.seals().get(0).row();
