@@ -69,7 +69,7 @@ public final class ApplicationDatabase {
 	DataSource dataSource() {
 		String bean = beanName();
 		DataSource dataSource = this.beans.getBean(bean, DataSource.class);
-		// The DataSource must outlive the final backup. This applies even if its
+		// The DataSource must outlive the last write. This applies even if its
 		// configuration is copied, because it may depend on an embedded database or a
 		// tunnel. Spring still destroys the beans that depend on the cluster first.
 		this.beans.registerDependentBean(bean, ClusterCloser.NAME);

@@ -284,7 +284,7 @@ final class KeepAlives {
 
 		@Override
 		void expired() {
-			fail("no Raft leader responded within " + ExceptionTranslator.describe(this.limit), Reason.NO_QUORUM);
+			fail("the cluster did not respond within " + ExceptionTranslator.describe(this.limit), Reason.NO_QUORUM);
 		}
 
 		@Override

@@ -137,7 +137,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
 		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
-		this.dataSets = new DataSetChoice(settings.cluster(), settings.servers().size());
+		this.dataSets = new DataSetChoice(settings.displayName(), settings.servers().size());
 	}
 
 	@Override

@@ -243,7 +243,7 @@ final class WriteDispatcher {
 		while (sent);
 		lost.forEach((write) -> fail(write, "the client's session ended before a response was received",
 				() -> ExceptionTranslator.noQuorum(write.what,
-						"the client's session ended before a Raft leader accepted the write")));
+						"the client's session ended before the cluster accepted the write")));
 	}
 
 	void answered(Attempt attempt, Reply reply) {

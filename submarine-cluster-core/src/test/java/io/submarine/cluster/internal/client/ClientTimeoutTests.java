@@ -158,7 +158,7 @@ class ClientTimeoutTests {
 		// so an attempt could be in flight when the timeout expires.
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessage("Leases [5] were not renewed: no Raft leader responded within 300 ms");
+			.hasMessage("Leases [5] were not renewed: the cluster did not respond within 300 ms");
 	}
 
 	@Test

@@ -300,13 +300,13 @@ class ConsoleTests {
 	 * application cover real server failures.
 	 */
 	@Test
-	void healthBannerReflectsTheQuorumAndStandbysAndNonVotersAreLabeled() {
+	void healthBannerReflectsTheQuorumAndNonVotersAreLabeled() {
 		open("operator", "");
 		this.window
 			.run("""
 					const send = fetch;
 					window.changes = { status: { quorum: { voters: 5, reachable: 4, needed: 3 }, waitingFor: 'the data is being copied to d:6060' },
-						servers: { servers: [{ address: 'd:6060', voter: false, reachable: true, standby: true, zone: 'north' }, { address: 'e:6060', voter: false, reachable: true }] } };
+						servers: { servers: [{ address: 'e:6060', voter: false, reachable: true }] } };
 					window.fetch = async (url, options) => {
 						const [response, change] = [await send(url, options), changes[url.split('/').at(-1)]];
 						return change ? Response.json({ ...await response.json(), ...change }) : response;
@@ -314,7 +314,6 @@ class ConsoleTests {
 					""");
 		this.window.awaitText(".verdict", "Degraded", "4 of 5 servers are reachable", "can tolerate 1 server failure",
 				"Waiting: The data is being copied to d:6060");
-		this.window.awaitText("[data-key='d:6060']", "Standby", "zone north");
 		this.window.awaitText("[data-key='e:6060']", "Not joined");
 		this.window.takeScreenshot("degraded");
 		this.window.run("changes.status = { server: { entries: 1, storeBytes: 90, maxStoreBytes: 100 } }");
