@@ -51,6 +51,7 @@ class PublicApiTests {
 			Map.entry("AuthenticationException", "StatusTranslator converts it to a LinkException"),
 			Map.entry("LinkException", "the client retries the call or throws a ClusterException"),
 			Map.entry("LogStoreException", "the server of database mode retries, or converts it to a refusal"),
+			Map.entry("UnsuitableInstanceException", "it becomes a ClusterStartException or the reason of the status"),
 			Map.entry("RejectedException", "the state machine converts it to a response"),
 			Map.entry("SnapshotFormatException", "SnapshotFiles converts it to a ClusterStartException"),
 			Map.entry("UnreadableEventException", "it becomes a dead letter or a ReadFailedException"),

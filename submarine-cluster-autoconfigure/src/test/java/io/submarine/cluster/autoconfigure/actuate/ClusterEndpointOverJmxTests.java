@@ -81,7 +81,7 @@ class ClusterEndpointOverJmxTests {
 			Map<?, ?> done = map(beans.invoke(name, "operate",
 					new Object[] { "submarine-server", "snapshot", null, null, null, null, null, null, null, null },
 					types));
-			assertThat(done.get("outcome")).asString().contains("snapshot", "on disk");
+			assertThat(done.get("outcome")).asString().contains("snapshot is stored");
 			assertThatThrownBy(() -> beans.invoke(name, "operate",
 					new Object[] { "submarine-server", "expel", null, "nobody", null, null, null, null, null, null },
 					types))

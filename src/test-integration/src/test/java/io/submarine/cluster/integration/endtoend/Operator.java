@@ -58,7 +58,7 @@ record Operator(SampleServers servers) {
 	}
 
 	void takeSnapshot() {
-		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).asString().contains("snapshot", "on disk");
+		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).asString().contains("snapshot is stored");
 	}
 
 	void sendWrongRequests() {

@@ -141,7 +141,7 @@ class ConsoleSetupTests {
 		this.window.open(url);
 		this.window.click(".view", "Snapshot");
 		this.window.click("dialog", "Write snapshot");
-		this.window.awaitText(".result", "on disk");
+		this.window.awaitText(".result", "snapshot is stored");
 		HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 		site.createContext("/", (exchange) -> answer(exchange, 200, "text/html",
 				"<iframe width=1000 height=700 src='%s'></iframe>".formatted(url).getBytes(StandardCharsets.UTF_8)));
