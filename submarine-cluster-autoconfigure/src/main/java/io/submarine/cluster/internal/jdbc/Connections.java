@@ -34,7 +34,7 @@ final class Connections {
 
 	private final RateLimitedLog fallbackLog = new RateLimitedLog(logger);
 
-	private @Nullable Notifications notifications;
+	private volatile @Nullable Notifications notifications;
 
 	/**
 	 * Creates the sources of the connections.
@@ -90,6 +90,11 @@ final class Connections {
 			this.notifications = new Notifications(pool("listen"), cluster, callback);
 			this.notifications.start();
 		}
+	}
+
+	boolean isListening() {
+		Notifications current = this.notifications;
+		return current != null && current.isListening();
 	}
 
 	private synchronized void stopListening() {

@@ -19,7 +19,6 @@ import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.sqllog.Seal;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,6 @@ public final class JdbcLogStore implements LogStore {
 	private final Clock clock;
 
 	private final TableSetup tables;
-
-	private final LogLimiter announcements = new LogLimiter();
 
 	private volatile @Nullable Connections connections;
 
@@ -286,7 +283,7 @@ public final class JdbcLogStore implements LogStore {
 	@Override
 	public void announce() {
 		Statements writes = connections().writes;
-		if (writes.isDirect() && this.announcements.atMostEvery(Notifications.INTERVAL, this.clock.nanoTime())) {
+		if (writes.isDirect()) {
 			call(writes, false, (sql) -> {
 				writes.execute("NOTIFY " + Notifications.channel(this.name));
 				return sql;
@@ -302,6 +299,12 @@ public final class JdbcLogStore implements LogStore {
 	@Override
 	public void listen(Runnable onAnnounced) {
 		connections().listen(this.name, onAnnounced);
+	}
+
+	@Override
+	public boolean isListening() {
+		Connections opened = this.connections;
+		return opened != null && opened.isListening();
 	}
 
 	/**

@@ -19,12 +19,6 @@ import org.slf4j.Logger;
  */
 final class Notifications {
 
-	/**
-	 * The minimum time between two notifications of an instance. Each one holds a
-	 * server-wide lock, and wakes all other instances.
-	 */
-	static final Duration INTERVAL = Duration.ofMillis(10);
-
 	private static final Logger logger = Loggers.get(Notifications.class);
 
 	private static final int KEEPALIVE_MILLIS = 30_000;
@@ -40,6 +34,8 @@ final class Notifications {
 	private final Runnable callback;
 
 	private volatile @Nullable Session session;
+
+	private volatile boolean listening;
 
 	private volatile boolean stopped;
 
@@ -58,6 +54,10 @@ final class Notifications {
 
 	void start() {
 		this.thread.start();
+	}
+
+	boolean isListening() {
+		return this.listening;
 	}
 
 	private void run() {
@@ -95,18 +95,14 @@ final class Notifications {
 				try (Statement statement = connection.createStatement()) {
 					statement.execute("LISTEN " + this.channel);
 				}
+				this.listening = true;
 				while (Postgres.awaitNotification(connection, KEEPALIVE_MILLIS)) {
-					// The sender skips the notifications of the next interval, so the
-					// last notification needs a second poll.
-					do {
-						this.callback.run();
-					}
-					while (Postgres.awaitNotification(connection, (int) INTERVAL.toMillis()));
 					this.callback.run();
 				}
 			}
 		}
 		finally {
+			this.listening = false;
 			// Restoring the settings of an aborted connection would make HikariCP log a
 			// warning. The caller closes the whole pool anyway.
 			if (!this.stopped) {

@@ -505,20 +505,22 @@ class JdbcLogStoreTests extends LogStoreContract {
 			await().atMost(LIMIT).until(() -> !isListening());
 			sender.announce();
 			assertThat(received).hasValue(0);
+			assertThat(receiver.isListening()).isFalse();
 			return;
 		}
 		for (int connection = 0; connection < 2; connection++) {
 			received.set(0);
 			await().atMost(LIMIT).until(() -> {
-				this.clock.advance(Notifications.INTERVAL);
 				sender.announce();
 				return received.get() > 2;
 			});
+			assertThat(receiver.isListening()).isTrue();
 			assertThat(this.admin.queryForList("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity "
 					+ "WHERE datname = current_database() AND query LIKE 'LISTEN%'"))
 				.hasSize(1);
 		}
 		receiver.close();
+		assertThat(receiver.isListening()).isFalse();
 		await().atMost(LIMIT).until(() -> !isListening());
 	}
 

@@ -98,6 +98,11 @@ public interface LogStore extends AutoCloseable {
 	 */
 	void listen(Runnable onAnnounced);
 
+	/** Returns whether notifications are being received. Never blocks. */
+	default boolean isListening() {
+		return false;
+	}
+
 	/** Replaces the connections, which may lead to a former primary. */
 	default void reconnect() {
 	}

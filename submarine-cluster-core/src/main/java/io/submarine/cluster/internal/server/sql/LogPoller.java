@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import org.slf4j.Logger;
@@ -18,6 +19,12 @@ import io.submarine.cluster.internal.support.concurrent.Ticker;
 final class LogPoller implements ReadIndexSource {
 
 	static final long MIN_INTERVAL_NANOS = Duration.ofMillis(10).toNanos();
+
+	/**
+	 * The interval while notifications arrive. The polls then only find heartbeats, and
+	 * the rows whose notification was lost.
+	 */
+	static final long MAX_INTERVAL_NANOS = Duration.ofMillis(300).toNanos();
 
 	static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -39,13 +46,17 @@ final class LogPoller implements ReadIndexSource {
 
 	private final Ticker ticker;
 
+	private final BooleanSupplier notified;
+
 	private volatile long hurriedNanos;
 
 	/**
 	 * Creates a poller.
 	 * @param ticker the ticker that calls {@link #tick} on the given loop
+	 * @param notified returns whether notifications are being received
 	 */
-	LogPoller(LogFollower follower, LogAppender appender, Loop loop, Ticker ticker) {
+	LogPoller(LogFollower follower, LogAppender appender, Loop loop, Ticker ticker, BooleanSupplier notified) {
+		this.notified = notified;
 		this.follower = follower;
 		this.appender = appender;
 		this.loop = loop;
@@ -56,7 +67,7 @@ final class LogPoller implements ReadIndexSource {
 	/** Polls, and returns the nanoseconds until the next poll is due. */
 	long tick() {
 		boolean hurried = poll() && this.loop.clock().nanoTime() - this.hurriedNanos < HURRY_NANOS;
-		return hurried ? 0 : INTERVAL_NANOS;
+		return hurried ? 0 : this.notified.getAsBoolean() ? MAX_INTERVAL_NANOS : INTERVAL_NANOS;
 	}
 
 	/** Polls frequently for a moment, because a caller waits for another instance. */

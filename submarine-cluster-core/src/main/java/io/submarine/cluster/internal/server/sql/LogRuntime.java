@@ -121,7 +121,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 				clock);
 		this.appender = new LogAppender(context.store(), this.follower, writer, this, this.end, threads.writer(),
 				random);
-		this.poller = new LogPoller(this.follower, this.appender, threads.reader(), threads.polls());
+		this.poller = new LogPoller(this.follower, this.appender, threads.reader(), threads.polls(),
+				context.store()::isListening);
 		this.commits = new GroupCommit(settings.writes(), threads.timer(),
 				new CommandWriter(this.appender, this.replica, instrumentation));
 		this.reader = new StateReader(this.replica, () -> this.replica.state().history(), this.poller,
@@ -243,6 +244,7 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		this.effects.countEvents(row.applied().replies());
 		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
 		if (awaited && !this.instances.isAlone()) {
+			// Each notification holds a server-wide lock, and wakes all other instances.
 			long delay = this.announcedNanos + LogPoller.MIN_INTERVAL_NANOS - this.context.clock().nanoTime();
 			this.context.threads().writer().scheduleOnce(this.announcing, this::announce, Math.max(0, delay));
 		}

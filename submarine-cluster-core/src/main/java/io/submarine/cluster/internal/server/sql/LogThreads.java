@@ -40,7 +40,7 @@ record LogThreads(Loop writer, Loop reader, Loop maintenance, Loop timer, Pool r
 				scheduler.newLoop("cluster-log-maintenance" + suffix), timer,
 				scheduler.newPool("cluster-log-reads" + suffix, 2),
 				scheduler.newPool("cluster-log-streams" + suffix, 2),
-				new Ticker(reader, LogPoller.MIN_INTERVAL_NANOS, LogPoller.INTERVAL_NANOS),
+				new Ticker(reader, LogPoller.MIN_INTERVAL_NANOS, LogPoller.MAX_INTERVAL_NANOS),
 				new Ticker(timer, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS));
 	}
 
