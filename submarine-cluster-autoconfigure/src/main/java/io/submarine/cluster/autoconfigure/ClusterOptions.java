@@ -2,11 +2,14 @@ package io.submarine.cluster.autoconfigure;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
@@ -31,9 +34,9 @@ public final class ClusterOptions {
 
 	Duration listenerShutdownTimeout = Duration.ofSeconds(5);
 
-	final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
+	private final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
 
-	final List<Consumer<RaftOptions>> raftOptions = new ArrayList<>();
+	private final List<Consumer<RaftOptions>> raftOptions = new ArrayList<>();
 
 	ClusterOptions(String cluster) {
 		this.cluster = cluster;
@@ -93,8 +96,8 @@ public final class ClusterOptions {
 
 	/**
 	 * Adds a callback that customizes JRaft's {@link NodeOptions}. The callback is
-	 * invoked each time the server in this instance starts or restarts. It must not
-	 * change the state machine, the storage directories or the peers.
+	 * invoked each time the server in this instance starts or restarts. The server fails
+	 * to start if the callback changes the state machine, the storage or the peers.
 	 * @param customizer the callback, which receives the options after the configuration
 	 * properties have been applied
 	 */
@@ -110,6 +113,24 @@ public final class ClusterOptions {
 	 */
 	public void customizeRaft(Consumer<RaftOptions> customizer) {
 		this.raftOptions.add(customizer);
+	}
+
+	void applyTo(NodeOptions node) {
+		List<Object> owned = ownedByTheLibrary(node);
+		this.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
+		this.nodeOptions.forEach((customizer) -> customizer.accept(node));
+		if (!owned.equals(ownedByTheLibrary(node))) {
+			throw new ServerStartException(Problem.NODE_REFUSED,
+					"a ClusterCustomizer must not change JRaft's options fsm, serviceFactory, initialConf, logUri, "
+							+ "raftMetaUri and snapshotUri",
+					null);
+		}
+	}
+
+	/** The peers are compared as text, because their configuration is mutable. */
+	private static List<Object> ownedByTheLibrary(NodeOptions node) {
+		return Arrays.asList(node.getFsm(), node.getServiceFactory(), String.valueOf(node.getInitialConf()),
+				node.getLogUri(), node.getRaftMetaUri(), node.getSnapshotUri());
 	}
 
 }

@@ -152,10 +152,7 @@ final class EngineSettings {
 				.topicBufferBytes(this.properties.topics().bufferSize().toBytes())
 				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());
-			settings.customizeNodeOptions((node) -> {
-				this.options.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
-				this.options.nodeOptions.forEach((customizer) -> customizer.accept(node));
-			});
+			settings.customizeNodeOptions(this.options::applyTo);
 			return settings.build();
 		});
 	}

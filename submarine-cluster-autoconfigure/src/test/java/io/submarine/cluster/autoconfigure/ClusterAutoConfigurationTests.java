@@ -12,8 +12,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
@@ -308,6 +311,18 @@ class ClusterAutoConfigurationTests {
 			context.getSourceApplicationContext(ConfigurableApplicationContext.class).restart();
 			metadata.put("after", 2);
 		});
+	}
+
+	@Test
+	void customizerThatChangesTheStateMachineTheStorageOrThePeersFailsTheStartup() {
+		List<Consumer<NodeOptions>> changes = List.of((node) -> node.setFsm(null),
+				(node) -> node.setLogUri(this.directory.resolve("elsewhere").toString()),
+				(node) -> node.getInitialConf().addPeer(new PeerId("127.0.0.1", 1)));
+		for (Consumer<NodeOptions> change : changes) {
+			runInDirectory().withBean(ClusterCustomizer.class, () -> (cluster) -> cluster.customizeNode(change))
+				.run((context) -> assertThat(context).getFailure()
+					.hasStackTraceContaining("a ClusterCustomizer must not change"));
+		}
 	}
 
 	@Test

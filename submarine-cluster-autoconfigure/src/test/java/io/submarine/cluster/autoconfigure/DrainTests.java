@@ -2,6 +2,7 @@ package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -48,7 +49,7 @@ class DrainTests {
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			long first = awaitSelf(cluster).incarnation();
 			assertThat(starter.loads()).hasSize(1);
-			cluster.drain(Duration.ofMillis(100));
+			cluster.drain(ChronoUnit.FOREVER.getDuration());
 			assertThat(cluster.isDrained()).isTrue();
 			await().atMost(TIMEOUT).until(() -> cluster.members().list().isEmpty());
 			assertThat(starter.loads()).isEmpty();

@@ -545,7 +545,7 @@ public final class ClusterInstance implements EventSource {
 
 	private void awaitJobs(Future<?> resigned, Duration timeout) {
 		try {
-			resigned.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+			resigned.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			log.info(

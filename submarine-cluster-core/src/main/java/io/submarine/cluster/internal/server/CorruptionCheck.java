@@ -77,6 +77,14 @@ final class CorruptionCheck {
 	}
 
 	/**
+	 * Returns whether another voter has a different state, and no majority has confirmed
+	 * this server's state since.
+	 */
+	boolean isDisputed() {
+		return this.mismatchIndex > this.decidedIndex || this.decidedIndex == Long.MAX_VALUE;
+	}
+
+	/**
 	 * Compares the pending checksums with those of the other voters, newest first.
 	 * @param own the report of this server
 	 * @param reports the recent reports of the servers, which may include {@code own}
@@ -138,7 +146,8 @@ final class CorruptionCheck {
 			this.instrumentation.stateCompared(false);
 			if (this.mismatchMessage.once()) {
 				logger.error("The state of server {} differs from the state of {} at log index {}. A server whose "
-						+ "state differs from a majority of the voters stops automatically. If no server stops, "
+						+ "state differs from a majority of the voters stops automatically. Until a majority "
+						+ "agrees, this server rejects writes and linearizable reads. If no server stops, "
 						+ "start any voters that are down so that a majority can form, or take a backup on each "
 						+ "server and restore the correct one.", own.getAddress(), others, index);
 			}

@@ -162,7 +162,17 @@ final class RaftStateMachine extends StateMachineAdapter {
 	@Override
 	public void onSnapshotSave(SnapshotWriter writer, Closure done) {
 		ClusterState state = this.replica.state();
-		this.background.execute(() -> done.run(save(state, writer)));
+		this.background.execute(() -> {
+			// JRaft cannot stop until the callback has run, so it also runs after an
+			// Error.
+			Status status = new Status(RaftError.EINTERNAL, "the snapshot was aborted");
+			try {
+				status = save(state, writer);
+			}
+			finally {
+				done.run(status);
+			}
+		});
 	}
 
 	private Status save(ClusterState state, SnapshotWriter writer) {

@@ -417,7 +417,13 @@ final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 	private void storeLockTrust() {
 		if (this.status.now().leading() || this.reports.lockTrustMillisOfLeader() != 0) {
 			long longest = this.reports.longestLockTrustMillis();
-			this.lockTrust.store((longest > this.settings.recoveryDelay().toMillis()) ? longest : 0);
+			try {
+				this.lockTrust.store((longest > this.settings.recoveryDelay().toMillis()) ? longest : 0);
+			}
+			catch (IOException ex) {
+				this.failure.report("the server cannot record how long the other servers trust locks: " + ex, ex,
+						false);
+			}
 		}
 	}
 
@@ -449,6 +455,7 @@ final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 		}
 		Map<ServerAddress, ServerReport> recent = this.reports.since(nanoTime() - ServerReports.VALID_NANOS);
 		String reason = this.corruption.compare(Objects.requireNonNull(recent.get(this.address)), recent.values());
+		this.status.disputed(this.corruption.isDisputed());
 		if (reason != null) {
 			this.threads.raft().execute(() -> diverged(reason));
 		}
@@ -523,6 +530,7 @@ final class ServerRuntime implements Supervisor.Server, RuntimeVoterHost.Owner {
 		this.raft.attach(options, this.node::voter);
 		this.raft.replicateToAllVoters(this.node::isLeaderWithoutLocking);
 		this.node.setDown(this.raft::isDown);
+		this.node.setCommitted(() -> this.reports.committedIndex(dataSet()));
 		this.node.start(options, storage);
 	}
 

@@ -34,6 +34,9 @@ final class StatusTracker {
 
 	static final String RESTARTING = "this server is restarting with a new data set";
 
+	static final String DISPUTED = "the servers hold different data, and no majority agrees with this server; "
+			+ "start the servers that are down, or restore a backup of the correct data";
+
 	private final ServerSettings settings;
 
 	private final ServerAddress self;
@@ -93,6 +96,8 @@ final class StatusTracker {
 	 * {@code null} if there is no such problem.
 	 */
 	private volatile @Nullable String writesStalled;
+
+	private boolean disputed;
 
 	/**
 	 * The last view that was sent to the listeners.
@@ -248,6 +253,13 @@ final class StatusTracker {
 		this.writesStalled = reason;
 	}
 
+	/**
+	 * Records whether it is unknown if this server or another one has the correct data.
+	 */
+	void disputed(boolean undecided) {
+		update(() -> this.disputed = undecided);
+	}
+
 	void waiting(@Nullable String reason) {
 		update(() -> this.waiting = reason);
 	}
@@ -360,6 +372,11 @@ final class StatusTracker {
 		}
 		if (isQuorumLost()) {
 			return withoutQuorum();
+		}
+		if (this.disputed) {
+			// The operator needs a local read to download each server's data.
+			Refusal refusal = RequestRefusals.unavailable(DISPUTED);
+			return status(ClusterStatus.READ_ONLY, DISPUTED, refusal, refusal, null);
 		}
 		if (this.leading) {
 			String stalled = this.writesStalled;

@@ -37,14 +37,19 @@ public final class SnapshotReader {
 
 	private final int newestLevel;
 
+	private final long maxBytes;
+
+	private long bytes;
+
 	private long blocks;
 
 	private long records;
 
 	private boolean ended;
 
-	private SnapshotReader(InputStream in, String expectedCluster, int newestLevel) {
+	private SnapshotReader(InputStream in, String expectedCluster, int newestLevel, long maxBytes) {
 		this.in = in;
+		this.maxBytes = maxBytes;
 		this.newestLevel = newestLevel;
 		this.draft = new Draft(expectedCluster);
 	}
@@ -60,7 +65,16 @@ public final class SnapshotReader {
 	 * @throws IOException if reading from the stream fails
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel) throws IOException {
-		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel).read();
+		return read(in, expectedCluster, newestLevel, Long.MAX_VALUE);
+	}
+
+	/**
+	 * Like {@link #read(InputStream, String, int)}, but gives up as soon as the data
+	 * needs more than the given memory.
+	 */
+	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel, long maxBytes)
+			throws IOException {
+		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel, maxBytes).read();
 	}
 
 	private ClusterState read() throws IOException {
@@ -68,6 +82,11 @@ public final class SnapshotReader {
 		byte[] frame = this.in.readNBytes(2 * Integer.BYTES);
 		while (frame.length > 0) {
 			readBlock(frame);
+			if (Math.max(this.bytes, this.draft.storeBytes()) > this.maxBytes) {
+				throw new SnapshotFormatException(
+						"holds more than the %s MB of data that fit into this instance's heap, so increase the heap size (-Xmx)"
+							.formatted(this.maxBytes >> 20));
+			}
 			frame = this.in.readNBytes(2 * Integer.BYTES);
 		}
 		check(this.ended, "the file is truncated before the end marker");
@@ -105,6 +124,7 @@ public final class SnapshotReader {
 		// readNBytes allocates memory incrementally, so a corrupt length field cannot
 		// cause a huge allocation.
 		byte[] content = this.in.readNBytes(length);
+		this.bytes += content.length;
 		check(content.length == length, where + " is truncated after " + content.length + " of " + length + " bytes");
 		check(ByteBuffer.wrap(frame).getInt(Integer.BYTES) == SnapshotWriter.checksum(this.blocks++, content),
 				"the checksum of " + where + " does not match its content");

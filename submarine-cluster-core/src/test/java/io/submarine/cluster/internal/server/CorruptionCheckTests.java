@@ -133,6 +133,18 @@ class CorruptionCheckTests {
 	}
 
 	@Test
+	void stateIsDisputedFromAMismatchUntilAMajorityConfirmsIt() {
+		diverge();
+		assertThat(this.b.check.isDisputed()).isFalse();
+		this.b.compare(this.a.report());
+		assertThat(this.b.check.isDisputed()).isTrue();
+		this.b.compare();
+		assertThat(this.b.check.isDisputed()).isTrue();
+		this.b.compare(this.c.report());
+		assertThat(this.b.check.isDisputed()).isFalse();
+	}
+
+	@Test
 	void serverKeepsRunningWhenOnlyTwoOfFiveVotersReportADifferentChecksum() {
 		List.of("d", "e").forEach(Server::new);
 		diverge();

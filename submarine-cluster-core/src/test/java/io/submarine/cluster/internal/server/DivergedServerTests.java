@@ -85,6 +85,31 @@ class DivergedServerTests {
 	}
 
 	@Test
+	void twoServersWhoseDataDiffersRejectCallsUntilTheThirdDecides() throws IOException {
+		this.cluster = new TestCluster(this.root, 3).start();
+		this.cluster.put("key", "right");
+		JRaftClusterServer wrong = this.cluster.followers().get(0);
+		JRaftClusterServer absent = this.cluster.followers().get(1);
+		JRaftClusterServer right = this.cluster.leader();
+		assertThat(TestClient.of(wrong).read("key")).isEqualTo("right");
+		TestClient.await(wrong.takeSnapshot());
+		absent.stop();
+		wrong.stop();
+		changeSnapshot(this.root.resolve("server-" + wrong.address().port()));
+		wrong.start();
+		for (JRaftClusterServer server : List.of(right, wrong)) {
+			Awaitility.await().atMost(TIMEOUT).until(() -> StatusTracker.DISPUTED.equals(server.view().detail()));
+			assertThat(TestClient.of(server).call(TestClient.get("key", Query.Consistency.LINEARIZABLE)).hasRefusal())
+				.isTrue();
+		}
+		absent.start();
+		Awaitility.await().atMost(TIMEOUT).until(() -> wrong.failure() != null);
+		TestCluster.awaitStatus(right, ClusterStatus.AVAILABLE);
+		this.cluster.put("other", "the majority continues");
+		assertThat(TestClient.of(right).read("key")).isEqualTo("right");
+	}
+
+	@Test
 	void checksumsMatchWhetherServersRestartFromASnapshotOrFromTheLog() {
 		this.cluster = new TestCluster(this.root, 3).start();
 		this.cluster.openSession();

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -74,7 +75,7 @@ class LeaseTests {
 		JRaftClusterServer before = cluster.leader();
 		long lease = TestClient.of(before).grant(Duration.ofSeconds(3));
 		TestClient.of(before).apply(putWithLease("lease/c", lease));
-		TestClient.await(before.transferLeadership(Duration.ofSeconds(10)));
+		TestClient.await(before.transferLeadership(ChronoUnit.FOREVER.getDuration()));
 		TestClient after = TestClient.of(cluster.leader());
 		assertThat(after.keepAlive(lease).getKeepAlive().getTtlMillisList()).containsExactly(3000L);
 		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> after.read("lease/c") == null);

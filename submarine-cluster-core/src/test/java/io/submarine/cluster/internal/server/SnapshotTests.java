@@ -435,4 +435,22 @@ class SnapshotTests {
 		TestClient.await(TestClient.await(snapshot));
 	}
 
+	@Test
+	void errorDuringASnapshotFailsThatSnapshot() {
+		this.cluster = new TestCluster(this.root, 1).start();
+		JRaftClusterServer server = this.cluster.leader();
+		this.cluster.put("key", "value");
+		server.observe(new ServerObserver() {
+
+			@Override
+			public void snapshotWritten(long nanos) {
+				throw new StackOverflowError("planted");
+			}
+
+		});
+		assertThat(server.takeSnapshot()).failsWithin(TestCluster.TIMEOUT)
+			.withThrowableThat()
+			.withMessageContaining("the snapshot was aborted");
+	}
+
 }

@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.state;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -61,6 +63,18 @@ class SnapshotTests {
 		assertThat(read.feedFirstRevision()).isEqualTo(state.feedFirstRevision()).isGreaterThan(1);
 		assertThat(read.feed.bytes()).isEqualTo(state.feed.bytes()).isPositive();
 		assertThat(Snapshots.of(read)).isEqualTo(Snapshots.of(state));
+	}
+
+	@Test
+	void readingStopsAsSoonAsTheDataExceedsTheGivenMemory() {
+		Command[] puts = new Command[400];
+		Arrays.setAll(puts, (i) -> Commands.put("k" + i, 10_000));
+		ByteArrayInputStream in = new ByteArrayInputStream(Snapshots.of(Commands.applied(puts)));
+		assertThatExceptionOfType(SnapshotFormatException.class)
+			.isThrownBy(() -> SnapshotReader.read(in, "test", FormatLevel.NEWEST, 1 << 20))
+			.withMessageContaining("more than the 1 MB")
+			.withMessageContaining("-Xmx");
+		assertThat(in.available()).isGreaterThan(2 << 20);
 	}
 
 	@Test

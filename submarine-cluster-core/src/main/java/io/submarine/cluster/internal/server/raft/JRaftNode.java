@@ -8,6 +8,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
@@ -108,6 +109,8 @@ final class JRaftNode extends NodeImpl {
 	 * The last known voters, in sorted order.
 	 */
 	private volatile List<PeerId> voters = List.of();
+
+	private volatile LongSupplier committed = () -> 0;
 
 	private volatile long electionTimeoutNanos;
 
@@ -324,7 +327,8 @@ final class JRaftNode extends NodeImpl {
 				this.leaderDownNanos = Clock.SYSTEM.nanoTime();
 			}
 			boolean granted = VoteRules.grantsPreVote(request.getTerm(), candidate, term, leader, getServerId(),
-					summarizeLog(present));
+					summarizeLog(present))
+					&& !VoteRules.lacksCommittedEntries(candidate.getIndex(), this.committed.getAsLong());
 			if (granted && electionRules().yields()) {
 				this.yieldedNanos = Clock.SYSTEM.nanoTime();
 				this.yieldedToLowerId = ElectionRules.hasLowerId(request.getServerId(), getServerId());
@@ -347,9 +351,24 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
 		boolean knowsLeader = getLeaderId() != null;
-		if (!response.getGranted() || electionRules().countsGrantedPreVote(knowsLeader)) {
+		if (!response.getGranted() || (electionRules().countsGrantedPreVote(knowsLeader) && !lacksCommittedEntries())) {
 			super.handlePreVoteResponse(voter, term, response);
 		}
+	}
+
+	/** A voter that has just started may not have heard from the other servers yet. */
+	private boolean lacksCommittedEntries() {
+		this.readLock.lock();
+		try {
+			return storage() != null && VoteRules.lacksCommittedEntries(getLastLogIndex(), this.committed.getAsLong());
+		}
+		finally {
+			this.readLock.unlock();
+		}
+	}
+
+	void setCommitted(LongSupplier committed) {
+		this.committed = committed;
 	}
 
 	@Override

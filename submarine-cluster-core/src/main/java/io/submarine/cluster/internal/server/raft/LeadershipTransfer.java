@@ -77,7 +77,8 @@ public final class LeadershipTransfer {
 	public CompletableFuture<Void> begin(@Nullable ServerAddress target, Duration limit) {
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		this.last = done;
-		attempt(target, done, this.loop.clock().nanoTime() + limit.toNanos(), "no other server has become the leader");
+		attempt(target, done, this.loop.clock().nanoTime() + TimeUnit.NANOSECONDS.convert(limit),
+				"no other server has become the leader");
 		return done;
 	}
 

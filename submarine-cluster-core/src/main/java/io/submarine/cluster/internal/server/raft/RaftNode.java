@@ -552,6 +552,13 @@ public final class RaftNode implements ReadIndexSource {
 	}
 
 	/**
+	 * Sets the source of the highest log index that other servers report as committed.
+	 */
+	public void setCommitted(LongSupplier committed) {
+		this.node.setCommitted(committed);
+	}
+
+	/**
 	 * Returns whether JRaft considers this node the leader, without acquiring the node's
 	 * lock. The server may not be ready to serve clients yet.
 	 */

@@ -66,6 +66,15 @@ final class VoteRules {
 	}
 
 	/**
+	 * Returns whether a candidate lacks log entries that another server has reported as
+	 * committed. With intact disks, such a candidate cannot win anyway. It can win with
+	 * the vote of a server that was started with an old copy of its disk.
+	 */
+	static boolean lacksCommittedEntries(long lastIndex, long committedIndex) {
+		return lastIndex < committedIndex;
+	}
+
+	/**
 	 * Returns whether a candidate's log proves that the leader that this server follows
 	 * has been replaced. Only a later leader can have created a log entry of a later
 	 * term, so the recent messages of the followed leader were stale.

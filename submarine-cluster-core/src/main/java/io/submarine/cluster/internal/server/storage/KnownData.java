@@ -28,6 +28,10 @@ public final class KnownData {
 		return Files.exists(directory.resolve(NAME));
 	}
 
+	/**
+	 * Writes the marker file.
+	 * @throws ServerStartException if the file may not be durable
+	 */
 	public static void remember(Path directory) {
 		try {
 			DurableFile.fsyncAncestors(RetryingFiles.createDirectories(directory));
@@ -37,10 +41,8 @@ public final class KnownData {
 						.getBytes(StandardCharsets.UTF_8));
 		}
 		catch (IOException ex) {
-			logger.warn(
-					"Failed to write the marker file {}, which records that the cluster has data. After a "
-							+ "restart, this server may bootstrap an empty cluster. Cause: {}",
-					directory.resolve(NAME), ex.toString());
+			throw ServerStartException.directoryUnusable(directory,
+					"the file '%s' cannot be written: %s".formatted(NAME, ex), ex);
 		}
 	}
 

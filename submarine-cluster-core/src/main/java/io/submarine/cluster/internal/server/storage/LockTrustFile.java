@@ -5,10 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
-import org.slf4j.Logger;
 
 /**
  * Remembers across restarts that another server lets holders trust their locks for longer
@@ -18,8 +15,6 @@ import org.slf4j.Logger;
  */
 public final class LockTrustFile {
 
-	private static final Logger logger = Loggers.get(LockTrustFile.class);
-
 	private static final String MILLIS = "millis";
 
 	private final Path file;
@@ -27,8 +22,6 @@ public final class LockTrustFile {
 	private final long millisAtStart;
 
 	private long storedMillis;
-
-	private final LogLimiter failureWarning = new LogLimiter();
 
 	/**
 	 * Reads the file from the given data directory, if it exists.
@@ -51,27 +44,17 @@ public final class LockTrustFile {
 	/**
 	 * Stores the given time if it has changed. A time of 0 deletes the file.
 	 */
-	public void store(long millis) {
+	public void store(long millis) throws IOException {
 		if (millis == this.storedMillis) {
 			return;
 		}
-		try {
-			if (millis == 0) {
-				RetryingFiles.deleteIfExists(this.file);
-			}
-			else {
-				CheckedProperties.write(this.file, Map.of(MILLIS, Long.toString(millis)));
-			}
-			this.storedMillis = millis;
-			this.failureWarning.reset();
+		if (millis == 0) {
+			RetryingFiles.deleteIfExists(this.file);
 		}
-		catch (IOException ex) {
-			if (this.failureWarning.once()) {
-				logger.warn("Failed to update {}, which records that another server has a longer heartbeat timeout. "
-						+ "The update will be retried. If this server restarts first and then recovers the cluster, "
-						+ "a lock can briefly have two holders. Cause: {}", this.file, ex.toString());
-			}
+		else {
+			CheckedProperties.write(this.file, Map.of(MILLIS, Long.toString(millis)));
 		}
+		this.storedMillis = millis;
 	}
 
 }

@@ -140,11 +140,12 @@ public final class SnapshotFiles {
 	}
 
 	/**
-	 * Reads a backup file, which has the same format as the state file of a snapshot.
+	 * Reads a backup file, which has the same format as the state file of a snapshot. Its
+	 * data may use at most half of the heap.
 	 */
 	public ClusterState readBackup(Path file) {
 		try (InputStream in = RetryingFiles.newInputStream(file)) {
-			return SnapshotReader.read(in, this.cluster, this.newestLevel);
+			return SnapshotReader.read(in, this.cluster, this.newestLevel, Runtime.getRuntime().maxMemory() / 2);
 		}
 		catch (IOException ex) {
 			throw new ServerStartException(Problem.BACKUP_UNUSABLE, "backup %s %s".formatted(file,

@@ -221,11 +221,11 @@ public final class ServerReports {
 		ServerReport report = now.report;
 		if (report.getId() == before.report.getId() && report.getStartedMillis() > before.report.getStartedMillis()
 				&& report.getIndexAtStart() < before.report.getDurableIndex()) {
-			logger.warn(
-					"Server {} was started with an older copy of its data directory. Its Raft log ended at "
-							+ "index {} at startup, but had previously reached index {}. The Raft leader will bring "
-							+ "the server up to date, but an election before then can lose acknowledged writes. In the "
-							+ "future, start the server with an empty data directory instead of an old copy.",
+			logger.warn("Server {} was started with an older copy of its data directory. Its Raft log ended at "
+					+ "index {} at startup, but had previously reached index {}. The Raft leader will bring "
+					+ "the server up to date, but if the servers that have the missing entries are down, an election "
+					+ "before then loses acknowledged writes. In the "
+					+ "future, start the server with an empty data directory instead of an old copy.",
 					report.getAddress(), report.getIndexAtStart(), before.report.getDurableIndex());
 		}
 		return before.newer(now);
@@ -347,6 +347,19 @@ public final class ServerReports {
 					(received != null && received.report.getHasVote()) ? number.applyAsLong(received.report) : present);
 		}
 		return minimum;
+	}
+
+	/**
+	 * Returns the highest log index that another server of the given data set has
+	 * recently reported as committed, or 0 if there is no such report.
+	 */
+	public long committedIndex(long dataSet) {
+		return this.others.values()
+			.stream()
+			.filter((received) -> received.report.getDataSet() == dataSet)
+			.mapToLong((received) -> received.report.getDurableIndex())
+			.max()
+			.orElse(0);
 	}
 
 	/**

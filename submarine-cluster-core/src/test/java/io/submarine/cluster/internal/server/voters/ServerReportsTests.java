@@ -62,6 +62,14 @@ class ServerReportsTests {
 	}
 
 	@Test
+	void committedIndexComesOnlyFromServersOfTheSameDataSet() {
+		this.answers.put(OTHER, report(OTHER, 1).toBuilder().setDataSet(7).setDurableIndex(42).build());
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
+		assertThat(this.reports.committedIndex(7)).isEqualTo(42);
+		assertThat(this.reports.committedIndex(8)).isZero();
+	}
+
+	@Test
 	void limitReportedByANonVoterDoesNotLowerTheClusterWideLimit() {
 		this.answers.put(OTHER, report(OTHER, 1).toBuilder().setHasVote(false).build());
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
