@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.LockFile;
+import io.submarine.cluster.internal.support.file.OwnerOnly;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Chooses the directory in which a server in database mode saves the positions of its
@@ -51,7 +51,9 @@ final class PositionDirectory {
 				LockFile lock = LockFile.tryLock(parent, directory.getFileName() + ".lock");
 				if (lock != null) {
 					closer.add(lock);
-					return directory.toFile().isDirectory() ? directory : RetryingFiles.createDirectories(directory);
+					OwnerOnly.restrictTree(
+							directory.toFile().isDirectory() ? directory : RetryingFiles.createDirectories(directory));
+					return directory;
 				}
 			}
 			throw new IOException("%s instances are using it".formatted(siblings.size()));

@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.LockFile;
+import io.submarine.cluster.internal.support.file.OwnerOnly;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,7 +96,9 @@ public final class DataDirectory implements AutoCloseable {
 							.formatted(free, minFree),
 						null);
 			}
-			return new DataDirectory(root, lock(root));
+			LockFile lock = lock(root);
+			OwnerOnly.restrictTree(root);
+			return new DataDirectory(root, lock);
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(root, "writing to the directory failed with " + ex, ex);

@@ -49,7 +49,7 @@ public final class DurableFile {
 			sync.fsync();
 		}
 		catch (AccessDeniedException ex) {
-			if (!folder) {
+			if (!folder || RetryingFiles.isPosix(path)) {
 				throw ex;
 			}
 		}
@@ -61,7 +61,7 @@ public final class DurableFile {
 	 * may be new, because the directories may have been created by another component or
 	 * by a process that was then killed.
 	 * @param directory an existing directory
-	 * @throws IOException if the directory does not exist
+	 * @throws IOException if the directory does not exist or may not be durable
 	 */
 	public static void fsyncAncestors(Path directory) throws IOException {
 		for (Path parent = directory.toRealPath().getParent(); parent != null; parent = parent.getParent()) {
@@ -69,8 +69,13 @@ public final class DurableFile {
 				fsync(parent);
 			}
 			catch (IOException ex) {
-				// An ancestor can belong to another file system that does not support
-				// fsync, such as the read-only image of a container.
+				// An ancestor that this process cannot use, or that belongs to another
+				// file
+				// system, such as the image of a container, has no new entry of ours.
+				if (Files.isReadable(parent) && Files.isWritable(parent)
+						&& Files.getFileStore(parent).equals(Files.getFileStore(directory))) {
+					throw ex;
+				}
 			}
 		}
 	}

@@ -14,7 +14,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +33,10 @@ import java.util.stream.Stream;
  * POSIX file systems have no such conflicts, so their failures are reported immediately.
  * Writes and fsyncs are never retried on any file system, because the content of a file
  * is unknown after one of them has failed.
+ * <p>
+ * On POSIX file systems, only the owner can access what this class creates, because the
+ * files contain sessions and secrets. On Windows, they inherit the permissions of their
+ * directory.
  */
 public final class RetryingFiles {
 
@@ -52,11 +60,14 @@ public final class RetryingFiles {
 	}
 
 	static FileOutputStream newOutputStream(Path file) throws IOException {
+		// Unlike a channel, the stream survives an interrupt, but it cannot set
+		// permissions.
+		openChannel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
 		return open(file, () -> new FileOutputStream(file.toFile()));
 	}
 
 	public static FileChannel openChannel(Path file, OpenOption... options) throws IOException {
-		return open(file, () -> FileChannel.open(file, options));
+		return open(file, () -> FileChannel.open(file, Set.of(options), permissions(file, "rw-------")));
 	}
 
 	public static RandomAccessFile openRandomAccess(Path file, String mode) throws IOException {
@@ -73,11 +84,18 @@ public final class RetryingFiles {
 	 * until the last program has closed that file.
 	 */
 	public static Path createFile(Path file) throws IOException {
-		return retry(file, () -> Files.createFile(file));
+		return retry(file, () -> Files.createFile(file, permissions(file, "rw-------")));
 	}
 
 	public static Path createDirectories(Path directory) throws IOException {
-		return retry(directory, () -> Files.createDirectories(directory));
+		return retry(directory, () -> Files.createDirectories(directory, permissions(directory, "rwx------")));
+	}
+
+	private static FileAttribute<?>[] permissions(Path path, String permissions) {
+		return isPosix(path)
+				? new FileAttribute<?>[] {
+						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)) }
+				: new FileAttribute<?>[0];
 	}
 
 	/**
@@ -106,7 +124,7 @@ public final class RetryingFiles {
 		deleteIfExists(path);
 	}
 
-	private static List<Path> list(Path directory) throws IOException {
+	static List<Path> list(Path directory) throws IOException {
 		try (Stream<Path> children = Files.list(directory)) {
 			return children.toList();
 		}
@@ -157,7 +175,7 @@ public final class RetryingFiles {
 		}
 	}
 
-	private static boolean isPosix(Path path) {
+	static boolean isPosix(Path path) {
 		return path.getFileSystem().supportedFileAttributeViews().contains("posix");
 	}
 
