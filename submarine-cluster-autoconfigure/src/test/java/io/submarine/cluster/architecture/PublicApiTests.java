@@ -54,6 +54,7 @@ class PublicApiTests {
 			Map.entry("UnsuitableInstanceException", "it becomes a ClusterStartException or the reason of the status"),
 			Map.entry("RejectedException", "the state machine converts it to a response"),
 			Map.entry("SnapshotFormatException", "SnapshotFiles converts it to a ClusterStartException"),
+			Map.entry("Escaped", "it is only passed to the logging system"),
 			Map.entry("UnreadableEventException", "it becomes a dead letter or a ReadFailedException"),
 			Map.entry("EndpointProblemException", "it becomes the response of an Actuator endpoint"),
 			Map.entry("MismatchException", "it aborts startup before the types of the core are safe to use"));

@@ -47,7 +47,7 @@ public record LogMessage(Logger target, Level level, @Nullable Marker marker, St
 		Thread current = Thread.currentThread();
 		String name = current.getName();
 		try {
-			current.setName(this.thread);
+			current.setName(LogEscapes.escape(this.thread));
 			MDC.setContextMap(this.context);
 			write();
 		}
@@ -58,14 +58,15 @@ public record LogMessage(Logger target, Level level, @Nullable Marker marker, St
 	}
 
 	void write() {
-		LoggingEventBuilder event = this.target.atLevel(this.level).setCause(this.cause);
+		LoggingEventBuilder event = this.target.atLevel(this.level)
+			.setCause((this.cause != null) ? LogEscapes.escape(this.cause) : null);
 		if (this.marker != null) {
 			event = event.addMarker(this.marker);
 		}
 		// The logging system assigns the current time, which is misleading after a delay.
 		long delay = Duration.ofNanos(Clock.SYSTEM.nanoTime() - this.nanos).toSeconds();
-		event.log((delay > 1) ? this.pattern + " [logged " + delay + " s ago]" : this.pattern,
-				this.arguments.toArray());
+		event.log(LogEscapes.escape(this.pattern) + ((delay > 1) ? " [logged " + delay + " s ago]" : ""),
+				this.arguments.stream().map(LogEscapes::escape).toArray());
 	}
 
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,18 @@ class LogQueueTests {
 		drain();
 		this.logger.detachAndStopAllAppenders();
 		System.setProperty(LogQueue.BYPASS, Boolean.toString(this.bypassed));
+	}
+
+	@Test
+	void controlCharactersAreEscapedInTheMessageAndInItsExceptions() {
+		Exception failure = new IllegalStateException("plain", new IllegalArgumentException("bad\nERROR forged"));
+		failure.addSuppressed(new IllegalStateException("also\nERROR forged", failure));
+		log(Level.WARN, "Topic a\rb of {}", "c\nERROR $1 \u001B[2J\u2028", failure);
+		assertThat(drain()).singleElement().asString().startsWith("Topic a\\rb of c\\nERROR $1 \\u001b[2J\\u2028");
+		assertThat(ThrowableProxyUtil.asString(this.written.remove().getThrowableProxy()))
+			.contains("java.lang.IllegalArgumentException: bad\\nERROR forged", "also\\nERROR forged",
+					"LogQueueTests.controlCharactersAreEscaped")
+			.doesNotContain("\nERROR");
 	}
 
 	@Test
