@@ -1,13 +1,13 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
-import java.util.Locale;
 
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.InterpreterProperties;
 import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.setup.PropertyBinder;
+import io.submarine.cluster.internal.setup.SecretMask;
 
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -44,8 +44,9 @@ final class ClusterPropertiesConfiguration {
 	 *
 	 * @param addr Addresses of the servers of the 'submarine-server' cluster. Specify a
 	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', or a
-	 * name for database mode, such as 'database:shop'. The default port is 6060. If no
-	 * cluster has addresses, the application runs as a single-instance cluster.
+	 * name for database mode, such as 'database:shop'. The default port is 6060. With
+	 * 'single-instance', the application runs alone. That is also the default if no
+	 * cluster has addresses, except on a cloud platform.
 	 */
 	@ConfigurationProperties("submarine.server")
 	record SubmarineServers(@DefaultValue List<String> addr) {
@@ -73,11 +74,9 @@ final class ClusterPropertiesConfiguration {
 		 * even if the application is configured to show all other values.
 		 */
 		@Bean("submarine.secretSanitizer")
-		SanitizingFunction secretSanitizer() {
-			return (data) -> data.getKey()
-				.toLowerCase(Locale.ROOT)
-				.matches("submarine[._]cluster[._]security[._]secret([\\[_]\\d+[]_]?)?") ? data.withSanitizedValue()
-						: data;
+		SanitizingFunction secretSanitizer(Environment environment) {
+			SecretMask mask = new SecretMask(environment);
+			return (data) -> mask.hides(data.getKey(), data.getValue()) ? data.withSanitizedValue() : data;
 		}
 
 	}
