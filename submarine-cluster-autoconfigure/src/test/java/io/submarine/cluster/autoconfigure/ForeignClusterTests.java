@@ -65,11 +65,11 @@ class ForeignClusterTests {
 			server(1, "012").withPropertyValues("submarine.cluster.environment=staging")
 				.run((staging) -> awaitReason(staging.getBean(Cluster.class), reason));
 			client("staging").run((staging) -> awaitReason(staging.getBean(Cluster.class), reason));
-			for (String accepted : List.of("production", "")) {
-				client(accepted)
-					.run((context) -> assertThat(context.getBean(Cluster.class).metadata().get("a", String.class))
-						.isEmpty());
-			}
+			client("").run((unnamed) -> awaitReason(unnamed.getBean(Cluster.class),
+					"belongs to environment 'production', but the caller belongs to no environment"));
+			client("production")
+				.run((context) -> assertThat(context.getBean(Cluster.class).metadata().get("a", String.class))
+					.isEmpty());
 		});
 	}
 

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param interceptors gRPC interceptors that are applied first to each outgoing call; the
  * authority of the call's channel is the server's address
  * @param environment the name of the environment, or {@code null}. A port rejects callers
- * from a different environment. The check is skipped if either side has no environment
- * name
+ * from a different environment, also if only one side has a name
  */
 public record TransportSettings(PortLimits limits, LinkSettings links, ConnectionSecurity security,
 		List<ClientInterceptor> interceptors, @Nullable String environment) {

@@ -143,11 +143,10 @@ final class CallGuard implements ServerInterceptor {
 			return Status.FAILED_PRECONDITION
 				.withDescription("the server does not belong to cluster '%s'".formatted(caller.cluster()));
 		}
-		if (this.environment != null && ofCaller != null && !this.environment.equals(ofCaller)) {
+		if (!Objects.equals(this.environment, ofCaller)) {
 			return Status.FAILED_PRECONDITION.withDescription(
-					("the server belongs to environment '%s', but the caller belongs to environment '%s' (see "
-							+ "submarine.cluster.environment)")
-						.formatted(this.environment, ofCaller));
+					"the server belongs to %s, but the caller belongs to %s (see submarine.cluster.environment)"
+						.formatted(describe(this.environment), describe(ofCaller)));
 		}
 		if (!caller.server() && !this.clientService.equals(call.getMethodDescriptor().getServiceName())) {
 			return Status.PERMISSION_DENIED.withDescription("only servers of the cluster may call this method");
@@ -158,6 +157,10 @@ final class CallGuard implements ServerInterceptor {
 					+ "submarine.cluster.server.max-connections-per-address)");
 		}
 		return null;
+	}
+
+	private static String describe(@Nullable String environment) {
+		return (environment != null) ? "environment '%s'".formatted(environment) : "no environment";
 	}
 
 }
