@@ -26,6 +26,9 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 
 	private static final int MAX_PORT = 65535;
 
+	/** Leaves room for the longest name in DNS and a port. */
+	private static final int MAX_LENGTH = 260;
+
 	private static final Pattern ZEROS = Pattern.compile("(?<![^:])0(:0)+(?![^:])");
 
 	/**
@@ -97,6 +100,16 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	 */
 	public static ServerAddress parse(String text) {
 		String trimmed = text.strip();
+		// Neither message repeats the text, which may be huge or contain a password.
+		if (trimmed.length() > MAX_LENGTH) {
+			throw new IllegalArgumentException(
+					"An address has %s characters, but the limit is %s.".formatted(trimmed.length(), MAX_LENGTH));
+		}
+		if (trimmed.contains("://")) {
+			throw new IllegalArgumentException(
+					"An address starts with '%s://', but a scheme is not allowed. Specify only the host and the cluster port."
+						.formatted(trimmed.substring(0, trimmed.indexOf("://"))));
+		}
 		try {
 			if (trimmed.startsWith("[")) {
 				return parseBracketed(trimmed);

@@ -98,6 +98,8 @@ class InterpreterCommand {
 	private List<String> standard() {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+						// The home directory contains the cluster's generated secret.
+						"-Duser.home=" + System.getProperty("user.home"),
 						// These options halve the startup time. Peak performance does
 						// not matter, because the code of notes runs in a separate
 						// process.

@@ -73,7 +73,7 @@ class BillingExampleTests {
 		return SpringApplication.run(Application.class,
 				"--submarine.server.addr=" + this.cluster.server().orElseThrow().address(),
 				"--submarine.cluster.role=client", "--submarine.cluster.self=", "--workbench.server.addr=",
-				"--spring.main.web-application-type=none", "--submarine.cluster.security.mode=none",
+				"--spring.main.web-application-type=none", "--submarine.cluster.security.mode=auto",
 				"--submarine.cluster.security.secret=");
 	}
 

@@ -105,7 +105,8 @@ final class EngineSettings {
 	private LogSettings log(String clientName) {
 		return checked(() -> new LogSettings(this.role.cluster(), this.setup.displayName(), self(),
 				this.role.server() ? null : clientName, ClusterLimits.ofThisProcess(limits()),
-				Runtime.getRuntime().maxMemory(), writes(), this.properties.topics().bufferSize().toBytes(),
+				Runtime.getRuntime().maxMemory(), writes(),
+				inHeap("topics.buffer-size", this.properties.topics().bufferSize()),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, startupTimeout(), this.properties.restoreFrom(),
 				FormatLevel.NEWEST));
 	}
@@ -149,7 +150,7 @@ final class EngineSettings {
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
 				.writes(writes())
-				.topicBufferBytes(this.properties.topics().bufferSize().toBytes())
+				.topicBufferBytes(inHeap("topics.buffer-size", this.properties.topics().bufferSize()))
 				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());
 			settings.customizeNodeOptions(this.options::applyTo);
@@ -167,9 +168,8 @@ final class EngineSettings {
 
 	private RetryQueueSettings retryQueue() {
 		DataSize size = this.properties.retryQueue().maxSize();
-		return new RetryQueueSettings(
-				RetryQueueSettings.DEFAULT.maxSubmissions(), (size != null)
-						? positive("retry-queue.max-size", size.toBytes()) : RetryQueueSettings.DEFAULT.maxBytes(),
+		return new RetryQueueSettings(RetryQueueSettings.DEFAULT.maxSubmissions(),
+				(size != null) ? inHeap("retry-queue.max-size", size) : RetryQueueSettings.DEFAULT.maxBytes(),
 				RetryQueueSettings.DEFAULT.drainTimeout());
 	}
 
@@ -214,10 +214,10 @@ final class EngineSettings {
 			if (bindAddress == null) {
 				return self;
 			}
+			ServerAddress bind = ServerAddress.parse(bindAddress);
 			if (!ServerAddresses.hasPort(bindAddress)) {
-				return new ServerAddress(bindAddress, self.port());
+				return new ServerAddress(bind.host(), self.port());
 			}
-			ServerAddress bind = ServerAddress.parse(bindAddress.strip());
 			if (bind.port() == 0) {
 				throw new IllegalArgumentException(
 						"port 0 is not allowed, because other instances could not know the port");
@@ -244,15 +244,15 @@ final class EngineSettings {
 		}
 		return Limits.newBuilder()
 			.setMaxValueBytes(positive("metadata.max-value-size", metadata.maxValueSize().toBytes()))
-			.setMaxStoreBytes(positiveIfSet("metadata.max-store-size", metadata.maxStoreSize()))
+			.setMaxStoreBytes(inHeap("metadata.max-store-size", metadata.maxStoreSize()))
 			.setMaxTransactionOperations(DefaultLimits.limits().getMaxTransactionOperations())
 			.setMaxLeases((int) positive("metadata.max-leases", metadata.maxLeases()))
 			.setFeedMaxItems(positive("feed.max-items", this.properties.feed().maxItems()))
-			.setFeedMaxBytes(positiveIfSet("feed.max-size", this.properties.feed().maxSize()))
-			.setSessionsBytes(positiveIfSet("sessions.max-size", this.properties.sessions().maxSize()))
+			.setFeedMaxBytes(inHeap("feed.max-size", this.properties.feed().maxSize()))
+			.setSessionsBytes(inHeap("sessions.max-size", this.properties.sessions().maxSize()))
 			.setAnonymousSessionsBytes(
-					positiveIfSet("sessions.anonymous-max-size", this.properties.sessions().anonymousMaxSize()))
-			.setRateLimitsBytes(positiveIfSet("rate-limits.max-size", this.properties.rateLimits().maxSize()))
+					inHeap("sessions.anonymous-max-size", this.properties.sessions().anonymousMaxSize()))
+			.setRateLimitsBytes(inHeap("rate-limits.max-size", this.properties.rateLimits().maxSize()))
 			.setMaxSessionWindow(DefaultLimits.limits().getMaxSessionWindow())
 			.build();
 	}
@@ -260,7 +260,7 @@ final class EngineSettings {
 	private GroupCommit.Limits writes() {
 		DataSize pending = this.properties.server().maxPendingWriteSize();
 		return new GroupCommit.Limits(GroupCommit.Limits.DEFAULT.maxPending(),
-				(pending != null) ? positive("server.max-pending-write-size", pending.toBytes())
+				(pending != null) ? inHeap("server.max-pending-write-size", pending)
 						: GroupCommit.Limits.DEFAULT.maxPendingBytes(),
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), GroupCommit.Limits.DEFAULT.maxInFlight());
 	}
@@ -277,7 +277,14 @@ final class EngineSettings {
 				Math.min(values + room, DataSize.ofMegabytes(64).toBytes()));
 	}
 
-	private long positiveIfSet(String setting, @Nullable DataSize value) {
+	/** Returns a limit for memory in bytes, or 0 if it is not set. */
+	private long inHeap(String setting, @Nullable DataSize value) {
+		long heap = Runtime.getRuntime().maxMemory();
+		if (value != null && value.toBytes() > heap) {
+			throw new IllegalArgumentException(
+					"%s is %s MB, but this data is kept in memory, and the maximum heap size is only %s MB"
+						.formatted(this.name.property(setting), value.toMegabytes(), heap >> 20));
+		}
 		return (value != null) ? positive(setting, value.toBytes()) : 0;
 	}
 

@@ -131,21 +131,33 @@ class ClusterAutoConfigurationTests {
 	}
 
 	@Test
-	void twoUnconfiguredContextsInOneJvmDoNotShareData() {
-		this.runner.withSystemProperties("user.home=" + this.directory).run((first) -> this.runner.run((second) -> {
+	void secondUnconfiguredContextOfAnApplicationFailsToStart() {
+		inHome("shop").run((first) -> {
+			inHome("shop").run((second) -> assertThat(second).getFailure()
+				.rootCause()
+				.hasMessageContainingAll("Another instance of this application", "submarine.server.addr"));
 			first.getBean(ClusterMetadataOperations.class).put("whose", "first");
-			second.getBean(ClusterMetadataOperations.class).put("whose", "second");
-			assertThat(first.getBean(ClusterMetadataOperations.class).get("whose", String.class)).contains("first");
-			assertThat(this.directory.resolve(".submarine-cluster/submarine-server").toFile().list())
-				.containsExactly("embedded-application");
-		}));
+		});
+	}
+
+	@Test
+	void cloudPlatformRequiresAnAddressOrTheStatementThatThereIsOneInstance() {
+		runInDirectory().run((context) -> context.getBean(ClusterMetadataOperations.class).put("kept", 1));
+		runInDirectory("spring.main.cloud-platform=heroku").run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.hasMessageContainingAll("submarine.server.addr is not set", "HEROKU"));
+		for (String property : List.of("submarine.server.addr=single-instance", "spring.main.cloud-platform=none")) {
+			runInDirectory("spring.main.cloud-platform=heroku", property).run(
+					(context) -> assertThat(context.getBean(ClusterMetadataOperations.class).get("kept", Integer.class))
+						.contains(1));
+		}
 	}
 
 	/** Simulates a WAR file that is deployed twice. */
 	@Test
-	void sameApplicationInASecondClassLoaderStartsWithSeparateData() {
+	void sameApplicationInASecondClassLoaderFailsToStart() {
 		inHome("shop").run((first) -> {
-			first.getBean(ClusterMetadataOperations.class).put("whose", "first");
+			assertThat(first).hasNotFailed();
 			List<URL> classPath = new ArrayList<>();
 			for (String entry : StringUtils.delimitedListToStringArray(System.getProperty("java.class.path"),
 					File.pathSeparator)) {
@@ -156,7 +168,7 @@ class ClusterAutoConfigurationTests {
 					ClassLoader.getPlatformClassLoader())) {
 				Thread.currentThread().setContextClassLoader(loader);
 				Object copy = loader.loadClass(Copy.class.getName()).getDeclaredConstructor().newInstance();
-				assertThat(((Callable<?>) copy).call()).isEqualTo("nobody");
+				assertThat(((Callable<?>) copy).call()).asString().contains("Another instance of this application");
 			}
 			finally {
 				Thread.currentThread().setContextClassLoader(own);
@@ -164,15 +176,14 @@ class ClusterAutoConfigurationTests {
 		});
 	}
 
-	/** Starts the application "shop" and returns the value of the key "whose". */
+	/** Starts the application "shop" and returns why it has failed. */
 	public static class Copy implements Callable<String> {
 
 		@Override
 		public String call() {
 			AtomicReference<String> found = new AtomicReference<>();
 			new ClusterAutoConfigurationTests().runner.withPropertyValues("spring.application.name=shop")
-				.run((context) -> found
-					.set(context.getBean(ClusterMetadataOperations.class).get("whose", String.class).orElse("nobody")));
+				.run((context) -> found.set(String.valueOf(context.getStartupFailure())));
 			return found.get();
 		}
 

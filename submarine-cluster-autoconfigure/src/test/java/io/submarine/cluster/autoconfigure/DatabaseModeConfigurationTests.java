@@ -53,6 +53,7 @@ class DatabaseModeConfigurationTests {
 			submarine.server.addr=database:                            | requires a single name
 			submarine.server.addr=10.0.0.1,database:shop               | requires a single name
 			submarine.server.addr=database:jdbc:h2:mem:a;PASSWORD=1234 | is 'database:jdbc:h2:mem:a;...'
+			submarine.server.addr="Database: shop",                    | has no DataSource bean
 			submarine.cluster.self=0.0.0.0                             | wildcard address
 			submarine.cluster.ephemeral=true                           | submarine.cluster.ephemeral
 			submarine.cluster.bootstrap-delay=40s                      | submarine.cluster.bootstrap-delay

@@ -68,8 +68,7 @@ class StartFailuresTests {
 	@Test
 	void reportsADuplicateServerAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2, 10.0.0.1:6060");
-		assertThat(analysis.getDescription()).isEqualTo(
-				"submarine.server.addr lists the address 10.0.0.1:6060 twice: '10.0.0.1, 10.0.0.2, 10.0.0.1:6060'.");
+		assertThat(analysis.getDescription()).isEqualTo("submarine.server.addr lists the address 10.0.0.1:6060 twice.");
 		assertThat(analysis.getAction()).startsWith("Remove the duplicate entry.");
 	}
 
@@ -209,9 +208,12 @@ class StartFailuresTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			textBlock = """
-					submarine.server.addr=10.0.0.1,,10.0.0.2 | submarine.server.addr contains an empty entry | Remove the extra
+					submarine.server.addr=, | submarine.server.addr contains 0 addresses | List only the servers
+					submarine.cluster.metadata.max-store-size=100TB | The configuration of cluster submarine-server is invalid: submarine.cluster.metadata.max-store-size is 104857600 MB, but this data is kept in memory | Correct the property
+					submarine.cluster.topics.buffer-size=100TB | The configuration of cluster submarine-server is invalid: submarine.cluster.topics.buffer-size is 104857600 MB | Correct the property
+					submarine.cluster.bind-address=http://0.0.0.0 | The value of submarine.cluster.bind-address is invalid: An address starts with 'http://' | Specify a host name
 					submarine.server.addr=10.0.0.1:0 | submarine.server.addr contains the address 10.0.0.1:0, but port 0 | Specify a fixed port
-					submarine.cluster.role=client | submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr is not set | Set
+					submarine.cluster.role=client | submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr lists none | Set
 					submarine.cluster.await-quorum=-1s | The property submarine.cluster.await-quorum is PT-1S | Set submarine.cluster.await-quorum to a positive duration
 					submarine.cluster.startup-timeout=120 | submarine.cluster.startup-timeout is PT0.12S | Specify a duration with a unit
 					submarine.interpreter.group-id=a//b | submarine.interpreter.group-id is 'a//b', which is not a valid member ID | Choose an ID

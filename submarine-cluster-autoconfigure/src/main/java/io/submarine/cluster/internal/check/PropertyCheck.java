@@ -87,9 +87,7 @@ public final class PropertyCheck {
 	 * sets.
 	 */
 	private static final List<String> KNOWN = Stream
-		.of(DOCUMENTED.stream(), names(InterpreterProperties.PREFIX, InterpreterProperties.Start.class),
-				Stream.of(ClusterName.values()).map((name) -> name.property(ClusterName.ISOLATED)))
-		.flatMap((names) -> names)
+		.concat(DOCUMENTED.stream(), names(InterpreterProperties.PREFIX, InterpreterProperties.Start.class))
 		.toList();
 
 	/**

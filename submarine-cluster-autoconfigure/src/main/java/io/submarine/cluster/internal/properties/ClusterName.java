@@ -15,14 +15,6 @@ public enum ClusterName {
 
 	WORKBENCH("workbench-server", "workbench.server.addr", WorkbenchClusterProperties.PREFIX);
 
-	/**
-	 * Name of an internal property that marks a cluster as configured.
-	 * {@code IsolatedCluster} clears the address properties, so it sets this marker for
-	 * each cluster that originally had addresses. Otherwise, those clusters would not be
-	 * created.
-	 */
-	public static final String ISOLATED = "isolated";
-
 	private final String cluster;
 
 	private final String addressProperty;
@@ -52,8 +44,7 @@ public enum ClusterName {
 	 * properties are shared, so their names are the same for both clusters.
 	 */
 	public String property(String name) {
-		boolean separate = WorkbenchClusterProperties.NAMES.contains(name) || name.equals(ISOLATED);
-		return (separate ? this.prefix : ClusterProperties.PREFIX) + "." + name;
+		return (WorkbenchClusterProperties.NAMES.contains(name) ? this.prefix : ClusterProperties.PREFIX) + "." + name;
 	}
 
 	/**
@@ -62,12 +53,14 @@ public enum ClusterName {
 	 * submarine cluster is also wanted if neither cluster has addresses.
 	 */
 	public boolean isWanted(Environment environment) {
-		return isListed(environment) || environment.containsProperty(property(ISOLATED))
+		return !ServerAddresses.text(environment, this.addressProperty).isEmpty()
 				|| (this == SUBMARINE && !WORKBENCH.isWanted(environment));
 	}
 
+	/** Returns whether the cluster has a server list or uses database mode. */
 	public boolean isListed(Environment environment) {
-		return !ServerAddresses.list(environment, this.addressProperty).isEmpty();
+		return !ServerAddresses.list(environment, this.addressProperty).isEmpty()
+				&& !ServerAddresses.isSingleInstance(environment, this.addressProperty);
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.properties;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,9 +40,9 @@ import org.springframework.util.unit.DataSize;
  * database mode, it applies only to the first bootstrap. The workbench cluster does not
  * inherit this property.
  * @param environment Name of the deployment environment, such as 'production'. Instances
- * with different environment names do not connect to each other. A server records the
- * name in its data directory and does not start if the name changes. In database mode,
- * each environment is a separate cluster with separate data.
+ * with different environment names, or with and without a name, do not connect to each
+ * other. A server records the name in its data directory and does not start if the name
+ * changes. In database mode, each environment is a separate cluster with separate data.
  * @param untestedJraftVersion Untested JRaft version that you accept at your own risk. A
  * server does not start with an untested version of JRaft on the class path unless this
  * property is set to that version.
@@ -103,7 +104,18 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 
 	public ClusterProperties {
 		self = StringUtils.hasText(self) ? self : null;
+		bindAddress = StringUtils.hasText(bindAddress) ? bindAddress : null;
 		environment = StringUtils.hasText(environment) ? environment : null;
+		dataDir = expandHome(dataDir);
+		restoreFrom = expandHome(restoreFrom);
+		Bounds.atMostHours("heartbeat-timeout", heartbeatTimeout, 1);
+		Bounds.atMostHours("heartbeat-interval", heartbeatInterval, 1);
+		Bounds.atMostHours("election-timeout", electionTimeout, 1);
+		Bounds.atMostHours("stall-timeout", stallTimeout, 24);
+		Bounds.atMostHours("operation-timeout", operationTimeout, 24);
+		Bounds.atMostHours("await-quorum", awaitQuorum, 24);
+		Bounds.atMostHours("jobs.max-delay", jobs.maxDelay(), 24 * 366);
+		Bounds.atMostHours("jobs.long-run-threshold", jobs.longRunThreshold(), 24 * 366);
 		if (heartbeatInterval == null && heartbeatTimeout.toSeconds() < 1) {
 			throw new ClusterStartException(
 					"%s.heartbeat-timeout is %s ms, so even a short pause would release the locks of this instance."
@@ -112,6 +124,15 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 							+ "%s.heartbeat-interval.")
 						.formatted(PREFIX));
 		}
+	}
+
+	/**
+	 * Replaces a leading {@code ~}, which only a shell expands, unless the path exists as
+	 * it is written and may therefore hold data.
+	 */
+	private static @Nullable Path expandHome(@Nullable Path path) {
+		return (path != null && path.startsWith("~") && !Files.exists(path))
+				? Path.of(System.getProperty("user.home"), path.toString().substring(1)) : path;
 	}
 
 	public Duration effectiveHeartbeatInterval() {
@@ -330,8 +351,10 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param mode How instances authenticate each other. Use 'mtls' for mutual TLS,
 	 * 'secret' for a shared secret, or 'none' to disable authentication. With 'auto',
-	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
-	 * one is configured. All instances must use the same method.
+	 * mutual TLS is used if certificates are configured, and otherwise a shared secret.
+	 * If no secret is configured, one is generated in '${user.home}/.submarine-cluster',
+	 * and a server can listen only on a loopback address. All instances must use the same
+	 * method.
 	 * @param secret Shared secrets with which instances authenticate each other. Each
 	 * secret must have at least 32 characters, all from the standard or URL-safe Base64
 	 * alphabet. Two instances can connect if they have at least one secret in common.
@@ -341,6 +364,10 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 */
 	public record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret,
 			@Nullable Path secretFile, @DefaultValue Ssl ssl) {
+
+		public Security {
+			secretFile = expandHome(secretFile);
+		}
 
 		@Override
 		public String toString() {

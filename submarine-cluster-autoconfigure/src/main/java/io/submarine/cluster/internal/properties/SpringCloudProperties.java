@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record SpringCloudProperties(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
 
 	public SpringCloudProperties {
+		Bounds.atMostHours("spring-cloud.shutdown-delay", shutdownDelay, 1);
 		if (shutdownDelay.isNegative()) {
 			throw new ClusterStartException(
 					"submarine.cluster.spring-cloud.shutdown-delay is %s, but must not be negative."

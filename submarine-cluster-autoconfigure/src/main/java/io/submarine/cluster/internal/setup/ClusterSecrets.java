@@ -108,6 +108,10 @@ final class ClusterSecrets implements Supplier<List<String>> {
 			}
 		}
 		for (int i = 0; i < this.fixed.size(); i++) {
+			// A comma at the end of the property leaves an empty element.
+			if (this.fixed.get(i).isBlank()) {
+				continue;
+			}
 			all.add(checked(this.fixed.get(i).strip(), (this.fixed.size() == 1) ? "The value of " + this.property
 					: "Element %s of the list %s".formatted(i + 1, this.property)));
 		}
@@ -135,7 +139,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 	 * Returns the stripped lines of the file. Some editors start a file with a byte order
 	 * mark, which would otherwise hide the '#' of a comment or become part of a secret.
 	 */
-	private static List<String> lines(Path file) {
+	static List<String> lines(Path file) {
 		byte[] content;
 		try (InputStream in = RetryingFiles.newInputStream(file)) {
 			content = in.readNBytes(MAX_FILE_BYTES + 1);

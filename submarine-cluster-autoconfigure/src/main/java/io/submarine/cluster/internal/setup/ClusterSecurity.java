@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.setup;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 
 import io.submarine.cluster.ClusterStartException;
@@ -8,7 +10,9 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.Security.Mode;
+import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.security.DeferredSecurity;
 import io.submarine.cluster.internal.security.MutualTls;
 import io.submarine.cluster.internal.security.ServerNames;
 import io.submarine.cluster.internal.security.SharedSecret;
@@ -21,9 +25,9 @@ import org.slf4j.Logger;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Determines how the instances of a cluster authenticate each other. A server that is
- * reachable from other machines fails to start without authentication, unless the user
- * has explicitly disabled authentication.
+ * Determines how the instances of a cluster authenticate each other. Without
+ * configuration, they use the {@code GeneratedSecret}. Other machines cannot know that
+ * secret, so a server that is reachable from them then fails to start.
  */
 public final class ClusterSecurity {
 
@@ -53,7 +57,7 @@ public final class ClusterSecurity {
 
 	public ConnectionSecurity forServerList(List<ServerAddress> servers) {
 		if (!usesCertificates()) {
-			return configuredSecretOrNone();
+			return secretOrNone(servers.equals(List.of(ServerAddresses.EMBEDDED)));
 		}
 		List<String> names = this.properties.ssl().serverNames();
 		return mutualTls(names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
@@ -74,11 +78,10 @@ public final class ClusterSecurity {
 		return new MutualTls(tls(), names);
 	}
 
-	private ConnectionSecurity configuredSecretOrNone() {
+	private ConnectionSecurity secretOrNone(boolean singleInstance) {
 		Mode mode = this.properties.mode();
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && hasSecret())) {
-			checkJava(Runtime.version());
-			return new SharedSecret(secrets());
+			return sharedSecret(this.properties.secretFile());
 		}
 		if (this.bind != null && !isLoopback(this.bind.host())) {
 			if (mode == Mode.AUTO) {
@@ -89,7 +92,26 @@ public final class ClusterSecurity {
 							+ "authentication is disabled ({} is 'none').",
 					this.bind, this.displayName, property("mode"));
 		}
-		return ConnectionSecurity.NONE;
+		if (mode == Mode.NONE) {
+			return ConnectionSecurity.NONE;
+		}
+		Path home = DataDirectoryChoice.home();
+		return singleInstance ? new DeferredSecurity(() -> generatedSecret(home)) : generatedSecret(home);
+	}
+
+	private ConnectionSecurity generatedSecret(Path directory) {
+		try {
+			return sharedSecret(GeneratedSecret.in(directory));
+		}
+		catch (IOException ex) {
+			throw new ClusterStartException(
+					"No secret is configured for cluster %s, and a generated secret cannot be stored in %s. Cause: %s"
+						.formatted(this.displayName, directory, ex),
+					("Make that directory writable, or set %s to the same long random secret on every instance. You "
+							+ "can generate a secret with 'openssl rand -base64 32'.")
+						.formatted(property("secret")),
+					ex);
+		}
 	}
 
 	/**
@@ -126,10 +148,11 @@ public final class ClusterSecurity {
 		}
 	}
 
-	private ClusterSecrets secrets() {
+	private ConnectionSecurity sharedSecret(@Nullable Path file) {
+		checkJava(Runtime.version());
 		try {
-			return new ClusterSecrets(property("secret"), this.properties.secret(), this.properties.secretFile(),
-					Clock.SYSTEM::nanoTime);
+			return new SharedSecret(
+					new ClusterSecrets(property("secret"), this.properties.secret(), file, Clock.SYSTEM::nanoTime));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
@@ -151,7 +174,7 @@ public final class ClusterSecurity {
 				("Set %s to the same long random secret on every instance. You can generate a secret with "
 						+ "'openssl rand -base64 32'. To use TLS certificates instead, set %s. If you trust every "
 						+ "host that can reach the port, you can disable authentication by setting %s=none on "
-						+ "every server.")
+						+ "every instance.")
 					.formatted(property("secret"), property("ssl.bundle"), property("mode")));
 	}
 

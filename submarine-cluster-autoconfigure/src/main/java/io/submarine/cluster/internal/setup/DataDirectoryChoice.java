@@ -35,10 +35,8 @@ import org.slf4j.Logger;
  * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
  *
- * The "embedded" directory is locked by the first application context that uses it. If
- * the same application is started a second time while the first instance is running,
- * whether in the same JVM or not, the additional instance gets a temporary directory that
- * is deleted at shutdown.
+ * The "embedded" directory is locked by the application context that uses it. A second
+ * instance of the application fails to start, because it would form a separate cluster.
  */
 public final class DataDirectoryChoice implements AutoCloseable {
 
@@ -67,7 +65,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		ServerAddress self = role.self();
 		if (self == null) {
 			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null)
-					: claim(embedded(defaultRoot(name.cluster()), application), application);
+					: claim(name, embedded(defaultRoot(name.cluster()), application), application);
 		}
 		Path path = path(name.cluster(), self, configured);
 		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
@@ -136,12 +134,12 @@ public final class DataDirectoryChoice implements AutoCloseable {
 				Stream.of(embedded(defaultRoot(cluster), application)).filter(Files::exists));
 	}
 
-	private static Path systemTemporary() {
-		return Path.of(System.getProperty("java.io.tmpdir"));
+	static Path home() {
+		return Path.of(System.getProperty("user.home"), ".submarine-cluster");
 	}
 
 	static Path defaultRoot(String cluster) {
-		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
+		return home().resolve(cluster);
 	}
 
 	/**
@@ -195,7 +193,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		return text.replaceAll("[^A-Za-z0-9._-]+", "_");
 	}
 
-	private static DataDirectoryChoice claim(Path path, String application) {
+	private static DataDirectoryChoice claim(ClusterName name, Path path, String application) {
 		LockFile claim = null;
 		try {
 			claim = LockFile.tryLock(RetryingFiles.createDirectories(path), "claim");
@@ -205,7 +203,13 @@ public final class DataDirectoryChoice implements AutoCloseable {
 				}
 				return new DataDirectoryChoice(path, claim);
 			}
-			return temporary(path);
+			throw new ClusterStartException(
+					("Another instance of this application is already using the data directory %s, and %s does not "
+							+ "connect the instances. Each would have its own locks, jobs and data.")
+						.formatted(path, name.addressProperty()),
+					("Stop the other instance, or connect the instances by setting %s to 'database:<name>' or to a "
+							+ "server list. If they should be independent, give each one a separate %s.")
+						.formatted(name.addressProperty(), name.property("data-dir")));
 		}
 		catch (IOException ex) {
 			// Do not fail here. The server runs into the same error when it starts, and
@@ -225,24 +229,6 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			return "";
-		}
-	}
-
-	private static DataDirectoryChoice temporary(Path taken) {
-		try {
-			TemporaryDirectory temporary = TemporaryDirectory.create(systemTemporary());
-			log.warn("Another instance of this application is already using the data directory {}. This "
-					+ "instance starts without data and uses the temporary directory {}, which is deleted at "
-					+ "shutdown. To keep the data of this instance, set submarine.cluster.data-dir to a "
-					+ "separate directory.", taken, temporary.path());
-			return new DataDirectoryChoice(temporary.path(), temporary);
-		}
-		catch (IOException ex) {
-			throw new ClusterStartException(
-					("The data directory %s is in use by another instance, and a temporary directory could "
-							+ "not be created instead. Cause: %s")
-						.formatted(taken, ex),
-					"Set submarine.cluster.data-dir to a writable directory that no other instance uses.", ex);
 		}
 	}
 

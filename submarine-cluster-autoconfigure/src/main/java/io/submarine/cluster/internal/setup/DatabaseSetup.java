@@ -116,8 +116,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		String key = this.name.cluster() + "/" + qualifiedName();
 		if (key.length() > JdbcLogStore.MAX_NAME_LENGTH) {
 			throw new ClusterStartException(
-					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
-							JdbcLogStore.MAX_NAME_LENGTH),
+					"The name '%s' of the cluster's rows is longer than %s characters."
+						.formatted(StringUtils.truncate(key), JdbcLogStore.MAX_NAME_LENGTH),
 					"Shorten the name in %s or %s.".formatted(this.name.addressProperty(),
 							this.name.property("environment")));
 		}

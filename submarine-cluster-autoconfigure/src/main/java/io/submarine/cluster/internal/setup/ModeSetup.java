@@ -52,14 +52,12 @@ public interface ModeSetup {
 			return null;
 		}
 		List<String> listed = ServerAddresses.list(environment, property);
-		String text = String.join(", ", listed).strip();
-		String name = text.substring(prefix.length()).strip();
-		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
-			// The value may be a JDBC URL that contains a password.
+		String name = (listed.size() == 1) ? listed.get(0).substring(prefix.length()) : "";
+		if (!name.matches("[\\w.-]+")) {
 			throw new ClusterStartException(
 					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
 							+ "'.', '_' and '-'.")
-						.formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
+						.formatted(property, ServerAddresses.shown(environment, property)),
 					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
 							+ "the application's DataSource.");
 		}

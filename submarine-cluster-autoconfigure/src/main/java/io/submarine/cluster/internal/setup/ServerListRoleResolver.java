@@ -244,14 +244,14 @@ final class ServerListRoleResolver {
 	private ProcessRole alone(Role role, @Nullable String self) {
 		if (role == Role.CLIENT || self != null) {
 			throw new ClusterStartException(
-					"%s is '%s', which requires server addresses, but %s is not set.".formatted(
+					"%s is '%s', which requires server addresses, but %s lists none.".formatted(
 							this.name.property((role == Role.CLIENT) ? "role" : "self"),
 							(role == Role.CLIENT) ? "client" : self, this.name.addressProperty()),
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
 						.formatted(this.name.addressProperty()));
 		}
 		return new ProcessRole(this.name.cluster(), List.of(), null, this.bindAddress, true,
-				"%s is not set".formatted(this.name.addressProperty()), false);
+				"%s lists no servers".formatted(this.name.addressProperty()), false);
 	}
 
 	private ProcessRole named(List<ServerAddress> servers, Role role, ServerAddress self) {

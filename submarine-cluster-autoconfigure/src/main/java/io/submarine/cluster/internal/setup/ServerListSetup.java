@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
 import io.submarine.cluster.internal.check.Platform;
@@ -16,6 +17,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /**
@@ -53,6 +55,18 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 
 	@Override
 	public Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
+		String property = this.name.addressProperty();
+		CloudPlatform platform = CloudPlatform.getActive(this.environment);
+		if (role.embedded() && platform != null && platform != CloudPlatform.NONE
+				&& !ServerAddresses.isSingleInstance(this.environment, property)) {
+			throw new ClusterStartException(
+					("%s is not set, but the application runs on the cloud platform %s, where it usually has several "
+							+ "instances. Each would have its own locks, jobs and data.")
+						.formatted(property, platform),
+					("Set %s to 'database:<name>' or to a server list. If there is never more than one instance, not "
+							+ "even during an update, set it to '%s'.")
+						.formatted(property, ServerAddresses.SINGLE_INSTANCE));
+		}
 		return closer.add(DataDirectoryChoice.of(this.name, role, this.properties, application)).path();
 	}
 

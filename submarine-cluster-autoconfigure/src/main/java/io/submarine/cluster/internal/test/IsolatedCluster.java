@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.check.PropertyCheck;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.InterpreterProperties;
+import io.submarine.cluster.internal.properties.ServerAddresses;
 
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -51,10 +52,8 @@ public final class IsolatedCluster {
 		CLEARED.forEach((name) -> properties.put(ClusterProperties.PREFIX + "." + name, ""));
 		properties.put(ClusterProperties.PREFIX + ".security.mode", "auto");
 		for (ClusterName cluster : ClusterName.values()) {
-			if (cluster.isListed(environment)) {
-				properties.put(cluster.property(ClusterName.ISOLATED), true);
-			}
-			properties.put(cluster.addressProperty(), "");
+			properties.put(cluster.addressProperty(),
+					cluster.isWanted(environment) ? ServerAddresses.SINGLE_INSTANCE : "");
 			properties.put(cluster.property("role"), "auto");
 			properties.put(cluster.property("bind-address"), "127.0.0.1");
 			properties.put(cluster.property("data-dir"), this.directory.toString());

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.core.env.PropertySource;
 import org.springframework.mock.env.MockEnvironment;
@@ -95,6 +97,25 @@ class ClusterPropertiesTests {
 			.withMessageContaining("heartbeat-timeout is 30 ms");
 		this.environment.setProperty("submarine.cluster.heartbeat-interval", "10ms");
 		assertThat(submarine().heartbeatTimeout()).hasMillis(30);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "heartbeat-timeout", "heartbeat-interval", "election-timeout", "stall-timeout",
+			"operation-timeout", "await-quorum", "jobs.max-delay", "jobs.long-run-threshold" })
+	void absurdDurationIsRejectedWithItsLimit(String name) {
+		this.environment.setProperty("submarine.cluster." + name, "99999d");
+		assertThatException().isThrownBy(this::submarine)
+			.havingRootCause()
+			.withMessageStartingWith("submarine.cluster." + name + " is 2399976.0 hours, but must be between 0 and ");
+	}
+
+	@Test
+	void tildeInAPathIsTheHomeDirectory() {
+		this.environment.withProperty("submarine.cluster.data-dir", "~/shop")
+			.withProperty("submarine.cluster.security.secret-file", "~/shop/secret");
+		Path shop = Path.of(System.getProperty("user.home"), "shop");
+		assertThat(submarine().dataDir()).isEqualTo(shop);
+		assertThat(submarine().security().secretFile()).isEqualTo(shop.resolve("secret"));
 	}
 
 	private ClusterProperties submarine() {

@@ -83,6 +83,11 @@ class ClusterSecretsTests {
 	}
 
 	@Test
+	void trailingCommaInThePropertyIsIgnored() {
+		assertThat(fromProperty(NEW, "").get()).containsExactly(NEW);
+	}
+
+	@Test
 	void randomSecretsInTheUsualEncodingsAreAccepted() {
 		Random random = new Random(1);
 		byte[] bytes = new byte[32];

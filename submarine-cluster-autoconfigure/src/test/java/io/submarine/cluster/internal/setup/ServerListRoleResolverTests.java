@@ -246,7 +246,7 @@ class ServerListRoleResolverTests {
 	void selfPropertyWithoutAServerListIsRejected() {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("", Role.AUTO, "10.0.0.1"))
 			.withMessage(
-					"submarine.cluster.self is '10.0.0.1', which requires server addresses, but submarine.server.addr is not set.");
+					"submarine.cluster.self is '10.0.0.1', which requires server addresses, but submarine.server.addr lists none.");
 	}
 
 	@Test
@@ -291,14 +291,14 @@ class ServerListRoleResolverTests {
 		assertThat(processRole.embedded()).isTrue();
 		assertThat(ServerListInstanceMode.describe(processRole, ServerAddress.parse("127.0.0.1:40000")))
 			.isEqualTo("This instance runs cluster 'submarine-server' as a single-instance cluster at 127.0.0.1:40000: "
-					+ "submarine.server.addr is not set");
+					+ "submarine.server.addr lists no servers");
 	}
 
 	@Test
 	void clientRoleWithoutAServerListIsRejected() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve("", Role.CLIENT, null, "127.0.0.1"))
-			.withMessageContainingAll("submarine.cluster.role", "'client'", "submarine.server.addr is not set");
+			.withMessageContainingAll("submarine.cluster.role", "'client'", "submarine.server.addr lists none");
 	}
 
 	@Test

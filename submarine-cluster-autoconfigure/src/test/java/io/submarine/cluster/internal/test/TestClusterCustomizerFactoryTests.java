@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.test;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.Cluster;
@@ -116,7 +117,7 @@ class TestClusterCustomizerFactoryTests {
 			.addFirst(new MapPropertySource("bootstrapProperties-vault",
 					Map.of("submarine.server.addr", "192.0.2.1", "other", "kept")));
 		new TestClusterCustomizerFactory.TestCluster().customizeContext(context, Mockito.mock());
-		assertThat(context.getEnvironment().getProperty("submarine.server.addr")).isEmpty();
+		assertThat(context.getEnvironment().getProperty("submarine.server.addr")).isEqualTo("single-instance");
 		assertThat(context.getEnvironment().getProperty("other")).isEqualTo("kept");
 		assertThat(context.getEnvironment().getProperty("submarine.cluster.role")).isEqualTo("server");
 	}
@@ -127,6 +128,16 @@ class TestClusterCustomizerFactoryTests {
 		assertThat(test.getApplicationContext().getEnvironment().getProperty("submarine.cluster.role"))
 			.isEqualTo("server");
 		test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+	}
+
+	@Test
+	void cachedContextsWithoutAnAddressRunSideBySideOnACloudPlatform() throws Exception {
+		List<TestContext> tests = List.of(new TestContextManager(UsersTests.class).getTestContext(),
+				new TestContextManager(TestsOnKubernetes.class).getTestContext());
+		for (TestContext test : tests) {
+			assertThat(countVisit(test.getApplicationContext().getBean(ClusterMetadataOperations.class))).isEqualTo(1);
+		}
+		tests.forEach((test) -> test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE));
 	}
 
 	@Test
@@ -165,6 +176,11 @@ class TestClusterCustomizerFactoryTests {
 			String server = "127.0.0.1:" + FreePorts.next();
 			properties.add("workbench.server.addr", () -> server);
 		}
+
+	}
+
+	@SpringBootTest(classes = Application.class, properties = "spring.main.cloud-platform=kubernetes")
+	static class TestsOnKubernetes {
 
 	}
 

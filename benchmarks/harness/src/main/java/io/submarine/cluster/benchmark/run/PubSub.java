@@ -49,6 +49,8 @@ public final class PubSub {
 			for (int i = 0; i < 4; i++) {
 				ofTopics.add(start(directory.resolve("topics-" + i + ".log"), String.valueOf(i),
 						"--submarine.server.addr=" + String.join(",", servers),
+						// The connections to Redis are not encrypted either.
+						"--submarine.cluster.security.mode=none",
 						"--submarine.cluster.data-dir=" + directory.resolve("data-" + i),
 						(i < 3) ? "--submarine.cluster.self=" + servers.get(i) : "--submarine.cluster.role=client",
 						"--submarine.cluster.await-quorum=" + ((i < 3) ? "0s" : "50s")));

@@ -132,7 +132,8 @@ public final class SessionBenchmark {
 		for (String self : addresses) {
 			String name = "server" + cluster.size();
 			cluster.add(application(name, REDIS + "," + JDBC, "--submarine.server.addr=" + String.join(",", addresses),
-					"--submarine.cluster.self=" + self, "--submarine.cluster.data-dir=" + this.data.resolve(name)));
+					"--submarine.cluster.security.mode=none", "--submarine.cluster.self=" + self,
+					"--submarine.cluster.data-dir=" + this.data.resolve(name)));
 		}
 		return cluster;
 	}

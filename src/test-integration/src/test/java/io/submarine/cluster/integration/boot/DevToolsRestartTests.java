@@ -21,8 +21,8 @@ class DevToolsRestartTests {
 
 	@Test
 	void serverKeepsItsDataAcrossADevToolsRestart(@TempDir Path folder) throws IOException {
-		List<String> command = new ArrayList<>(
-				Jvm.command(RestartedMain.class, "--submarine.cluster.data-dir=" + folder.resolve("data")));
+		List<String> command = new ArrayList<>(Jvm.command(RestartedMain.class));
+		command.add(1, "-Duser.home=" + folder);
 		int classPath = command.indexOf("-cp") + 1;
 		command.set(classPath, command.get(classPath) + File.pathSeparator + Jvm.devTools());
 		Path log = folder.resolve("log");

@@ -28,15 +28,13 @@ class SameApplicationTwiceTests {
 	private static final Duration LIMIT = Duration.ofMinutes(1);
 
 	@Test
-	void secondProcessUsesSeparateTemporaryDataAndLogsHowToPersistIt(@TempDir Path folder) throws IOException {
+	void secondProcessFailsToStartAndLeavesTheDataOfTheFirst(@TempDir Path folder) throws IOException {
 		Path log = folder.resolve("first.log");
 		OwnedProcess first = OwnedProcess.start(command(folder, "stay"), folder, log);
 		await().atMost(LIMIT).until(() -> !first.isAlive() || Files.readString(log).contains(CountingApplication.RUNS));
 		Path second = folder.resolve("second.log");
-		assertThat(OwnedProcess.start(command(folder, "end"), folder, second).awaitEnd(LIMIT))
-			.hasValue(CountingApplication.MORE + 1);
-		assertThat(Files.readString(second))
-			.contains("To keep the data of this instance, set submarine.cluster.data-dir");
+		assertThat(OwnedProcess.start(command(folder, "end"), folder, second).awaitEnd(LIMIT)).hasValue(1);
+		assertThat(Files.readString(second)).contains("Another instance of this application", "submarine.server.addr");
 		first.kill();
 		assertThat(OwnedProcess.start(command(folder, "end"), folder, folder.resolve("third.log")).awaitEnd(LIMIT))
 			.as("starts that are kept")

@@ -58,8 +58,8 @@ public final class ClientMain {
 		long heapBefore = liveHeap();
 		Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
 		try (ConfigurableApplicationContext client = start("submarine.server.addr=" + arguments[0],
-				"submarine.cluster.role=client", "submarine.interpreter.group-id=" + MEMBER);
-				Watch watch = work(client)) {
+				"submarine.cluster.role=client", "submarine.cluster.security.mode=none",
+				"submarine.interpreter.group-id=" + MEMBER); Watch watch = work(client)) {
 			Set<Thread> threads = threadsAtRest();
 			threads.removeAll(threadsBefore);
 			long heap = liveHeap();

@@ -1,11 +1,10 @@
 package io.submarine.cluster.integration.endtoend;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.OwnedProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,17 +28,15 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-import io.submarine.cluster.Cluster;
-import io.submarine.cluster.integration.processes.Jvm;
-import io.submarine.cluster.integration.processes.OwnedProcess;
-
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -85,7 +88,8 @@ class FootprintBudgetTests {
 		// Reading a named pipe blocks for as long as nothing writes to it.
 		assertThat(OwnedProcess.start(List.of("mkfifo", "hosts"), folder, log).awaitEnd(LIMIT)).hasValue(0);
 		List<String> command = Jvm.command(Application.class, "--submarine.cluster.data-dir=data");
-		command.addAll(1, List.of("-Djdk.net.hosts.file=hosts", "-Xlog:class+load:file=classes:none:filecount=0"));
+		command.addAll(1, List.of("-Duser.home=" + folder, "-Djdk.net.hosts.file=hosts",
+				"-Xlog:class+load:file=classes:none:filecount=0"));
 		process = OwnedProcess.start(command, folder, log);
 		String output = await("a startup that resolves no host name").atMost(LIMIT)
 			.until(() -> Files.readString(log), (text) -> text.contains(READY) || !process.isAlive());
@@ -167,9 +171,11 @@ class FootprintBudgetTests {
 	@Test
 	@Order(Integer.MAX_VALUE)
 	void firstConnectionIsServed() throws IOException {
-		try (Socket first = new Socket(InetAddress.getLoopbackAddress(), port)) {
+		try (SSLSocket first = (SSLSocket) SSLSocketFactory.getDefault().createSocket("127.0.0.1", port)) {
 			first.setSoTimeout(Math.toIntExact(LIMIT.toMillis()));
-			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+			assertThatIOException().as("the server presents its self-signed certificate")
+				.isThrownBy(first::startHandshake)
+				.withCauseInstanceOf(CertificateException.class);
 		}
 	}
 

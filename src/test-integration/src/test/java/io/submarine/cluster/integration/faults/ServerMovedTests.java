@@ -89,7 +89,7 @@ class ServerMovedTests {
 		Files.createFile(this.folder.resolve("hosts"));
 		String address = NAME + ":" + FreePorts.next();
 		WorkloadProcess load = startLoad(address);
-		start(ListeningServerMain.class, "", address, "data");
+		start(ListeningServerMain.class, "", address, "data", ClusterProcesses.NO_AUTHENTICATION);
 		awaitLogged("Waiting for host names that cannot be resolved yet and may belong to this machine: " + NAME);
 		name("127.0.0.2");
 		awaitLogged(ListeningServerMain.LISTENING);

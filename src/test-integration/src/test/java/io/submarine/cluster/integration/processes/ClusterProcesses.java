@@ -42,6 +42,12 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	/** The name of the cluster that {@code submarine.server.addr} configures. */
 	public static final String CLUSTER = "submarine-server";
 
+	/**
+	 * Lets a Spring Boot application talk to the servers, clients and probes that the
+	 * tests create without Spring Boot.
+	 */
+	public static final String NO_AUTHENTICATION = "--submarine.cluster.security.mode=none";
+
 	private static final int SERVERS = 3;
 
 	/** The longest time that any step of a healthy cluster takes on a busy machine. */
@@ -98,7 +104,8 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @return each is a {@link ListeningServerMain}
 	 */
 	public static ClusterProcesses listening(String... properties) {
-		return new ClusterProcesses(ServerNetwork.loopback(), ListeningServerMain.class, List.of(properties));
+		return new ClusterProcesses(ServerNetwork.loopback(), ListeningServerMain.class,
+				Stream.concat(Stream.of(NO_AUTHENTICATION), Stream.of(properties)).toList());
 	}
 
 	/**
@@ -504,7 +511,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		List<String> command = new ArrayList<>(application);
 		command
 			.addAll(List.of("--submarine.server.addr=" + addressList(), "--submarine.cluster.self=" + address(server),
-					"--submarine.cluster.data-dir=" + dataDirectory(server)));
+					"--submarine.cluster.data-dir=" + dataDirectory(server), NO_AUTHENTICATION));
 		this.processes.set(server, OwnedProcess.start(command, this.folder.path(), logFile(server)));
 	}
 

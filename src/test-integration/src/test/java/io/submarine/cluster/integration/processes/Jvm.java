@@ -98,7 +98,7 @@ public final class Jvm {
 				folder.resolve("peer.log"));
 		try {
 			List<String> server = command(ListeningServerMain.class, addresses.get(1), list,
-					folder.resolve("data").toString());
+					folder.resolve("data").toString(), ClusterProcesses.NO_AUTHENTICATION);
 			server.set(server.indexOf("-cp") + 1, jars(folder));
 			ClassArchive.write(folder, server, ListeningServerMain.LISTENING);
 		}

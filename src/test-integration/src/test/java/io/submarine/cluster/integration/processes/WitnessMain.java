@@ -38,8 +38,8 @@ public class WitnessMain {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(WitnessMain.class)
 			.web(WebApplicationType.NONE)
 			.properties("submarine.server.addr=" + arguments[0], "submarine.cluster.role=client",
-					"submarine.cluster.operation-timeout=30s", "submarine.cluster.data-dir=" + name,
-					"submarine.interpreter.group-id=" + name)
+					"submarine.cluster.security.mode=none", "submarine.cluster.operation-timeout=30s",
+					"submarine.cluster.data-dir=" + name, "submarine.interpreter.group-id=" + name)
 			.run();
 		Cluster cluster = context.getBean(Cluster.class);
 		cluster.metadata().watchKey("witnessed/" + name, String.class, new Printer(), WatchOptions.fromNow());
