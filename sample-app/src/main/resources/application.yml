@@ -63,6 +63,9 @@ management:
         # To enable backups, also set --management.endpoint.clusterbackup.access=read-only
         include: health, info, prometheus, cluster, clusterbackup
   endpoint:
+    cluster:
+      # The sample's own access rules protect the endpoint.
+      require-login: false
     health:
       show-details: always
       probes:

@@ -63,8 +63,8 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
 	@ConditionalOnMissingBean
 	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters,
-			ObjectProvider<ClusterInstance> instances) {
-		return new ClusterBackupEndpoint(parts(clusters, instances));
+			ObjectProvider<ClusterInstance> instances, Environment environment) {
+		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(environment));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -76,12 +76,9 @@ public final class ClusterEndpointAutoConfiguration {
 		Access access = accessResolver
 			.getIfAvailable(() -> new PropertiesEndpointAccessResolver(context.getEnvironment()))
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
-		Environment environment = context.getEnvironment();
-		boolean loginExpected = ManagementPortType.get(environment) == ManagementPortType.SAME
-				&& !MemberLocation.isLoopback(environment.getProperty("server.address"));
 		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
 				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()),
-				loginExpected);
+				isLoginRequired(context.getEnvironment()));
 	}
 
 	@Bean("submarine.clusterInfoContributor")
@@ -89,6 +86,17 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterInfoContributor clusterInfoContributor(ObjectProvider<Cluster> clusters) {
 		return new ClusterInfoContributor(clusters.stream().toList());
+	}
+
+	/**
+	 * A separate management port and a loopback address both show that the user has
+	 * restricted who can reach the endpoints.
+	 */
+	private static boolean isLoginRequired(Environment environment) {
+		return Binder.get(environment)
+			.bind("management.endpoint.cluster.require-login", Boolean.class)
+			.orElseGet(() -> ManagementPortType.get(environment) == ManagementPortType.SAME
+					&& !MemberLocation.isLoopback(environment.getProperty("server.address")));
 	}
 
 	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters,

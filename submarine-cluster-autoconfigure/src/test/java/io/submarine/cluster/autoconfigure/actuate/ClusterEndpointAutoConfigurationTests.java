@@ -9,7 +9,6 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,8 +17,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -76,6 +73,11 @@ class ClusterEndpointAutoConfigurationTests {
 				assertThat(web.page().getContentType()).hasToString("text/html;charset=UTF-8");
 				assertThat(web.clusters("console.js", null).getContentType())
 					.hasToString("text/javascript;charset=UTF-8");
+				assertThat(web.look(null, "console", "app.js", null, null, null, null).getContentType())
+					.hasToString("text/javascript;charset=UTF-8");
+				assertThat(web.look(null, "console", "missing.js", null, null, null, null).getStatus()).isEqualTo(404);
+				assertThat(web.look(() -> "operator", "console", "../console.js", null, null, null, null).getStatus())
+					.isEqualTo(404);
 				assertThat(web.clusters("Console.class", null).getStatus()).isEqualTo(404);
 				assertThat(web.clusters("/META-INF/spring.factories", null).getStatus()).isEqualTo(404);
 				assertThat(web.clusters("csrf", null).getBody()).isEqualTo(Map.of());
@@ -142,18 +144,26 @@ class ClusterEndpointAutoConfigurationTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "other=1, 1", "server.address=0.0.0.0, 1", "server.address=127.0.0.1, 0",
-			"management.server.port=9090, 0" })
-	@ExtendWith(OutputCaptureExtension.class)
-	void firstRequestWithoutALoginOnAPublicPortCausesAWarning(String property, int warnings, CapturedOutput log) {
-		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, property).run((context) -> {
-			ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
-			web.clusters("settings", () -> "operator");
-			assertThat(log).doesNotContain("without a login");
-			web.clusters("settings", null);
-			web.clusters("console.js", null);
-			assertThat(log.getAll().lines().filter((line) -> line.contains("without a login"))).hasSize(warnings);
-		});
+	@CsvSource({ "other=1, 403", "server.address=0.0.0.0, 403", "server.address=127.0.0.1, 404",
+			"management.server.port=9090, 404", "management.endpoint.cluster.require-login=false, 404" })
+	void requestWithoutALoginIsRefusedOnAPublicPort(String property, int status) {
+		this.runner
+			.withPropertyValues("management.endpoints.web.exposure.include=*",
+					"management.endpoint.clusterbackup.access=READ_ONLY", property)
+			.run((context) -> {
+				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
+				// A request that is admitted fails because it names an unknown cluster.
+				assertThat(web.status(() -> "operator", "other").getStatus()).isEqualTo(404);
+				assertThat(List
+					.of(web.status(null, "other"), web.look(null, "other", "members", null, null, null, null),
+							web.operate(null, "other", "drain", null, null, null, null, null, null, null, null, null,
+									null),
+							context.getBean(ClusterBackupEndpoint.class).backup(null, "other", null)))
+					.allSatisfy((answer) -> assertThat(answer.getStatus()).isEqualTo(status));
+				if (status == 403) {
+					assertThat(web.clusters(null, null).getStatus()).isEqualTo(403);
+				}
+			});
 	}
 
 }

@@ -259,16 +259,19 @@ final class LockQueue {
 		 */
 		private boolean expectsShortWait;
 
+		private final String requestedName;
+
 		Turn(LockLease lease, Waiter first) {
 			this.lease = lease;
 			this.feed = (first.kind == Waiter.Kind.CANDIDATE) ? lease.feedOfElection(LockQueue.this.name) : lease.feed;
 			this.key = lease.nextKey(LockQueue.this.name);
 			this.purpose = first.purpose;
+			this.requestedName = first.name;
 			this.expectsShortWait = first.kind != Waiter.Kind.CANDIDATE;
 		}
 
 		void put() {
-			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose,
+			ByteString value = Ticket.value(this.requestedName, LockQueue.this.locks.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
 			this.feed.add(LockQueue.this.name, this);
 			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(

@@ -30,8 +30,10 @@ import tools.jackson.databind.node.ObjectNode;
  * order of the queue does not depend on this time
  * @param purpose what the library uses the lock for, or empty if the application
  * requested the lock
+ * @param displayName the name of the lock as the application wrote it, or the stored form
+ * if the ticket does not record that name
  */
-public record Ticket(String key, long token, String holder, String since, String purpose) {
+public record Ticket(String key, long token, String holder, String since, String purpose, String displayName) {
 
 	static final String PREFIX = Keys.TICKETS;
 
@@ -44,6 +46,8 @@ public record Ticket(String key, long token, String holder, String since, String
 	private static final int MAX_NAME_BYTES = 400;
 
 	private static final int READABLE_CHARS = 80;
+
+	private static final int DISPLAYED_CHARS = 200;
 
 	private static final Pattern UNREADABLE = Pattern.compile("[^\\w.:@=-]");
 
@@ -110,10 +114,19 @@ public record Ticket(String key, long token, String holder, String since, String
 		}
 	}
 
-	static ByteString value(String holder, String purpose, Instant since) {
+	static ByteString value(String name, String holder, String purpose, Instant since) {
 		ObjectNode json = JsonMapper.shared().createObjectNode().put("holder", holder).put("since", since.toString());
 		if (!purpose.isEmpty()) {
 			json.put("purpose", purpose);
+		}
+		// Operators could not find a lock by its encoded name. The hash keeps shortened
+		// names distinct.
+		if (!storedName(name).equals(name)) {
+			String shown = (name.length() <= DISPLAYED_CHARS) ? name
+					: name.substring(0, DISPLAYED_CHARS) + "..." + hash(name);
+			if (StandardCharsets.UTF_8.newEncoder().canEncode(shown)) {
+				json.put("name", shown);
+			}
 		}
 		return ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json));
 	}
@@ -125,7 +138,8 @@ public record Ticket(String key, long token, String holder, String since, String
 	static Ticket of(Entry entry) {
 		ObjectNode json = MemberRecord.parse(entry.getKey(), entry.getValue());
 		return new Ticket(entry.getKey(), entry.getCreateRevision(), json.path("holder").asString(""),
-				json.path("since").asString(""), json.path("purpose").asString(""));
+				json.path("since").asString(""), json.path("purpose").asString(""),
+				json.path("name").asString(nameOf(entry.getKey())));
 	}
 
 }

@@ -128,17 +128,35 @@ public final class StateView implements ReplicaView {
 	}
 
 	@Override
-	public List<Change> recentChanges(int limit) {
+	public List<Change> recentChanges(int limit, long before) {
 		List<Change> changes = new ArrayList<>();
-		long from = this.state.feedRevisionOfLast(limit);
-		while (from <= this.state.revision()) {
+		long from = this.state.feedRevisionOfLast(countChangesFrom(before) + limit);
+		while (from <= this.state.revision() && from < before) {
 			FeedChunk chunk = this.state.feed(ALL, from, limit, CHUNK_BYTES);
 			for (FeedItem item : chunk.getItemsList()) {
-				changes.add(change(item));
+				if (item.getRevision() < before) {
+					changes.add(change(item));
+				}
 			}
 			from = chunk.getReadTo() + 1;
 		}
 		return changes;
+	}
+
+	/** Uses a binary search, because the revisions in the change feed can have gaps. */
+	private long countChangesFrom(long revision) {
+		long low = 0;
+		long high = this.state.feedSize();
+		while (low < high) {
+			long middle = (low + high + 1) / 2;
+			if (this.state.feedRevisionOfLast(middle) >= revision) {
+				low = middle;
+			}
+			else {
+				high = middle - 1;
+			}
+		}
+		return low;
 	}
 
 	private static Change change(FeedItem item) {
@@ -160,6 +178,10 @@ public final class StateView implements ReplicaView {
 	private static Map<String, String> details(Entry entry) {
 		Map<String, String> details = new TreeMap<>();
 		details.put("version", Long.toString(entry.getVersion()));
+		// The key of such a ticket is encoded, and only its value names the lock.
+		if (entry.getKey().startsWith(Keys.TICKETS + "!")) {
+			details.put("ticket", entry.getValue().toStringUtf8());
+		}
 		if (entry.getLeaseId() != 0) {
 			details.put("lease", Long.toString(entry.getLeaseId()));
 		}

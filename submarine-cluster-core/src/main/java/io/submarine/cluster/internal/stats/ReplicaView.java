@@ -56,9 +56,10 @@ public interface ReplicaView {
 	/**
 	 * Returns the most recent changes that the change feed retains.
 	 * @param limit the maximum number of changes to return, at least 1
+	 * @param before the revision that all returned changes precede
 	 * @return the changes, ordered from oldest to newest
 	 */
-	List<Change> recentChanges(int limit);
+	List<Change> recentChanges(int limit, long before);
 
 	/**
 	 * Returns the most recent crashes, regardless of their age.

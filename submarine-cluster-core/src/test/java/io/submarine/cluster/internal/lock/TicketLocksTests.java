@@ -398,7 +398,7 @@ class TicketLocksTests {
 				.setReservedKeys(true)
 				.setPut(Put.newBuilder()
 					.setKey(Ticket.prefixOf("x") + "0-" + i)
-					.setValue(Ticket.value("many", "", Instant.EPOCH))
+					.setValue(Ticket.value("lock", "many", "", Instant.EPOCH))
 					.setLeaseId(lease))
 				.build()));
 		var first = waiting(this.a, "x");

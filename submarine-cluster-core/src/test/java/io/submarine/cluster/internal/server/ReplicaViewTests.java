@@ -89,7 +89,7 @@ class ReplicaViewTests {
 				.setEvent(Event.newBuilder().setId("id-1").setType("stop").setOrigin("o").setTarget("i")))
 			.build());
 		client.apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease)).build());
-		List<ReplicaView.Change> changes = view().recentChanges(8);
+		List<ReplicaView.Change> changes = view().recentChanges(8, Long.MAX_VALUE);
 		assertThat(changes).extracting((change) -> change.kind() + " " + change.about())
 			.containsExactly("PUT changes/a", "PUT changes/a", "DELETE changes/a", "PUT _cluster/interpreters/i",
 					"JOINED _cluster/interpreters/i", "EVENT id-1", "DELETE _cluster/interpreters/i",
@@ -101,8 +101,10 @@ class ReplicaViewTests {
 		assertThat(changes.get(5).details()).containsEntry("type", "stop")
 			.containsEntry("target", "i")
 			.doesNotContainKey("targetKind");
-		assertThat(view().recentChanges(1)).containsExactly(changes.get(7));
-		assertThat(view().recentChanges(1000)).endsWith(changes.toArray(ReplicaView.Change[]::new));
+		assertThat(view().recentChanges(1, Long.MAX_VALUE)).containsExactly(changes.get(7));
+		assertThat(view().recentChanges(3, changes.get(5).revision())).isEqualTo(changes.subList(2, 5));
+		assertThat(view().recentChanges(3, 1)).isEmpty();
+		assertThat(view().recentChanges(1000, Long.MAX_VALUE)).endsWith(changes.toArray(ReplicaView.Change[]::new));
 		assertThat(view().feedFirstRevision()).isEqualTo(1);
 	}
 

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
+import java.security.Principal;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,20 +28,26 @@ public class ClusterBackupEndpoint {
 
 	private final Map<String, ClusterParts> clusters = new LinkedHashMap<>();
 
-	public ClusterBackupEndpoint(Collection<ClusterParts> clusters) {
+	private final boolean loginRequired;
+
+	public ClusterBackupEndpoint(Collection<ClusterParts> clusters, boolean loginRequired) {
+		this.loginRequired = loginRequired;
 		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}
 
 	/**
 	 * Downloads a backup.
+	 * @param user the user who is logged in, if any
 	 * @param cluster the name of the cluster
 	 * @param consistency {@code linearizable} (the default) or {@code local}. A local
 	 * backup does not need a quorum, but may be missing acknowledged writes.
-	 * @return the backup, or problem details with status 400, 404, 409 or 503
+	 * @return the backup, or problem details with status 400, 403, 404, 409 or 503
 	 */
 	@ReadOperation(produces = "application/octet-stream")
-	public WebEndpointResponse<Object> backup(@Selector String cluster, @Nullable String consistency) {
-		return ClusterEndpointWebExtension.respond(() -> {
+	public WebEndpointResponse<Object> backup(@Nullable Principal user, @Selector String cluster,
+			@Nullable String consistency) {
+		return ClusterEndpointWebExtension.respond(this.loginRequired, user, () -> {
+			ClusterEndpoint.checkLengths(consistency);
 			boolean local = "local".equalsIgnoreCase(consistency);
 			if (!local && consistency != null && !"linearizable".equalsIgnoreCase(consistency)) {
 				throw new EndpointProblemException(400,

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterMember;
@@ -239,7 +240,7 @@ final class ClusterDescriptors {
 		static Locks of(TicketLocks locks, Selection selection, NameFilter names) {
 			// Filter and sort by the displayed names. Otherwise, a caller could find out
 			// a hidden name one character at a time by varying the selection.
-			Collection<List<Ticket>> queues = locks.tickets(names.hiding() ? "" : selection.prefix(), true).values();
+			Collection<List<Ticket>> queues = locks.tickets("", true).values();
 			int hidden = (int) queues.stream().filter((queue) -> names.hides(queue.get(0))).count();
 			List<Lock> all = queues.stream()
 				.map((queue) -> Lock.of(queue, names))
@@ -273,12 +274,35 @@ final class ClusterDescriptors {
 
 	}
 
-	record Changes(long firstRevision, long revision,
-			List<ReplicaView.Change> changes) implements OperationResponseBody {
+	/**
+	 * A page of changes, oldest first. {@code next} is the {@code after} parameter for
+	 * the page of older changes, or {@code null} if there are none.
+	 */
+	record Changes(long firstRevision, long revision, List<ReplicaView.Change> changes,
+			@Nullable Long next) implements OperationResponseBody {
 
-		static Changes of(ReplicaView replica, int limit, NameFilter names) {
-			return new Changes(replica.feedFirstRevision(), replica.revision(),
-					replica.recentChanges(limit).stream().map(names::apply).toList());
+		static Changes of(ReplicaView replica, long before, int limit, NameFilter names) {
+			List<ReplicaView.Change> changes = replica.recentChanges(limit, before).stream().map(names::apply).toList();
+			boolean more = changes.size() >= limit && changes.get(0).revision() > replica.feedFirstRevision();
+			return new Changes(replica.feedFirstRevision(), replica.revision(), changes,
+					more ? changes.get(0).revision() : null);
+		}
+
+	}
+
+	/**
+	 * The locations of the registered members, by member ID.
+	 */
+	record Locations(Map<String, MemberLocation> locations) implements OperationResponseBody {
+
+		static Locations of(ClusterParts parts) {
+			Services services = parts.services();
+			Map<String, MemberLocation> locations = new TreeMap<>();
+			for (ClusterMember member : parts.cluster().members().list()) {
+				locations.put(member.id(), new MemberLocation(MemberLocation.httpAddressOf(member),
+						(services != null) ? services.members().locate(member.id()).hostName() : null));
+			}
+			return new Locations(locations);
 		}
 
 	}

@@ -55,6 +55,8 @@ public class ClusterEndpoint {
 
 	private static final int MAX_LIMIT = 1000;
 
+	private static final int MAX_PARAMETER_CHARS = 2048;
+
 	private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
 	private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
@@ -97,11 +99,11 @@ public class ClusterEndpoint {
 	 * Returns one part of this instance's local view of a cluster, such as the members or
 	 * the locks.
 	 * @param cluster the name of the cluster
-	 * @param part one of status, servers, members, jobs, locks, entries, tree, leases,
-	 * queue, changes, incidents, quotas, local-state or limits
+	 * @param part one of status, servers, members, locations, jobs, locks, entries, tree,
+	 * leases, queue, changes, incidents, quotas, local-state or limits
 	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
 	 * for members and 100 for all other parts.
-	 * @param after the name or lease ID after which the page starts
+	 * @param after the name, lease ID or revision after which the page starts
 	 * @param prefix a prefix that the names of the returned members, jobs, locks or
 	 * entries must start with
 	 * @param search a text that the returned members, jobs, locks or entries must
@@ -111,6 +113,7 @@ public class ClusterEndpoint {
 	@ReadOperation
 	public OperationResponseBody look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
 			@Nullable String after, @Nullable String prefix, @Nullable String search) {
+		checkLengths(part, after, prefix, search);
 		ClusterParts shown = cluster(this.clusters, cluster);
 		Selection selection = Selection.of(prefix, search, after, limit(limit));
 		NameFilter names = new NameFilter(this.showEntries == ShowEntries.NONE);
@@ -118,6 +121,7 @@ public class ClusterEndpoint {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "servers" -> ClusterDescriptors.Servers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown, (limit != null) ? selection : selection.unlimited());
+			case "locations" -> ClusterDescriptors.Locations.of(shown);
 			case "jobs" -> JobPage.of(shown, selection, this.showEntries == ShowEntries.VALUES,
 					Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
 			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), selection, names);
@@ -129,17 +133,18 @@ public class ClusterEndpoint {
 				checkEntriesAreShown();
 				yield Entries.tree(data(shown), selection);
 			}
-			case "leases" -> ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0,
-					selection.limit(), names);
+			case "leases" -> ClusterDescriptors.Leases.of(replica(shown),
+					(after != null) ? number(after, "lease ID") : 0, selection.limit(), names);
 			case "queue" -> ClusterDescriptors.Queue.of(shown.retryQueue().get());
-			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit(), names);
+			case "changes" -> ClusterDescriptors.Changes.of(data(shown),
+					(after != null) ? number(after, "revision") : Long.MAX_VALUE, selection.limit(), names);
 			case "incidents" ->
 				ClusterDescriptors.Incidents.of(data(shown), Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
 			case "quotas" -> new ClusterDescriptors.Quotas(data(shown).quotas());
 			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					("Unknown part '%s'. The available parts are status, servers, members, jobs, locks, "
+					("Unknown part '%s'. The available parts are status, servers, members, locations, jobs, locks, "
 							+ "entries, tree, leases, queue, changes, incidents, quotas, local-state and limits.")
 						.formatted(part));
 		};
@@ -158,12 +163,27 @@ public class ClusterEndpoint {
 	 * load balancer may route a request to an instance other than the intended one.
 	 */
 	void checkSelf(String cluster, @Nullable String expected) {
+		checkLengths(expected);
 		String self = cluster(this.clusters, cluster).cluster().view().self();
 		if (expected != null && !expected.equals(self)) {
 			throw new EndpointProblemException(409,
 					("The request is intended for instance %s, but was received by %s. Send the request "
 							+ "directly to the intended instance instead of through a load balancer.")
 						.formatted(expected, self));
+		}
+	}
+
+	/**
+	 * Rejects oversized parameters before any work is done, and before an error message
+	 * can repeat them.
+	 */
+	static void checkLengths(@Nullable String... parameters) {
+		for (String parameter : parameters) {
+			if (parameter != null && parameter.length() > MAX_PARAMETER_CHARS) {
+				throw new EndpointProblemException(400,
+						"A parameter of the request has %s characters, but the limit is %s."
+							.formatted(parameter.length(), MAX_PARAMETER_CHARS));
+			}
 		}
 	}
 
@@ -179,8 +199,7 @@ public class ClusterEndpoint {
 		ReplicaView replica = replica(cluster);
 		ClusterView view = server(cluster).view();
 		// A server that is still starting or has been removed may have no data. Reject
-		// the
-		// request, because an empty response would suggest that the cluster is empty.
+		// the request, because an empty response would suggest that the cluster is empty.
 		if (view.status() == ClusterStatus.STARTING || view.role() == RaftRole.CLIENT) {
 			throw new EndpointProblemException(503,
 					"This instance does not currently hold the cluster's data. Send the request to another server."
@@ -189,17 +208,18 @@ public class ClusterEndpoint {
 		return replica;
 	}
 
-	private static long leaseId(String text) {
+	private static long number(String text, String meaning) {
 		try {
 			return Long.parseLong(text);
 		}
 		catch (NumberFormatException ex) {
 			throw new EndpointProblemException(400,
-					"The parameter 'after' is '%s', but must be a numeric lease ID.".formatted(text), ex);
+					"The parameter 'after' is '%s', but must be a numeric %s.".formatted(text, meaning), ex);
 		}
 	}
 
 	static ClusterParts cluster(Map<String, ClusterParts> clusters, String name) {
+		checkLengths(name);
 		ClusterParts cluster = clusters.get(name);
 		if (cluster == null) {
 			throw new EndpointProblemException(404,
@@ -280,11 +300,12 @@ public class ClusterEndpoint {
 	public OperationResponseBody operate(@Selector String cluster, @Selector String operation, @Nullable String server,
 			@Nullable String member, @Nullable String lost, @Nullable String key, @Nullable Long modRevision,
 			@Nullable String value, @Nullable String valueBase64, @Nullable String job) {
+		checkLengths(operation, server, member, lost, key, job);
 		ClusterParts operated = cluster(this.clusters, cluster);
 		String outcome = switch (operation) {
 			case "transfer-leadership" -> transferLeadership(raftServer(operated), server);
 			case "snapshot" -> takeSnapshot(server(operated));
-			case "expel" -> expel(operated.cluster(), member);
+			case "expel" -> expel(operated.cluster(), member, null);
 			case "drain" -> drain(operated);
 			case "undrain" -> undrain(operated.cluster());
 			case "recover" -> recover(raftServer(operated), lost);
@@ -333,8 +354,12 @@ public class ClusterEndpoint {
 					"This server is not the Raft leader. Send the request to the leader (%s)."
 						.formatted((view.leader() != null) ? view.leader().toString() : "currently unknown"));
 		}
-		await("Leadership was not transferred", (address != null) ? server.transferLeadership(address, TRANSFER_TIMEOUT)
-				: server.transferLeadership(TRANSFER_TIMEOUT), TRANSFER_TIMEOUT.multipliedBy(2));
+		CompletableFuture<Void> transfer = (address != null) ? server.transferLeadership(address, TRANSFER_TIMEOUT)
+				: server.transferLeadership(TRANSFER_TIMEOUT);
+		// Once the transfer has begun, the successor can still win after a timeout.
+		await("Leadership was not transferred", transfer.isDone() ? transfer : transfer.exceptionally((ex) -> {
+			throw new OutcomeUnknownException(String.valueOf(ex.getMessage()), null, ex);
+		}), TRANSFER_TIMEOUT.multipliedBy(2));
 		return "This server is no longer the Raft leader.";
 	}
 
@@ -368,10 +393,19 @@ public class ClusterEndpoint {
 	}
 
 	/**
+	 * Expels a member only if it has not registered again since the caller saw it.
+	 */
+	OperationResponseBody expelIncarnation(String cluster, @Nullable String member, long incarnation) {
+		checkLengths(member);
+		return new ClusterDescriptors.Done(cluster, "expel",
+				expel(cluster(this.clusters, cluster).cluster(), member, incarnation));
+	}
+
+	/**
 	 * Removes a member from the cluster directory by revoking the lease of its
 	 * registration.
 	 */
-	private static String expel(Cluster cluster, @Nullable String id) {
+	private static String expel(Cluster cluster, @Nullable String id, @Nullable Long incarnation) {
 		if (id == null || id.isBlank()) {
 			throw new EndpointProblemException(400,
 					"The parameter 'member' is missing. Set it to the ID of the member to expel.");
@@ -380,6 +414,11 @@ public class ClusterEndpoint {
 			.find(id)
 			.orElseThrow(() -> new EndpointProblemException(404,
 					"No member with the ID '%s' is registered in cluster '%s'.".formatted(id, cluster.name())));
+		if (incarnation != null && incarnation != member.incarnation()) {
+			throw new EndpointProblemException(409,
+					"Member '%s' has registered again in the meantime, and now has incarnation %s instead of %s."
+						.formatted(id, member.incarnation(), incarnation));
+		}
 		try {
 			cluster.metadata().leases().revoke(member.incarnation());
 		}
@@ -454,6 +493,11 @@ public class ClusterEndpoint {
 		}
 		catch (ExecutionException ex) {
 			Throwable cause = (ex.getCause() != null) ? ex.getCause() : ex;
+			if (cause instanceof OutcomeUnknownException) {
+				throw new OutcomeUnknownException(
+						"The operation was not confirmed, but may still complete. Cause: " + cause.getMessage(), null,
+						cause);
+			}
 			throw new EndpointProblemException(409, failure + ". Cause: " + cause.getMessage(), cause);
 		}
 		catch (TimeoutException ex) {

@@ -6,10 +6,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,17 +27,13 @@ import org.springframework.util.MimeTypeUtils;
 @EndpointWebExtension(endpoint = ClusterEndpoint.class)
 public class ClusterEndpointWebExtension {
 
-	private static final Logger logger = Loggers.get(ClusterEndpointWebExtension.class);
-
 	private static final MimeType PROBLEM = MimeType.valueOf("application/problem+json");
 
 	private final ClusterEndpoint endpoint;
 
 	private final Console console;
 
-	private final LogLimiter anonymousAccessWarning = new LogLimiter();
-
-	private final boolean loginExpected;
+	private final boolean loginRequired;
 
 	/**
 	 * Creates the extension.
@@ -48,14 +41,14 @@ public class ClusterEndpointWebExtension {
 	 * @param writable whether the console offers the write operations
 	 * @param csrfToken supplies the CSRF token of the current request (see
 	 * {@link CsrfTokens#of})
-	 * @param loginExpected whether to log a warning for the first request without a
-	 * login. Only a request shows reliably what the application's security rules permit
+	 * @param loginRequired whether to reject requests without a login. Only a request
+	 * shows reliably what the application's security rules permit
 	 */
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken,
-			boolean loginExpected) {
+			boolean loginRequired) {
 		this.endpoint = endpoint;
 		this.console = new Console(endpoint, writable, csrfToken);
-		this.loginExpected = loginExpected;
+		this.loginRequired = loginRequired;
 	}
 
 	/**
@@ -77,46 +70,47 @@ public class ClusterEndpointWebExtension {
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> clusters(@Nullable String console, @Nullable Principal user) {
-		if (user == null && this.loginExpected && this.anonymousAccessWarning.once()) {
-			logger.warn("The Actuator endpoint 'cluster' has served a request without a login on the application's "
-					+ "own port. Anyone who can reach the application can therefore open the console, which shows "
-					+ "the addresses of the instances and the names of the jobs. Require a login for "
-					+ "EndpointRequest.to(\"cluster\") in your security configuration, or set "
-					+ "management.server.port to a port that only operators can reach.");
-		}
-		return (console != null) ? this.console.get(console) : respond(this.endpoint::clusters);
+		// The console's files contain no data, and the page shows why the data is
+		// refused.
+		return (console != null) ? this.console.get(console)
+				: respond(this.loginRequired, user, this.endpoint::clusters);
 	}
 
 	/**
 	 * Returns the result of {@link ClusterEndpoint#status} as an HTTP response.
+	 * @param user the user who is logged in, if any
 	 * @param cluster the name of the cluster
 	 * @return the status of the cluster, or problem details with status 404 if there is
 	 * no such cluster
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> status(@Selector String cluster) {
-		return respond(() -> this.endpoint.status(cluster));
+	public WebEndpointResponse<Object> status(@Nullable Principal user, @Selector String cluster) {
+		return respond(this.loginRequired, user, () -> this.endpoint.status(cluster));
 	}
 
 	/**
-	 * Returns the result of {@link ClusterEndpoint#look} as an HTTP response.
+	 * Returns the result of {@link ClusterEndpoint#look} as an HTTP response, or a
+	 * JavaScript module of the console.
+	 * @param user the user who is logged in, if any
 	 * @param cluster the name of the cluster
 	 * @param part the part to return
 	 * @param limit the maximum number of items
-	 * @param after the name or lease ID after which the page starts
+	 * @param after the name, lease ID or revision after which the page starts
 	 * @param prefix a prefix that the names of the returned items must start with
 	 * @param search a text that the returned items must contain
 	 * @return the requested part, or problem details with status 400, 403, 404, 409 or
 	 * 503
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
-			@Nullable String after, @Nullable String prefix, @Nullable String search) {
-		return respond(() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
+	public WebEndpointResponse<Object> look(@Nullable Principal user, @Selector String cluster, @Selector String part,
+			@Nullable Integer limit, @Nullable String after, @Nullable String prefix, @Nullable String search) {
+		return Console.isModule(cluster, part) ? Console.module(part) : respond(this.loginRequired, user,
+				() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
 	}
 
 	/**
 	 * Calls {@link ClusterEndpoint#operate} and returns the result as an HTTP response.
+	 * @param user the user who is logged in, if any
 	 * @param cluster the name of the cluster
 	 * @param operation the name of the operation
 	 * @param server the address of the new Raft leader
@@ -129,22 +123,35 @@ public class ClusterEndpointWebExtension {
 	 * @param job the name of the job to run, pause or resume
 	 * @param self the instance for which the request is intended. If this parameter is
 	 * set, any other instance rejects the request.
+	 * @param incarnation the incarnation that the member to expel must still have
 	 * @return a description of the result, or problem details with status 400, 403, 404,
 	 * 409 or 503
 	 */
 	@WriteOperation
-	public WebEndpointResponse<Object> operate(@Selector String cluster, @Selector String operation,
-			@Nullable String server, @Nullable String member, @Nullable String lost, @Nullable String key,
-			@Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64, @Nullable String job,
-			@Nullable String self) {
-		return respond(() -> {
+	public WebEndpointResponse<Object> operate(@Nullable Principal user, @Selector String cluster,
+			@Selector String operation, @Nullable String server, @Nullable String member, @Nullable String lost,
+			@Nullable String key, @Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64,
+			@Nullable String job, @Nullable String self, @Nullable Long incarnation) {
+		return respond(this.loginRequired, user, () -> {
 			this.endpoint.checkSelf(cluster, self);
+			if (incarnation != null && operation.equals("expel")) {
+				return this.endpoint.expelIncarnation(cluster, member, incarnation);
+			}
 			return this.endpoint.operate(cluster, operation, server, member, lost, key, modRevision, value, valueBase64,
 					job);
 		});
 	}
 
-	static WebEndpointResponse<Object> respond(Supplier<Object> operation) {
+	static WebEndpointResponse<Object> respond(boolean loginRequired, @Nullable Principal user,
+			Supplier<Object> operation) {
+		if (loginRequired && user == null) {
+			return problem(new EndpointProblemException(403,
+					"The request has no login, and this endpoint is served on the application's own port, which "
+							+ "other machines can reach. Require a login for the endpoint in your security configuration, or "
+							+ "set management.server.port to a port that only operators can reach. On a development machine, "
+							+ "set server.address=127.0.0.1. If a gateway already restricts access, set "
+							+ "management.endpoint.cluster.require-login=false."));
+		}
 		try {
 			return new WebEndpointResponse<>(plain(operation.get()));
 		}

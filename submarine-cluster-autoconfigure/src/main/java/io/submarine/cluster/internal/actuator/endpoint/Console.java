@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -13,10 +16,11 @@ import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Serves the static files, settings and CSRF token of the web console. All of these
- * resources use the path of the {@code cluster} endpoint and are selected by a query
- * parameter. As a result, the page can load them under any context path, path mapping or
- * proxy, and the endpoint's access rules also apply to them.
+ * Serves the static files, settings and CSRF token of the web console. These resources
+ * use the path of the {@code cluster} endpoint and are selected by a query parameter. As
+ * a result, the page can load them under any context path, path mapping or proxy, and the
+ * endpoint's access rules also apply to them. The JavaScript modules lie below that path,
+ * at {@code console/<name>.js}, because a relative import cannot consist of a query.
  */
 final class Console {
 
@@ -24,6 +28,8 @@ final class Console {
 
 	private static final Map<String, String> FILES = Map.of(PAGE, "text/html", "console.js", "text/javascript",
 			"console.css", "text/css", "icon.svg", "image/svg+xml");
+
+	private static final Pattern MODULE = Pattern.compile("[a-z-]{1,64}\\.js");
 
 	private final ClusterEndpoint endpoint;
 
@@ -45,19 +51,26 @@ final class Console {
 			// token may create an HTTP session.
 			case "csrf" -> new WebEndpointResponse<>(this.writable ? this.csrfToken.get() : CsrfTokens.NONE,
 					MimeTypeUtils.APPLICATION_JSON);
-			default -> file(name);
+			default -> file(name, FILES.get(name));
 		};
 	}
 
-	private static WebEndpointResponse<Object> file(String name) {
-		String type = FILES.get(name);
-		if (type == null) {
+	static boolean isModule(String directory, String name) {
+		return directory.equals("console") && MODULE.matcher(name).matches();
+	}
+
+	static WebEndpointResponse<Object> module(String name) {
+		return file("modules/" + name, "text/javascript");
+	}
+
+	private static WebEndpointResponse<Object> file(String name, @Nullable String type) {
+		ClassPathResource file = new ClassPathResource(name, Console.class);
+		if (type == null || !file.exists()) {
 			return ClusterEndpointWebExtension
-				.problem(new EndpointProblemException(404, "The console has no file named '%s'.".formatted(name)));
+				.problem(new EndpointProblemException(404, "The console has no file named '%.100s'.".formatted(name)));
 		}
 		try {
-			return new WebEndpointResponse<>(new ClassPathResource(name, Console.class).getContentAsByteArray(),
-					MimeType.valueOf(type + ";charset=UTF-8"));
+			return new WebEndpointResponse<>(file.getContentAsByteArray(), MimeType.valueOf(type + ";charset=UTF-8"));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ConditionFailedException;
@@ -17,6 +18,7 @@ import io.submarine.cluster.metadata.WriteOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +31,9 @@ final class Entries {
 	private static final Logger logger = Loggers.get(ClusterEndpoint.class);
 
 	private static final int SCAN_PAGE = 1000;
+
+	/** Bounds the memory for validating a value, whose exact limit the store checks. */
+	private static final int MAX_VALUE_CHARS = 2 * 1024 * 1024;
 
 	/**
 	 * A suffix for skipping a key prefix. A prefix followed by this suffix sorts after
@@ -111,6 +116,13 @@ final class Entries {
 			@Nullable String valueBase64) {
 		String name = key(key);
 		long expected = modRevision(modRevision, 0);
+		int length = Objects.requireNonNullElse(value, Objects.requireNonNullElse(valueBase64, "")).length();
+		if (length > MAX_VALUE_CHARS) {
+			throw new EndpointProblemException(400,
+					("The value has %s characters, but the endpoint accepts at most %s. A stored value is also limited by "
+							+ "submarine.cluster.metadata.max-value-size.")
+						.formatted(length, MAX_VALUE_CHARS));
+		}
 		byte[] bytes = bytes(value, valueBase64);
 		try {
 			MetadataEntry<byte[]> entry = cluster.metadata()
@@ -191,9 +203,14 @@ final class Entries {
 			return value.getBytes(StandardCharsets.UTF_8);
 		}
 		catch (JacksonException ex) {
+			// The parser's own message names its classes and settings.
+			TokenStreamLocation at = ex.getLocation();
 			throw new EndpointProblemException(400,
-					"The value is not valid JSON. Note that a string must be enclosed in double quotes. Cause: "
-							+ ex.getOriginalMessage(),
+					"The value is not valid JSON. Note that a string must be enclosed in double quotes. "
+							+ ((at != null && at.getLineNr() > 0)
+									? "The error is near line %s, column %s.".formatted(at.getLineNr(),
+											at.getColumnNr())
+									: "The value may also be nested too deeply, or contain a number or name that is too long."),
 					ex);
 		}
 	}

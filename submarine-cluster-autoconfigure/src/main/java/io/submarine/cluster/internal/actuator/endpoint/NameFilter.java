@@ -1,6 +1,11 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
+import java.util.HashMap;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.lock.Ticket;
+import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -22,9 +27,16 @@ record NameFilter(boolean hiding) {
 	}
 
 	ReplicaView.Change apply(ReplicaView.Change change) {
+		Map<String, String> details = new HashMap<>(change.details());
+		String ticket = details.remove("ticket");
+		if (ticket != null && !this.hiding) {
+			MemberRecord.parse(change.about(), ByteString.copyFromUtf8(ticket))
+				.optional("name")
+				.ifPresent((name) -> details.put("lock", name.asString("")));
+		}
 		// The library generates the ID of an event, so the ID contains no user data.
-		return change.kind().equals("EVENT") ? change : new ReplicaView.Change(change.revision(), change.time(),
-				change.kind(), key(change.about()), change.details());
+		return change.kind().equals("EVENT") ? change
+				: new ReplicaView.Change(change.revision(), change.time(), change.kind(), key(change.about()), details);
 	}
 
 	/**
@@ -40,7 +52,7 @@ record NameFilter(boolean hiding) {
 	 * replacement for a hidden name unique, which paging requires.
 	 */
 	String lockName(Ticket holder) {
-		return hides(holder) ? "(hidden lock %s)".formatted(holder.token()) : holder.name();
+		return hides(holder) ? "(hidden lock %s)".formatted(holder.token()) : holder.displayName();
 	}
 
 	private String key(String key) {

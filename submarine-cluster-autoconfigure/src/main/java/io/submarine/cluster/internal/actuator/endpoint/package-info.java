@@ -8,9 +8,9 @@
  * backup. Write operations block until they have completed. Over HTTP, a failure is
  * returned as problem details that state whether the operation may have taken effect.
  * <p>
- * The web console is implemented in {@code console.js}, which is a resource in this
- * package. The script needs no build step or third-party library, and calls the same
- * endpoint operations as any other HTTP client.
+ * The web console consists of the JavaScript modules in this package's resource directory
+ * {@code modules}. Start reading at {@code views.js}. The modules need no build step or
+ * third-party library, and call the same endpoint operations as any other HTTP client.
  */
 @NullMarked
 package io.submarine.cluster.internal.actuator.endpoint;

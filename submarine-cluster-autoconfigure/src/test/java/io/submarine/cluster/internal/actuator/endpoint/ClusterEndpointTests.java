@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.actuator.endpoint;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -146,7 +147,7 @@ class ClusterEndpointTests {
 				"logBytes":41,"diskFreeBytes":40000,"lastSnapshot":"2026-01-02T03:04:05Z","connections":50}}""";
 		assertThat(this.json.writeValueAsString(this.endpoint.clusters()))
 			.isEqualTo("{\"clusters\":{\"submarine-server\":" + status + "}}");
-		assertAnswer(this.web.status(NAME), 200, status);
+		assertAnswer(this.web.status(null, NAME), 200, status);
 		assertShown("status", status);
 	}
 
@@ -213,7 +214,7 @@ class ClusterEndpointTests {
 		assertThat(this.json.convertValue(look("members").getBody(), ClusterDescriptors.Members.class).members())
 			.hasSize(150);
 		ClusterDescriptors.Members page = this.json.convertValue(
-				this.web.look(NAME, "members", 2, "Web-14", null, "wEB-14").getBody(),
+				this.web.look(null, NAME, "members", 2, "Web-14", null, "wEB-14").getBody(),
 				ClusterDescriptors.Members.class);
 		assertThat(page.members()).extracting("id").containsExactly("Web-140", "Web-141");
 		assertThat(page.total()).isEqualTo(11);
@@ -236,7 +237,8 @@ class ClusterEndpointTests {
 
 	@Test
 	void operationAddressedToAnotherInstanceIsRejected() {
-		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, null, "b:2"), 409,
+		assertProblem(
+				this.web.operate(null, NAME, "drain", null, null, null, null, null, null, null, null, "b:2", null), 409,
 				"The request is intended for instance b:2, but was received by a:1");
 		verify(this.cluster, never()).drain(any());
 	}
@@ -253,16 +255,16 @@ class ClusterEndpointTests {
 		given(this.replica.leases(7, 2)).willReturn(List.of(lease, lease));
 		given(this.replica.leases(8, 101)).willReturn(List.of(lease));
 		String shown = "{\"id\":8,\"ttl\":\"PT9S\",\"session\":false,\"entries\":1,\"keys\":[\"notes/7\"]}";
-		assertAnswer(this.web.look(NAME, "leases", 1, "7", null, null), 200,
+		assertAnswer(this.web.look(null, NAME, "leases", 1, "7", null, null), 200,
 				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "],\"next\":8}");
-		assertAnswer(this.web.look(NAME, "leases", null, "8", null, null), 200,
+		assertAnswer(this.web.look(null, NAME, "leases", null, "8", null, null), 200,
 				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "]}");
 	}
 
 	@Test
 	void retryQueueRecentChangesQuotasAndLimitsAreShown() {
 		given(this.replica.feedFirstRevision()).willReturn(5L);
-		given(this.replica.recentChanges(100))
+		given(this.replica.recentChanges(100, Long.MAX_VALUE))
 			.willReturn(List.of(new ReplicaView.Change(42, TIME, "PUT", "notes/7", Map.of())));
 		given(this.replica.limits()).willReturn(new ReplicaView.Limits(1, 2, 3, 4, 5, 6, 7));
 		assertShown("queue", "{\"depth\":7,\"bytes\":900,\"oldestAge\":\"PT3S\",\"rejected\":1,\"retried\":2}");
@@ -277,7 +279,7 @@ class ClusterEndpointTests {
 	}
 
 	private WebEndpointResponse<?> look(String part) {
-		return this.web.look(NAME, part, null, null, null, null);
+		return this.web.look(null, NAME, part, null, null, null, null);
 	}
 
 	private void assertShown(String part, String body) {
@@ -291,9 +293,9 @@ class ClusterEndpointTests {
 
 	@Test
 	void invalidRequestGetsAProblemDetailResponse() {
-		assertProblem(this.web.status("other"), 404, "This instance does not belong to a cluster named 'other'");
+		assertProblem(this.web.status(null, "other"), 404, "This instance does not belong to a cluster named 'other'");
 		assertProblem(look("nothing"), 404, "Unknown part 'nothing'");
-		assertProblem(this.web.look(NAME, "changes", 0, null, null, null), 400, "between 1 and 1000");
+		assertProblem(this.web.look(null, NAME, "changes", 0, null, null, null), 400, "between 1 and 1000");
 		assertProblem(operate("dance", null), 404, "Unknown operation 'dance'");
 		assertProblem(operate("transfer-leadership", "a:b"), 400, "a:b");
 		assertProblem(operate("transfer-leadership", "c:3"), 404, "c:3 is not a server of cluster 'submarine-server'");
@@ -305,7 +307,8 @@ class ClusterEndpointTests {
 	}
 
 	private WebEndpointResponse<?> operate(String operation, @Nullable String target) {
-		return this.web.operate(NAME, operation, target, target, target, null, null, null, null, null, null);
+		return this.web.operate(null, NAME, operation, target, target, target, null, null, null, null, null, null,
+				null);
 	}
 
 	private void assertProblem(WebEndpointResponse<?> answer, int status, String detail) {
@@ -364,6 +367,47 @@ class ClusterEndpointTests {
 		assertProblem(operate("expel", "m"), 404, "'m' (incarnation 9)");
 		willThrow(new NotAppliedException(Reason.NO_QUORUM, "no quorum", null)).given(leases).revoke(anyLong());
 		assertProblem(operate("expel", "m"), 503, "no quorum");
+	}
+
+	@Test
+	void memberThatHasRegisteredAgainIsNotExpelled() {
+		given(this.members.find("m")).willReturn(Optional.of(member("m")));
+		assertProblem(this.web.operate(null, NAME, "expel", null, "m", null, null, null, null, null, null, null, 8L),
+				409, "now has incarnation 9 instead of 8");
+		verify(this.cluster, never()).metadata();
+	}
+
+	@Test
+	void transferThatFailsAfterItHasBegunHasAnUnknownOutcome() {
+		CompletableFuture<Void> transfer = new CompletableFuture<>() {
+			@Override
+			public boolean isDone() {
+				// Fails only after the endpoint has seen that the transfer is in
+				// progress.
+				return !completeExceptionally(new IllegalStateException("timed out"));
+			}
+		};
+		given(this.server.transferLeadership(any(Duration.class))).willReturn(transfer);
+		assertProblem(operate("transfer-leadership", null), 503, "may still complete. Cause: timed out", "UNKNOWN");
+	}
+
+	@Test
+	void oversizedParametersAreRefusedWithoutBeingRepeated() {
+		String huge = "x".repeat(1_000_000);
+		assertThat(List.<WebEndpointResponse<?>>of(this.web.status(null, huge), look(huge), operate(huge, null),
+				operate("recover", huge), this.web.look(null, NAME, "leases", null, huge, null, null),
+				this.web.operate(null, NAME, "drain", null, null, null, null, null, null, null, null, huge, null)))
+			.allSatisfy((answer) -> assertAnswer(answer, 400,
+					"{\"status\":400,\"detail\":\"A parameter of the request has 1000000 characters, but the limit is 2048.\",\"outcome\":\"NOT_APPLIED\"}"));
+		assertProblem(this.web.operate(null, NAME, "put", null, null, null, "key", 0L, huge.repeat(3), null, null, null,
+				null), 400, "accepts at most 2097152");
+	}
+
+	@Test
+	void locationsOfAllMembersAreShown() {
+		given(this.members.list()).willReturn(List.of(new ClusterMember("web", ClusterMember.Kind.CLIENT, NAME, "a", 0,
+				URI.create("http://a:8080"), ClusterMember.State.UP, 9, TIME, Map.of())));
+		assertThat(look("locations").getBody()).extracting("locations.web.httpAddress").isEqualTo("a:8080");
 	}
 
 	@Test

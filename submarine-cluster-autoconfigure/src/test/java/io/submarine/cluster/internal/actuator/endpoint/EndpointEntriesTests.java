@@ -37,6 +37,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 /** Tests reading and editing the entries of a real server through the endpoint. */
@@ -83,7 +84,7 @@ class EndpointEntriesTests {
 		List<String> names = new ArrayList<>();
 		String after = null;
 		do {
-			ClusterDescriptors.Tree page = read(this.web.look(NAME, "tree", limit, after, "t/", null),
+			ClusterDescriptors.Tree page = read(this.web.look(null, NAME, "tree", limit, after, "t/", null),
 					ClusterDescriptors.Tree.class);
 			assertThat(page.folders().size() + page.entries().size()).isBetween(1, limit);
 			assertThat(page.entries()).allMatch((entry) -> entry.value() == null);
@@ -109,11 +110,11 @@ class EndpointEntriesTests {
 		ClusterDescriptors.EntryPage last = search(first.next());
 		assertThat(last.entries()).extracting("key").containsExactly("s/3000/Needle");
 		assertThat(last.next()).isNull();
-		assertProblem(this.web.look(NAME, "tree", null, null, null, "x"), 400, "Use the part 'entries'");
+		assertProblem(this.web.look(null, NAME, "tree", null, null, null, "x"), 400, "Use the part 'entries'");
 	}
 
 	private ClusterDescriptors.EntryPage search(String after) {
-		return read(this.web.look(NAME, "entries", 2, after, null, "nEEd"), ClusterDescriptors.EntryPage.class);
+		return read(this.web.look(null, NAME, "entries", 2, after, null, "nEEd"), ClusterDescriptors.EntryPage.class);
 	}
 
 	private static <T> T read(WebEndpointResponse<Object> response, Class<T> type) {
@@ -192,9 +193,9 @@ class EndpointEntriesTests {
 	void putAndDeleteAreForbiddenWhenShowEntriesIsNone(String operation) {
 		long revision = metadata.put("hidden", 1).modRevision();
 		ClusterEndpointWebExtension closed = endpoint(ShowEntries.NONE);
-		assertProblem(closed.operate(NAME, operation, null, null, null, "hidden", revision, "2", null, null, null), 403,
-				"show-entries");
-		assertProblem(closed.look(NAME, "tree", null, null, null, null), 403, "show-entries");
+		assertProblem(closed.operate(null, NAME, operation, null, null, null, "hidden", revision, "2", null, null, null,
+				null), 403, "show-entries");
+		assertProblem(closed.look(null, NAME, "tree", null, null, null, null), 403, "show-entries");
 		assertThat(metadata.get("hidden", Integer.class)).contains(1);
 	}
 
@@ -235,27 +236,40 @@ class EndpointEntriesTests {
 	}
 
 	@Test
+	void lockWithAnEncodedKeyIsShownUnderItsOwnNameUnlessNamesAreHidden() {
+		try (ClusterLock lock = context.getBean(Cluster.class).locks().acquire("/var/data/report.csv")) {
+			assertThat(
+					read(this.web.look(null, NAME, "locks", null, null, "/var/", null), ClusterDescriptors.Locks.class)
+						.locks())
+				.extracting("name", "token")
+				.containsExactly(tuple("/var/data/report.csv", lock.token()));
+			assertThat(json(ShowEntries.KEYS, "changes")).contains("\"lock\":\"/var/data/report.csv\"");
+			assertThat(json(ShowEntries.NONE, "changes") + json(ShowEntries.NONE, "locks")).doesNotContain("report");
+		}
+	}
+
+	@Test
 	void namesOfElectionsAreNotHidden() {
-		Ticket candidate = new Ticket("_cluster/locks/imports/!1-1", 7, "a", "", "election");
+		Ticket candidate = new Ticket("_cluster/locks/imports/!1-1", 7, "a", "", "election", "imports");
 		assertThat(new NameFilter(true).lockName(candidate)).isEqualTo("imports");
 	}
 
 	private static ClusterDescriptors.Locks hiddenLocks(String after, String prefix, String search) {
-		return read(endpoint(ShowEntries.NONE).look(NAME, "locks", 1, after, prefix, search),
+		return read(endpoint(ShowEntries.NONE).look(null, NAME, "locks", 1, after, prefix, search),
 				ClusterDescriptors.Locks.class);
 	}
 
 	private static String json(ShowEntries shown, String part) {
 		return JsonMapper.shared()
-			.writeValueAsString(endpoint(shown).look(NAME, part, 1000, null, null, null).getBody());
+			.writeValueAsString(endpoint(shown).look(null, NAME, part, 1000, null, null, null).getBody());
 	}
 
 	private WebEndpointResponse<Object> put(String key, Long modRevision, String value, String base64) {
-		return this.web.operate(NAME, "put", null, null, null, key, modRevision, value, base64, null, null);
+		return this.web.operate(null, NAME, "put", null, null, null, key, modRevision, value, base64, null, null, null);
 	}
 
 	private WebEndpointResponse<Object> delete(String key, Long modRevision) {
-		return this.web.operate(NAME, "delete", null, null, null, key, modRevision, null, null, null, null);
+		return this.web.operate(null, NAME, "delete", null, null, null, key, modRevision, null, null, null, null, null);
 	}
 
 	private static void assertProblem(WebEndpointResponse<Object> answer, int status, String detail) {

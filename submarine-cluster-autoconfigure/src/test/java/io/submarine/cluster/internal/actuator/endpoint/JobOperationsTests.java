@@ -87,8 +87,8 @@ class JobOperationsTests {
 			for (String part : List.of("jobs", "changes", "entries")) {
 				String json = JsonMapper.shared()
 					.writeValueAsString(web(operator, shown)
-						.look("submarine-server", part, null, null, part.equals("entries") ? "_cluster/jobs/" : null,
-								null)
+						.look(null, "submarine-server", part, null, null,
+								part.equals("entries") ? "_cluster/jobs/" : null, null)
 						.getBody());
 				assertThat(json.contains("SECRET")).as("%s with %s", part, shown)
 					.isEqualTo(shown == ShowEntries.VALUES && !part.equals("changes"));
@@ -141,7 +141,7 @@ class JobOperationsTests {
 
 	private static int operate(ConfigurableApplicationContext context, String operation, String job) {
 		return web(context, ShowEntries.NONE)
-			.operate("submarine-server", operation, null, null, null, null, null, null, null, job, null)
+			.operate(null, "submarine-server", operation, null, null, null, null, null, null, null, job, null, null)
 			.getStatus();
 	}
 

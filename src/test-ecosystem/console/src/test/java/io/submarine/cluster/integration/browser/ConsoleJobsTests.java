@@ -1,7 +1,9 @@
 package io.submarine.cluster.integration.browser;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +81,13 @@ class ConsoleJobsTests {
 			window.takeScreenshot("job-hung");
 			window.click("nav", "Locks");
 			window.awaitText("[aria-label=Locks]", "Scheduled jobs", "jobs/shop/work.pollMailbox");
+
+			released.complete(null);
+			this.servers.get(0).cluster().drain(ChronoUnit.FOREVER.getDuration());
+			window.click("nav", "Overview");
+			window.awaitText("[aria-label=Servers] [data-key='127.0.0.1:%s']".formatted(ports.get(0)), "Drained",
+					URI.create(this.servers.get(0).url("")).getAuthority());
+			assertThat(window.count("[aria-label=Servers] .badge.warn")).isOne();
 		}
 	}
 

@@ -1,5 +1,6 @@
 package io.submarine.cluster.integration.browser;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.store.TransientEntries;
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -51,6 +53,11 @@ class ConsoleOverviewTests {
 				window.awaitText(".summary.warn .verdict", "some state is not shared");
 				assertThat(window.count(".view > [aria-label='Local state']:first-child")).isOne();
 				window.takeScreenshot("local-state");
+				try (ClusterLock lock = client.cluster().locks().acquire("held")) {
+					String name = URI.create(client.url("")).getAuthority();
+					window.awaitText("[aria-label=Members]", name);
+					window.awaitText("[aria-label=Locks]", Long.toString(lock.token()), name);
+				}
 				window.open(client.url("/actuator/cluster"));
 				window.awaitText("[aria-label='Local state']", "http-sessions");
 			}
@@ -81,9 +88,12 @@ class ConsoleOverviewTests {
 			assertThat(window.count("[aria-label^=Crashes][hidden]")).isOne();
 			registerWithoutHeartbeats((ClusterClient) ReflectionTestUtils.getField(server.cluster(), "client"),
 					"10.0.0.7:6060");
-			window.awaitText("[aria-label^=Crashes]", "Instance lost", "10.0.0.7:6060", "shop-7");
+			window.awaitText("[aria-label^=Crashes]", "Instance lost", "Detected", "10.0.0.7:8080", "shop-7");
 			window.awaitText(".summary.warn .verdict", "a failure occurred recently", "1 lost instance");
 			window.takeScreenshot("incidents");
+			window.open("about:blank");
+			window.open(server.url("/actuator/cluster#view=changes"));
+			window.awaitText("[aria-label=Changes]", "Lost", "Member: 10.0.0.7:8080");
 		}
 	}
 
@@ -95,13 +105,15 @@ class ConsoleOverviewTests {
 			.join()
 			.getLease()
 			.getId();
-		client
-			.write("register",
-					command.setPut(Put.newBuilder()
+		client.write("register",
+				command
+					.setPut(Put.newBuilder()
 						.setKey(MemberKeys.SERVERS + address)
-						.setValue(ByteString.copyFromUtf8("{\"NODE_NAME\":\"shop-7\"}"))
-						.setLeaseId(lease)).build(),
-					timeout)
+						.setValue(ByteString
+							.copyFromUtf8("{\"NODE_NAME\":\"shop-7\",\"WEB_URI\":\"http://10.0.0.7:8080\"}"))
+						.setLeaseId(lease))
+					.build(),
+				timeout)
 			.join();
 	}
 

@@ -7,10 +7,13 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -33,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -98,7 +102,8 @@ class ConsoleSetupTests {
 				"spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration,"
 						+ "org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
 				"management.server.port=0", "management.server.address=127.0.0.1", "management.server.base-path=/ops",
-				"management.endpoints.web.base-path=/", "management.endpoints.web.path-mapping.cluster=raft");
+				"management.endpoint.cluster.require-login=true", "management.endpoints.web.base-path=/",
+				"management.endpoints.web.path-mapping.cluster=raft");
 		String url = this.application.url("/ops/raft");
 		assertOnlyBrowsersGetThePage(url);
 		this.window.open(url);
@@ -189,6 +194,41 @@ class ConsoleSetupTests {
 		this.window.awaitText("tbody", "web-1777");
 	}
 
+	@Test
+	void databaseModeShowsTheLogAndADrainedInstanceAndEditsEntries() {
+		List<Class<?>> configurations = List.of(ConsoleApplication.Open.class, Database.class);
+		String address = "submarine.server.addr=database:shop";
+		this.application = new ConsoleApplication(this.directory, configurations, address, ConsoleApplication.WRITABLE,
+				ConsoleApplication.VALUES);
+		try (ConsoleApplication other = new ConsoleApplication(this.directory.resolve("other"), configurations,
+				address)) {
+			other.cluster().metadata().put("limit", 1);
+			this.window.open(this.application.url("/actuator/cluster"));
+			this.window.awaitText(".verdict", "can write to the database");
+			String row = "[aria-label=Servers] [data-key='%s']".formatted(other.cluster().view().self());
+			this.window.awaitText(row, URI.create(other.url("")).getAuthority());
+			this.window.awaitText("[aria-label=Servers]", "Housekeeper");
+			assertThat(this.window.find("cluster-console").getText()).doesNotContain("Raft", "Drained");
+			other.cluster().drain(Duration.ofSeconds(5));
+			this.window.awaitText(row, "Drained");
+			this.window.takeScreenshot("database-mode");
+			this.window.click("nav", "Database");
+			this.window.awaitText("[aria-label=Database]", "Working", "Log size");
+			this.window.click("nav", "Changes");
+			this.window.click("[aria-label=Changes]", "limit");
+			this.window.click(".entry", "Edit");
+			saveAndAssertStored("limit");
+		}
+	}
+
+	@Test
+	void consoleShowsNoDataWithoutARequiredLogin() {
+		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.Open.class),
+				"management.endpoint.cluster.require-login=true");
+		this.window.open(this.application.url("/actuator/cluster"));
+		this.window.awaitText(".verdict", "Access denied", "The request has no login");
+	}
+
 	private void saveAndAssertStored(String key) {
 		this.window.type("dialog textarea", "42");
 		this.window.click("dialog", "Save");
@@ -255,6 +295,15 @@ class ConsoleSetupTests {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	static class Database {
+
+		@Bean
+		DataSource dataSource() {
+			return new DriverManagerDataSource("jdbc:h2:mem:console;DB_CLOSE_DELAY=-1");
+		}
+
 	}
 
 	/** Provides the endpoint of a client instance with 1,000 fake members. */

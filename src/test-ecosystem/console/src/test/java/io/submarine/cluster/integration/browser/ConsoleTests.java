@@ -50,7 +50,7 @@ class ConsoleTests {
 		application = new ConsoleApplication(directory,
 				List.of(ConsoleApplication.Login.class, ConsoleApplication.Jobs.class), ConsoleApplication.WRITABLE,
 				ConsoleApplication.VALUES, "server.servlet.context-path=/shop",
-				"spring.jackson.property-naming-strategy=SNAKE_CASE");
+				"management.endpoint.cluster.require-login=true", "spring.jackson.property-naming-strategy=SNAKE_CASE");
 		metadata = application.cluster().metadata();
 		chromium = new Chromium();
 	}
@@ -81,6 +81,10 @@ class ConsoleTests {
 
 	private static String stored(String key) {
 		return new String(metadata.get(key, byte[].class).orElseThrow(), StandardCharsets.UTF_8);
+	}
+
+	private String draft() {
+		return this.window.find("dialog textarea").getDomProperty("value");
 	}
 
 	@Test
@@ -137,14 +141,16 @@ class ConsoleTests {
 		this.window.type("dialog textarea", "not JSON");
 		this.window.click("dialog", "Save");
 		this.window.awaitText("dialog", "The operation failed",
-				"not valid JSON. Note that a string must be enclosed in double quotes");
+				"not valid JSON. Note that a string must be enclosed in double quotes", "near line 1");
 		this.window.type("dialog textarea", "{\"id\": 9007199254740993, \"price\": 1.10, \"name\": \"a, \\\" b\"}");
 		this.window.click("dialog", "Save");
 		this.window.awaitText(".entry pre", "\"id\": 9007199254740993,");
+		this.window.awaitText(".result", "stored as version 1");
 		this.window.click(".entry", "Edit");
+		this.window.type("dialog textarea", draft().replace("1.10", "1.20"));
 		this.window.click("dialog", "Save");
 		this.window.awaitText(".result", "version 2");
-		assertThat(stored("prices/tea")).isEqualTo("{\"id\":9007199254740993,\"price\":1.10,\"name\":\"a, \\\" b\"}");
+		assertThat(stored("prices/tea")).isEqualTo("{\"id\":9007199254740993,\"price\":1.20,\"name\":\"a, \\\" b\"}");
 		this.window.awaitText(".entry [data-key=Version]", "2");
 		this.window.takeScreenshot("entry");
 		this.window.click(".entry", "Delete");
@@ -168,7 +174,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void savingAnEditFailsIfTheEntryWasChangedConcurrently() {
+	void concurrentChangeIsShownAndIsOverwrittenOnlyOnRequest() {
 		metadata.put("limit", 1);
 		open("operator", "view=entries&key=limit");
 		this.window.click(".entry", "Edit");
@@ -177,8 +183,146 @@ class ConsoleTests {
 		this.window.awaitText(".entry pre", "3");
 		this.window.click("dialog", "Save");
 		this.window.awaitText("dialog", "The operation failed", "was changed in the meantime");
-		assertThat(this.window.find("dialog textarea").getDomProperty("value")).isEqualTo("2");
+		assertThat(draft()).isEqualTo("2");
 		assertThat(stored("limit")).isEqualTo("3");
+		this.window.awaitText(".conflict pre", "3");
+		this.window.takeScreenshot("conflict");
+		this.window.click(".conflict", "Overwrite it with my value");
+		this.window.awaitText(".result", "version 3");
+		assertThat(stored("limit")).isEqualTo("2");
+	}
+
+	/**
+	 * The first request stays pending and the second is rejected, as happens when the
+	 * cluster loses its quorum.
+	 */
+	@Test
+	void outcomeOfASaveStaysUnknownUntilTheDialogSeesTheStoredValue() {
+		open("operator", "view=entries");
+		this.window
+			.run("""
+					const send = fetch;
+					window.fetch = async (url, options) => {
+						if (options.method !== 'POST') {
+							return send(url, options);
+						}
+						if (window.deliver) {
+							return Response.json({ detail: 'put was not applied: there is no quorum', outcome: 'NOT_APPLIED' }, { status: 503 });
+						}
+						window.deliver = () => { send(url, options); };
+						throw new TypeError();
+					};
+					""");
+		this.window.click(".view", "New entry");
+		this.window.type("dialog input", "pending");
+		this.window.type("dialog textarea", "7");
+		this.window.click("dialog", "Save");
+		this.window.awaitText("dialog", "may or may not have been applied");
+		this.window.click("dialog", "Save");
+		this.window.awaitText("dialog", "may or may not have been applied", "There is no quorum");
+		assertThat(this.window.find("dialog").getText()).doesNotContain("was not applied", "failed");
+		this.window.run("deliver()");
+		this.window.awaitText(".result", "has your value, as version 1");
+		assertThat(stored("pending")).isEqualTo("7");
+	}
+
+	@Test
+	void savingChangesOnlyWhatTheUserHasChanged() {
+		List<String> values = List.of("{ \"a\" : 1 }\n", "null", "a\rb", "a\r\nb");
+		open("operator", "");
+		for (int i = 0; i < values.size(); i++) {
+			String key = "same/" + i;
+			long revision = metadata.put(key, values.get(i).getBytes(StandardCharsets.UTF_8)).modRevision();
+			this.window.run("location.hash = arguments[0]", "view=entries&key=" + key);
+			this.window.awaitText(".entry h2", key);
+			this.window.click(".entry", "Edit");
+			this.window.click("dialog", "Save");
+			this.window.awaitText(".result", "unchanged");
+			assertThat(metadata.getEntry(key, byte[].class).orElseThrow().modRevision()).isEqualTo(revision);
+		}
+		this.window.click(".entry", "Edit");
+		this.window.find("dialog option:nth-child(3)").click();
+		assertThat(draft()).isEqualTo("YQ0KYg==");
+		this.window.find("dialog option:nth-child(2)").click();
+		this.window.find("dialog textarea").sendKeys("c");
+		this.window.click("dialog", "Save");
+		this.window.awaitText(".result", "version 2");
+		assertThat(stored("same/3")).isEqualTo("a\r\nbc");
+	}
+
+	@Test
+	void typedTextIsDiscardedOnlyAfterAWarning() {
+		open("operator", "view=entries&key=_cluster/jobs/none");
+		this.window.click(".view", "New entry");
+		assertThat(this.window.find("dialog input").getDomProperty("value")).isEmpty();
+		this.window.run("history.back()");
+		this.window.awaitGone("dialog");
+		this.window.click("nav", "Entries");
+		this.window.click(".view", "New entry");
+		this.window.type("dialog textarea", "draft");
+		this.window.click("dialog", "Cancel");
+		this.window.awaitText("dialog", "your input is lost");
+		this.window.press(Keys.ESCAPE, Keys.ESCAPE, Keys.ESCAPE);
+		this.window.run("history.back()");
+		this.window.awaitText("nav [aria-current]", "Overview");
+		assertThat(draft()).isEqualTo("draft");
+		String mayUnload = "return dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+		assertThat(this.window.run(mayUnload)).isEqualTo(false);
+		this.window.click("dialog", "Discard");
+		this.window.awaitGone("dialog");
+		assertThat(this.window.run(mayUnload)).isEqualTo(true);
+	}
+
+	@Test
+	void expellingIsRefusedIfTheMemberHasRegisteredAgain() {
+		open("operator", "view=members");
+		this.window.click(".view", "Expel");
+		application.cluster().drain(Duration.ofSeconds(5));
+		this.window.awaitText(".view", "No members");
+		application.cluster().undrain();
+		this.window.find("tbody tr");
+		this.window.click("dialog", "Expel");
+		this.window.awaitText("dialog", "The operation failed", "has registered again");
+	}
+
+	@Test
+	void lockHasOneNameInEveryViewAndASearchFindsWhatARowDisplays() {
+		try (ClusterLock path = application.cluster().locks().acquire("/var/data/report.csv");
+				ClusterLock own = application.cluster().locks().acquire("scheduled-tasks/mine")) {
+			open("operator", "");
+			search("locks", URI.create(application.url("")).getAuthority(), "/var/data/report.csv",
+					"scheduled-tasks/mine");
+			search("locks", "/var/data/", Long.toString(path.token()));
+			search("locks", "Scheduled jobs", "Scheduled jobs");
+			assertThat(this.window.count("[data-key='scheduled-tasks/mine']")).isZero();
+			search("locks", "scheduled-tasks/mine", Long.toString(own.token()));
+			search("changes", "Lock: /var/data/report.csv", "Put");
+			search("jobs", "failed", "importPrices");
+			assertThat(this.window.count("tbody tr")).isOne();
+		}
+	}
+
+	private void search(String view, String text, String... expected) {
+		this.window.run("location.hash = new URLSearchParams({ view: arguments[0], search: arguments[1] })", view,
+				text);
+		this.window.find("[type=search][value='%s']".formatted(text));
+		this.window.awaitText("tbody", expected);
+	}
+
+	@Test
+	void changesArePagedAndAreNotDisplacedByLocks() {
+		metadata.put("oldest", 1);
+		Transaction transaction = Transaction.create();
+		IntStream.range(0, 100).forEach((i) -> transaction.thenPut("newer/" + i, 1));
+		metadata.commit(transaction);
+		application.cluster().locks().acquire("routine").close();
+		open("operator", "view=changes");
+		this.window.awaitText("tbody", "newer/0", "newer/99");
+		assertThat(this.window.find("tbody").getText()).doesNotContain("routine");
+		this.window.click(".view", "Next");
+		this.window.awaitText("tbody tr:first-child", "oldest");
+		this.window.click(".view", "Include jobs and locks");
+		this.window.awaitText("tbody", "Lock: routine");
 	}
 
 	@Test
@@ -251,11 +395,12 @@ class ConsoleTests {
 	}
 
 	@Test
-	void keysThatDifferOnlyInSpacesLookDifferent() {
-		List.of("a b", "a  b", "a b ", " a b", "a\u00a0b").forEach((name) -> metadata.put("spaces/" + name, 1));
+	void keysThatDifferOnlyInInvisibleCharactersLookDifferent() {
+		List.of("a b", "a  b", "a b ", " a b", "a\u00a0b", "a b\ufe0f", "e\u0301")
+			.forEach((name) -> metadata.put("spaces/" + name, 1));
 		open("operator", "view=entries&key=spaces/a+b");
 		assertThat(this.window.find("[data-key='spaces/'] ul").getText()).contains("a ⟨U+0020⟩b", "a b⟨U+0020⟩",
-				"⟨U+0020⟩a b", "a⟨U+00A0⟩b");
+				"⟨U+0020⟩a b", "a⟨U+00A0⟩b", "a b⟨U+FE0F⟩", "e⟨U+0301⟩");
 	}
 
 	@Test
@@ -290,6 +435,11 @@ class ConsoleTests {
 		this.window.click(".tree", "Next");
 		this.window.awaitText(".tree", "100100", "Page 2");
 		assertThat(this.window.count("[data-key='orders/'] li")).isEqualTo(100);
+		this.window.run("location.hash = 'view=entries&key=orders/150050'");
+		this.window.awaitText(".tree [aria-current]", "150050");
+		this.window.awaitText(".entry h2", "150050");
+		assertThat(this.window.count(".node:not([tabindex='-1'])")).isOne();
+		this.window.takeScreenshot("later-page");
 		this.window.type("[type=search]", "S/19999");
 		this.window.awaitText(".tree", "orders/199990", "orders/199999");
 		assertThat(this.window.count(".tree li")).isEqualTo(10);
@@ -320,7 +470,9 @@ class ConsoleTests {
 		this.window.awaitText(".summary.warn .verdict", "The store is 90% full");
 		this.window.run(
 				"changes.servers.servers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
+		this.window.click("nav", "Members");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
+		this.window.click("nav", "Overview");
 		this.window.run(
 				"changes.status = { status: 'READ_ONLY', leader: null, quorum: { voters: 3, reachable: 2, needed: 2 } }");
 		this.window.awaitText(".verdict", "Electing a leader",
