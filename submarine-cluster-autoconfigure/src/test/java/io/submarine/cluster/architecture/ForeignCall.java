@@ -26,7 +26,7 @@ final class ForeignCall {
 	static ArchRule meters() {
 		return confine("^io\\.micrometer\\.core\\.",
 				"a meter registry can block; report to an observer through MeterUpdates",
-				"\\w*Meters|ClusterMetrics|\\w+AutoConfiguration");
+				"\\w*Meters|ClusterMetrics|DeploymentTag|\\w+AutoConfiguration");
 	}
 
 	static ArchRule applicationEvents() {
