@@ -3,22 +3,130 @@
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
-  - name: NoLeader fires
+  - name: NoLeader fires for the failed cluster of each mode although the other clusters are healthy
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leader_known{cluster="c",instance="a"}', values: '0x20'}
-      - {series: 'submarine_cluster_leader_known{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '0x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '0x20'}
+      - {series: 'submarine_cluster_database_available{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '0x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
+      - {series: 'submarine_cluster_database_available{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
     alert_rule_test:
       - eval_time: 2m
         alertname: SubmarineClusterNoLeader
         exp_alerts:
-          - exp_labels: {cluster: c, severity: critical}
+          - exp_labels: {deployment: "shop-0:6060", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Cluster shop-0:6060 has no Raft leader or cannot use its database, so all writes fail"}
+          - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Cluster database:shop has no Raft leader or cannot use its database, so all writes fail"}
+  - name: No alert is pending for two healthy clusters in each mode
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_term{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '40x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '900000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '900000x20'}
+      - {series: 'submarine_cluster_election_leading{deployment="shop-0:6060",cluster="submarine-server",instance="a",election="jobs"}', values: '1x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_term{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '2x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '10x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="blog-0:6060",cluster="submarine-server",instance="b"}', values: '10x20'}
+      - {series: 'submarine_cluster_election_leading{deployment="blog-0:6060",cluster="submarine-server",instance="b",election="jobs"}', values: '1x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '2x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '2x20'}
+      - {series: 'submarine_cluster_term{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '0x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '500000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '500000x20'}
+      - {series: 'submarine_cluster_election_leading{deployment="database:shop",cluster="submarine-server",instance="c",election="jobs"}', values: '1x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '1x20'}
+      - {series: 'submarine_cluster_term{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '0x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '20x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="database:blog",cluster="submarine-server",instance="d"}', values: '20x20'}
+      - {series: 'submarine_cluster_election_leading{deployment="database:blog",cluster="submarine-server",instance="d",election="jobs"}', values: '1x20'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+  - name: AllInstancesDown fires for each cluster without a running instance, and resolves when one returns
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a1"}', values: '1x5 stale'}
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a2"}', values: '1x5 stale'}
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a3"}', values: '_x15 1x10'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '1x5 stale'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:blog",cluster="submarine-server",instance="d1"}', values: '1x5 stale'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:blog",cluster="submarine-server",instance="d2"}', values: '1x25'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts:
+          - exp_labels: {deployment: "shop-0:6060", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster shop-0:6060"}
+          - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+      - eval_time: 20m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts:
+          - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+  - name: AllInstancesDown fires once if the only cluster is down
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{deployment="database:shop",cluster="submarine-server",instance="c"}', values: '1x5 stale'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts:
+          - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
+            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+  - name: AllInstancesDown fires if no instance has ever been scraped
+    interval: 1m
+    input_series:
+      - {series: 'up{job="submarine-cluster",instance="a"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "Prometheus cannot scrape any instance of any cluster"}
+  - name: AllInstancesDown does not fire if the instances have a new deployment name
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{deployment="shop-0:6060",cluster="submarine-server",instance="a"}', values: '1x5 stale'}
+      - {series: 'submarine_cluster_leader_known{deployment="database:shop",cluster="submarine-server",instance="a"}', values: '_x6 1x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SubmarineClusterAllInstancesDown
+        exp_alerts: []
+  - name: NoLeader fires
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_leader_known{deployment="c",cluster="submarine-server",instance="a"}', values: '0x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: SubmarineClusterNoLeader
+        exp_alerts:
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: critical}
             exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
   - name: NoLeader does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leader_known{cluster="c",instance="a"}', values: '0x20'}
-      - {series: 'submarine_cluster_leader_known{cluster="c",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="c",cluster="submarine-server",instance="a"}', values: '0x20'}
+      - {series: 'submarine_cluster_leader_known{deployment="c",cluster="submarine-server",instance="b"}', values: '1x20'}
     alert_rule_test:
       - eval_time: 2m
         alertname: SubmarineClusterNoLeader
@@ -26,8 +134,8 @@ tests:
   - name: NoLeader fires while the database is down, but not while only clients are running
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leader_known{cluster="c",instance="a"}', values: '0x20'}
-      - {series: 'submarine_cluster_database_available{cluster="c",instance="a"}', values: '1x5 0x15'}
+      - {series: 'submarine_cluster_leader_known{deployment="c",cluster="submarine-server",instance="a"}', values: '0x20'}
+      - {series: 'submarine_cluster_database_available{deployment="c",cluster="submarine-server",instance="a"}', values: '1x5 0x15'}
     alert_rule_test:
       - eval_time: 4m
         alertname: SubmarineClusterNoLeader
@@ -35,48 +143,48 @@ tests:
       - eval_time: 8m
         alertname: SubmarineClusterNoLeader
         exp_alerts:
-          - exp_labels: {cluster: c, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: critical}
             exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
   - name: No alert is pending in database mode with one, two or three instances
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leader_known{cluster="c1",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_leading{cluster="c1",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_servers{cluster="c1",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c1",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_term{cluster="c1",instance="a"}', values: '0x30'}
-      - {series: 'submarine_cluster_leader_known{cluster="c2",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_leading{cluster="c2",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_servers{cluster="c2",instance="a"}', values: '2x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c2",instance="a"}', values: '2x30'}
-      - {series: 'submarine_cluster_term{cluster="c2",instance="a"}', values: '0x30'}
-      - {series: 'submarine_cluster_leading{cluster="c2",instance="b"}', values: '0x30'}
-      - {series: 'submarine_cluster_servers{cluster="c2",instance="b"}', values: '2x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c2",instance="b"}', values: '0x30'}
-      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_leading{cluster="c3",instance="a"}', values: '1x30'}
-      - {series: 'submarine_cluster_servers{cluster="c3",instance="a"}', values: '3x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="a"}', values: '3x30'}
-      - {series: 'submarine_cluster_term{cluster="c3",instance="a"}', values: '0x30'}
-      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="b"}', values: '1x30'}
-      - {series: 'submarine_cluster_leading{cluster="c3",instance="b"}', values: '0x30'}
-      - {series: 'submarine_cluster_servers{cluster="c3",instance="b"}', values: '3x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="b"}', values: '0x30'}
-      - {series: 'submarine_cluster_term{cluster="c3",instance="b"}', values: '0x30'}
-      - {series: 'submarine_cluster_leader_known{cluster="c3",instance="c"}', values: '1x30'}
-      - {series: 'submarine_cluster_leading{cluster="c3",instance="c"}', values: '0x30'}
-      - {series: 'submarine_cluster_servers{cluster="c3",instance="c"}', values: '3x30'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c3",instance="c"}', values: '0x30'}
-      - {series: 'submarine_cluster_term{cluster="c3",instance="c"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{deployment="c1",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{deployment="c1",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{deployment="c1",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c1",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_term{deployment="c1",cluster="submarine-server",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{deployment="c2",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{deployment="c2",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{deployment="c2",cluster="submarine-server",instance="a"}', values: '2x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c2",cluster="submarine-server",instance="a"}', values: '2x30'}
+      - {series: 'submarine_cluster_term{deployment="c2",cluster="submarine-server",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leading{deployment="c2",cluster="submarine-server",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{deployment="c2",cluster="submarine-server",instance="b"}', values: '2x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c2",cluster="submarine-server",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{deployment="c3",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{deployment="c3",cluster="submarine-server",instance="a"}', values: '1x30'}
+      - {series: 'submarine_cluster_servers{deployment="c3",cluster="submarine-server",instance="a"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c3",cluster="submarine-server",instance="a"}', values: '3x30'}
+      - {series: 'submarine_cluster_term{deployment="c3",cluster="submarine-server",instance="a"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{deployment="c3",cluster="submarine-server",instance="b"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{deployment="c3",cluster="submarine-server",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{deployment="c3",cluster="submarine-server",instance="b"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c3",cluster="submarine-server",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_term{deployment="c3",cluster="submarine-server",instance="b"}', values: '0x30'}
+      - {series: 'submarine_cluster_leader_known{deployment="c3",cluster="submarine-server",instance="c"}', values: '1x30'}
+      - {series: 'submarine_cluster_leading{deployment="c3",cluster="submarine-server",instance="c"}', values: '0x30'}
+      - {series: 'submarine_cluster_servers{deployment="c3",cluster="submarine-server",instance="c"}', values: '3x30'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c3",cluster="submarine-server",instance="c"}', values: '0x30'}
+      - {series: 'submarine_cluster_term{deployment="c3",cluster="submarine-server",instance="c"}', values: '0x30'}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 20m, exp_samples: []}
   - name: CompactionBehind fires only if no instance has seen a compaction
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="c",instance="a"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="c",instance="loading"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
-      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="busy",instance="a"}', values: '50x30'}
-      - {series: 'submarine_cluster_database_compaction_delay_seconds{cluster="busy",instance="b"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{deployment="c",cluster="submarine-server",instance="a"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{deployment="c",cluster="submarine-server",instance="loading"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{deployment="busy",cluster="submarine-server",instance="a"}', values: '50x30'}
+      - {series: 'submarine_cluster_database_compaction_delay_seconds{deployment="busy",cluster="submarine-server",instance="b"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterCompactionBehind
@@ -84,32 +192,32 @@ tests:
       - eval_time: 20m
         alertname: SubmarineClusterCompactionBehind
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "Compaction of cluster c is overdue by 20m 0s, so its log keeps growing"}
   - name: ServerUnreachable fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_servers{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_servers{cluster="c",instance="b"}', values: '3x20'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="a"}', values: '2x20'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="b"}', values: '0x20'}
-      - {series: 'submarine_cluster_leading{cluster="c",instance="a"}', values: '1x20'}
-      - {series: 'submarine_cluster_leading{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_servers{deployment="c",cluster="submarine-server",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers{deployment="c",cluster="submarine-server",instance="b"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c",cluster="submarine-server",instance="a"}', values: '2x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_leading{deployment="c",cluster="submarine-server",instance="a"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterServerUnreachable
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "The leader of cluster c cannot reach 1 of the servers"}
   - name: ServerUnreachable does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_servers{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_servers{cluster="c",instance="b"}', values: '3x20'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="a"}', values: '3x20'}
-      - {series: 'submarine_cluster_servers_reachable{cluster="c",instance="b"}', values: '0x20'}
-      - {series: 'submarine_cluster_leading{cluster="c",instance="a"}', values: '1x20'}
-      - {series: 'submarine_cluster_leading{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_servers{deployment="c",cluster="submarine-server",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers{deployment="c",cluster="submarine-server",instance="b"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c",cluster="submarine-server",instance="a"}', values: '3x20'}
+      - {series: 'submarine_cluster_servers_reachable{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_leading{deployment="c",cluster="submarine-server",instance="a"}', values: '1x20'}
+      - {series: 'submarine_cluster_leading{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterServerUnreachable
@@ -117,18 +225,18 @@ tests:
   - name: UnavailableToInstance fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_status{cluster="c",instance="a",status="AVAILABLE"}', values: '0x20'}
+      - {series: 'submarine_cluster_status{deployment="c",cluster="submarine-server",instance="a",status="AVAILABLE"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterUnavailableToInstance
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning, status: AVAILABLE}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning, status: AVAILABLE}
             exp_annotations: {summary: "Cluster c is not fully available to instance a"}
   - name: UnavailableToInstance does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_status{cluster="c",instance="a",status="AVAILABLE"}', values: '0 1x20'}
-      - {series: 'submarine_cluster_status{cluster="c",instance="a",status="READ_ONLY"}', values: '0x20'}
+      - {series: 'submarine_cluster_status{deployment="c",cluster="submarine-server",instance="a",status="AVAILABLE"}', values: '0 1x20'}
+      - {series: 'submarine_cluster_status{deployment="c",cluster="submarine-server",instance="a",status="READ_ONLY"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterUnavailableToInstance
@@ -136,19 +244,19 @@ tests:
   - name: LeaderChangesOften fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_term{cluster="c",instance="a"}', values: '1+1x20'}
+      - {series: 'submarine_cluster_term{deployment="c",cluster="submarine-server",instance="a"}', values: '1+1x20'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "Cluster c held 15 Raft elections in the last 15 minutes"}
   - name: LeaderChangesOften does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_term{cluster="c",instance="a"}', values: '0 0 7x20'}
-      - {series: 'submarine_cluster_term{cluster="c",instance="b"}', values: '0 7x20'}
-      - {series: 'submarine_cluster_term{cluster="restored",instance="a"}', values: '9x5 1x15'}
+      - {series: 'submarine_cluster_term{deployment="c",cluster="submarine-server",instance="a"}', values: '0 0 7x20'}
+      - {series: 'submarine_cluster_term{deployment="c",cluster="submarine-server",instance="b"}', values: '0 7x20'}
+      - {series: 'submarine_cluster_term{deployment="restored",cluster="submarine-server",instance="a"}', values: '9x5 1x15'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften
@@ -156,16 +264,16 @@ tests:
   - name: DataLoss fires for a new counter and for an instance that has exited, and then resolves
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="a"}', values: '0 0 1 stale'}
-      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="b"}', values: '_x5 1x90'}
-      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="c"}', values: '0x95'}
+      - {series: 'submarine_cluster_server_data_losses_total{deployment="c",cluster="submarine-server",instance="a"}', values: '0 0 1 stale'}
+      - {series: 'submarine_cluster_server_data_losses_total{deployment="c",cluster="submarine-server",instance="b"}', values: '_x5 1x90'}
+      - {series: 'submarine_cluster_server_data_losses_total{deployment="c",cluster="submarine-server",instance="c"}', values: '0x95'}
     alert_rule_test:
       - eval_time: 20m
         alertname: SubmarineClusterDataLoss
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
             exp_annotations: {summary: "Instance a of cluster c has reported that data was lost or is about to be lost"}
-          - exp_labels: {cluster: c, instance: b, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: critical}
             exp_annotations: {summary: "Instance b of cluster c has reported that data was lost or is about to be lost"}
       - eval_time: 80m
         alertname: SubmarineClusterDataLoss
@@ -173,22 +281,22 @@ tests:
   - name: ServerFailed fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_server_failed{cluster="c",instance="a"}', values: '0 1x20'}
-      - {series: 'submarine_cluster_server_failed{cluster="c",instance="b"}', values: '0x20'}
-      - {series: 'submarine_cluster_server_restarts_total{cluster="c",instance="b"}', values: '0 0 1x20'}
+      - {series: 'submarine_cluster_server_failed{deployment="c",cluster="submarine-server",instance="a"}', values: '0 1x20'}
+      - {series: 'submarine_cluster_server_failed{deployment="c",cluster="submarine-server",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_server_restarts_total{deployment="c",cluster="submarine-server",instance="b"}', values: '0 0 1x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterServerFailed
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "Server a of cluster c has failed or was recently restarted after a failure"}
-          - exp_labels: {cluster: c, instance: b, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: warning}
             exp_annotations: {summary: "Server b of cluster c has failed or was recently restarted after a failure"}
   - name: ServerFailed does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_server_failed{cluster="c",instance="a"}', values: '1 0x20'}
-      - {series: 'submarine_cluster_server_restarts_total{cluster="c",instance="a"}', values: '0 1x20'}
+      - {series: 'submarine_cluster_server_failed{deployment="c",cluster="submarine-server",instance="a"}', values: '1 0x20'}
+      - {series: 'submarine_cluster_server_restarts_total{deployment="c",cluster="submarine-server",instance="a"}', values: '0 1x20'}
     alert_rule_test:
       - eval_time: 20m
         alertname: SubmarineClusterServerFailed
@@ -196,21 +304,21 @@ tests:
   - name: ReplicaBehind fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_index_committed{cluster="c",instance="a"}', values: '50000x20'}
-      - {series: 'submarine_cluster_index_applied{cluster="c",instance="a"}', values: '50000x20'}
-      - {series: 'submarine_cluster_index_applied{cluster="c",instance="b"}', values: '1x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="c",cluster="submarine-server",instance="a"}', values: '50000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="c",cluster="submarine-server",instance="a"}', values: '50000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="c",cluster="submarine-server",instance="b"}', values: '1x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterReplicaBehind
         exp_alerts:
-          - exp_labels: {cluster: c, instance: b, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: warning}
             exp_annotations: {summary: "Server b of cluster c is 49999 log entries behind"}
   - name: ReplicaBehind does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_index_committed{cluster="c",instance="a"}', values: '50000x20'}
-      - {series: 'submarine_cluster_index_applied{cluster="c",instance="a"}', values: '50000x20'}
-      - {series: 'submarine_cluster_index_applied{cluster="c",instance="b"}', values: '49000x20'}
+      - {series: 'submarine_cluster_index_committed{deployment="c",cluster="submarine-server",instance="a"}', values: '50000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="c",cluster="submarine-server",instance="a"}', values: '50000x20'}
+      - {series: 'submarine_cluster_index_applied{deployment="c",cluster="submarine-server",instance="b"}', values: '49000x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterReplicaBehind
@@ -218,18 +326,18 @@ tests:
   - name: DiskNearlyFull fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_disk_free_bytes{cluster="c",instance="a"}', values: '500000000x20'}
+      - {series: 'submarine_cluster_disk_free_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '500000000x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterDiskNearlyFull
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
             exp_annotations: {summary: "Server a has only 476.8MiB of free disk space"}
   - name: DiskNearlyFull does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_disk_free_bytes{cluster="c",instance="a"}', values: '-1x20'}
-      - {series: 'submarine_cluster_disk_free_bytes{cluster="c",instance="b"}', values: '2000000000x20'}
+      - {series: 'submarine_cluster_disk_free_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '-1x20'}
+      - {series: 'submarine_cluster_disk_free_bytes{deployment="c",cluster="submarine-server",instance="b"}', values: '2000000000x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterDiskNearlyFull
@@ -237,22 +345,22 @@ tests:
   - name: StateDiffers fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="DIFFERENT"}', values: '0x70 1x20'}
-      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="b",outcome="DIFFERENT"}', values: '_x70 1x20'}
+      - {series: 'submarine_cluster_state_comparisons_total{deployment="c",cluster="submarine-server",instance="a",outcome="DIFFERENT"}', values: '0x70 1x20'}
+      - {series: 'submarine_cluster_state_comparisons_total{deployment="c",cluster="submarine-server",instance="b",outcome="DIFFERENT"}', values: '_x70 1x20'}
     alert_rule_test:
       - eval_time: 75m
         alertname: SubmarineClusterStateDiffers
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
             exp_annotations: {summary: "Server a and another server hold different data at the same log index"}
-          - exp_labels: {cluster: c, instance: b, severity: critical}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: critical}
             exp_annotations: {summary: "Server b and another server hold different data at the same log index"}
   - name: StateDiffers does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="EQUAL"}', values: '0+7x90'}
-      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="DIFFERENT"}', values: '0x90'}
-      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="b",outcome="DIFFERENT"}', values: '0 1x90'}
+      - {series: 'submarine_cluster_state_comparisons_total{deployment="c",cluster="submarine-server",instance="a",outcome="EQUAL"}', values: '0+7x90'}
+      - {series: 'submarine_cluster_state_comparisons_total{deployment="c",cluster="submarine-server",instance="a",outcome="DIFFERENT"}', values: '0x90'}
+      - {series: 'submarine_cluster_state_comparisons_total{deployment="c",cluster="submarine-server",instance="b",outcome="DIFFERENT"}', values: '0 1x90'}
     alert_rule_test:
       - eval_time: 75m
         alertname: SubmarineClusterStateDiffers
@@ -260,21 +368,21 @@ tests:
   - name: DiskSlow fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+0x30'}
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="0.1"}', values: '0+0x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterDiskSlow
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "On server a, the 99th percentile of the time to write and fsync the Raft log is 1.981s"}
   - name: DiskSlow does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="0.1"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterDiskSlow
@@ -282,21 +390,21 @@ tests:
   - name: WritesSlow fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="0.1"}', values: '0+0x30'}
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="0.1"}', values: '0+0x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterWritesSlow
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "The 99th percentile of the write latency in cluster c is 1.981s"}
   - name: WritesSlow does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="0.1"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="0.1"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_proposals_seconds_bucket{deployment="c",cluster="submarine-server",instance="a",outcome="APPLIED",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterWritesSlow
@@ -304,17 +412,17 @@ tests:
   - name: WritesRefused fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_proposals_seconds_count{cluster="c",instance="a",outcome="REFUSED"}', values: '0+100x30'}
+      - {series: 'submarine_cluster_proposals_seconds_count{deployment="c",cluster="submarine-server",instance="a",outcome="REFUSED"}', values: '0+100x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterWritesRefused
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "In cluster c, 1.667 writes per second are refused or have an unknown outcome"}
   - name: WritesRefused does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_proposals_seconds_count{cluster="c",instance="a",outcome="REJECTED"}', values: '0+100x30'}
+      - {series: 'submarine_cluster_proposals_seconds_count{deployment="c",cluster="submarine-server",instance="a",outcome="REJECTED"}', values: '0+100x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterWritesRefused
@@ -322,19 +430,19 @@ tests:
   - name: StoreNearlyFull fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_store_size_bytes{cluster="c",instance="a"}', values: '90x20'}
-      - {series: 'submarine_cluster_store_limit_bytes{cluster="c",instance="a"}', values: '100x20'}
+      - {series: 'submarine_cluster_store_size_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '90x20'}
+      - {series: 'submarine_cluster_store_limit_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '100x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterStoreNearlyFull
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "The key-value store of cluster c is 90% full"}
   - name: StoreNearlyFull does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_store_size_bytes{cluster="c",instance="a"}', values: '70x20'}
-      - {series: 'submarine_cluster_store_limit_bytes{cluster="c",instance="a"}', values: '100x20'}
+      - {series: 'submarine_cluster_store_size_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '70x20'}
+      - {series: 'submarine_cluster_store_limit_bytes{deployment="c",cluster="submarine-server",instance="a"}', values: '100x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterStoreNearlyFull
@@ -342,19 +450,19 @@ tests:
   - name: LeasesNearlyFull fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leases{cluster="c",instance="a"}', values: '90x20'}
-      - {series: 'submarine_cluster_leases_limit{cluster="c",instance="a"}', values: '100x20'}
+      - {series: 'submarine_cluster_leases{deployment="c",cluster="submarine-server",instance="a"}', values: '90x20'}
+      - {series: 'submarine_cluster_leases_limit{deployment="c",cluster="submarine-server",instance="a"}', values: '100x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterLeasesNearlyFull
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "Cluster c is using 90% of its maximum number of leases"}
   - name: LeasesNearlyFull does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leases{cluster="c",instance="a"}', values: '70x20'}
-      - {series: 'submarine_cluster_leases_limit{cluster="c",instance="a"}', values: '100x20'}
+      - {series: 'submarine_cluster_leases{deployment="c",cluster="submarine-server",instance="a"}', values: '70x20'}
+      - {series: 'submarine_cluster_leases_limit{deployment="c",cluster="submarine-server",instance="a"}', values: '100x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterLeasesNearlyFull
@@ -362,17 +470,17 @@ tests:
   - name: FeedReaderBehind fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_feed_lag{cluster="c",instance="a"}', values: '60000x20'}
+      - {series: 'submarine_cluster_feed_lag{deployment="c",cluster="submarine-server",instance="a"}', values: '60000x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterFeedReaderBehind
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "A watch or listener that reads from server a is 60000 changes behind"}
   - name: FeedReaderBehind does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_feed_lag{cluster="c",instance="a"}', values: '100x20'}
+      - {series: 'submarine_cluster_feed_lag{deployment="c",cluster="submarine-server",instance="a"}', values: '100x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterFeedReaderBehind
@@ -380,17 +488,17 @@ tests:
   - name: SubmissionsStuck fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_retry_age_seconds{cluster="c",instance="a"}', values: '90x20'}
+      - {series: 'submarine_cluster_retry_age_seconds{deployment="c",cluster="submarine-server",instance="a"}', values: '90x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterSubmissionsStuck
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "A change submitted on instance a has been waiting to be committed for 1m 30s"}
   - name: SubmissionsStuck does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_retry_age_seconds{cluster="c",instance="a"}', values: '0 90 0x20'}
+      - {series: 'submarine_cluster_retry_age_seconds{deployment="c",cluster="submarine-server",instance="a"}', values: '0 90 0x20'}
     alert_rule_test:
       - eval_time: 3m
         alertname: SubmarineClusterSubmissionsStuck
@@ -398,17 +506,17 @@ tests:
   - name: SubmissionsRejected fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_retry_rejected_total{cluster="c",instance="a"}', values: '0 0 4x20'}
+      - {series: 'submarine_cluster_retry_rejected_total{deployment="c",cluster="submarine-server",instance="a"}', values: '0 0 4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterSubmissionsRejected
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "Instance a rejected 4 submitted changes because its retry queue was full"}
   - name: SubmissionsRejected does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_retry_rejected_total{cluster="c",instance="a"}', values: '4x20'}
+      - {series: 'submarine_cluster_retry_rejected_total{deployment="c",cluster="submarine-server",instance="a"}', values: '4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterSubmissionsRejected
@@ -416,17 +524,17 @@ tests:
   - name: LeasesExpiring fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leases_expired_total{cluster="c",instance="a"}', values: '0+2x20'}
+      - {series: 'submarine_cluster_leases_expired_total{deployment="c",cluster="submarine-server",instance="a"}', values: '0+2x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterLeasesExpiring
         exp_alerts:
-          - exp_labels: {cluster: c, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
             exp_annotations: {summary: "10 leases in cluster c expired because they were not renewed"}
   - name: LeasesExpiring does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_leases_expired_total{cluster="c",instance="a"}', values: '0 0 1x20'}
+      - {series: 'submarine_cluster_leases_expired_total{deployment="c",cluster="submarine-server",instance="a"}', values: '0 0 1x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterLeasesExpiring
@@ -434,17 +542,17 @@ tests:
   - name: ConnectionsRefused fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_connections_refused_total{cluster="c",instance="a",reason="unproven"}', values: '0 0 4x20'}
+      - {series: 'submarine_cluster_connections_refused_total{deployment="c",cluster="submarine-server",instance="a",reason="unproven"}', values: '0 0 4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterConnectionsRefused
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, reason: unproven, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, reason: unproven, severity: warning}
             exp_annotations: {summary: "Server a rejected 4 connections to its cluster port (reason: unproven)"}
   - name: ConnectionsRefused does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_connections_refused_total{cluster="c",instance="a",reason="unproven"}', values: '4x20'}
+      - {series: 'submarine_cluster_connections_refused_total{deployment="c",cluster="submarine-server",instance="a",reason="unproven"}', values: '4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterConnectionsRefused
@@ -452,17 +560,17 @@ tests:
   - name: PeerNotFollowing fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_replication_lag{cluster="c",instance="a",peer="b:6060"}', values: '20000x20'}
+      - {series: 'submarine_cluster_replication_lag{deployment="c",cluster="submarine-server",instance="a",peer="b:6060"}', values: '20000x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterPeerNotFollowing
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, peer: "b:6060", severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, peer: "b:6060", severity: warning}
             exp_annotations: {summary: "Server b:6060 of cluster c has not acknowledged 20000 log entries"}
   - name: PeerNotFollowing does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_replication_lag{cluster="c",instance="a",peer="b:6060"}', values: '20x20'}
+      - {series: 'submarine_cluster_replication_lag{deployment="c",cluster="submarine-server",instance="a",peer="b:6060"}', values: '20x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterPeerNotFollowing
@@ -470,17 +578,17 @@ tests:
   - name: ListenerBehind fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_lag{cluster="c",instance="a",listener="notes"}', values: '20000x20'}
+      - {series: 'submarine_cluster_listener_lag{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '20000x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterListenerBehind
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, listener: notes, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, listener: notes, severity: warning}
             exp_annotations: {summary: "Listener notes on instance a is 20000 changes behind"}
   - name: ListenerBehind does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_lag{cluster="c",instance="a",listener="notes"}', values: '20x20'}
+      - {series: 'submarine_cluster_listener_lag{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '20x20'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterListenerBehind
@@ -488,17 +596,17 @@ tests:
   - name: EventsFailed fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_dead_letters_total{cluster="c",instance="a",listener="notes"}', values: '0 0 4x20'}
+      - {series: 'submarine_cluster_listener_dead_letters_total{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '0 0 4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterEventsFailed
         exp_alerts:
-          - exp_labels: {cluster: c, listener: notes, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, listener: notes, severity: warning}
             exp_annotations: {summary: "Listener notes skipped 4 events of cluster c because every attempt to handle them failed"}
   - name: EventsFailed does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_dead_letters_total{cluster="c",instance="a",listener="notes"}', values: '4x20'}
+      - {series: 'submarine_cluster_listener_dead_letters_total{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterEventsFailed
@@ -506,17 +614,17 @@ tests:
   - name: ListenerMissedEvents fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_gaps_total{cluster="c",instance="a",listener="notes"}', values: '0 0 4x20'}
+      - {series: 'submarine_cluster_listener_gaps_total{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '0 0 4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterListenerMissedEvents
         exp_alerts:
-          - exp_labels: {cluster: c, listener: notes, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, listener: notes, severity: warning}
             exp_annotations: {summary: "Listener notes of cluster c missed changes that the change feed no longer retains"}
   - name: ListenerMissedEvents does not fire
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_listener_gaps_total{cluster="c",instance="a",listener="notes"}', values: '4x20'}
+      - {series: 'submarine_cluster_listener_gaps_total{deployment="c",cluster="submarine-server",instance="a",listener="notes"}', values: '4x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: SubmarineClusterListenerMissedEvents
@@ -524,8 +632,8 @@ tests:
   - name: ElectionWithoutOneLeader fires, but not during a leader change
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_election_leading{cluster="c",instance="a",election="imports"}', values: '1 0x10'}
-      - {series: 'submarine_cluster_election_leading{cluster="c",instance="b",election="imports"}', values: '0 0 1 1 0x7'}
+      - {series: 'submarine_cluster_election_leading{deployment="c",cluster="submarine-server",instance="a",election="imports"}', values: '1 0x10'}
+      - {series: 'submarine_cluster_election_leading{deployment="c",cluster="submarine-server",instance="b",election="imports"}', values: '0 0 1 1 0x7'}
     alert_rule_test:
       - eval_time: 2m
         alertname: SubmarineClusterElectionWithoutOneLeader
@@ -533,18 +641,18 @@ tests:
       - eval_time: 6m
         alertname: SubmarineClusterElectionWithoutOneLeader
         exp_alerts:
-          - exp_labels: {cluster: c, election: imports, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, election: imports, severity: warning}
             exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
 
   - name: QuotaNearlyFull fires for each quota before it is full
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="sessions"}', values: '80x10 81x10'}
-      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="sessions"}', values: '100x21'}
-      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '80x10 82x10'}
-      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '100x21'}
-      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="rate-limits"}', values: '80x10 83x10'}
-      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="rate-limits"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{deployment="c",cluster="submarine-server",instance="a",quota="sessions"}', values: '80x10 81x10'}
+      - {series: 'submarine_cluster_quota_limit_bytes{deployment="c",cluster="submarine-server",instance="a",quota="sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{deployment="c",cluster="submarine-server",instance="a",quota="anonymous-sessions"}', values: '80x10 82x10'}
+      - {series: 'submarine_cluster_quota_limit_bytes{deployment="c",cluster="submarine-server",instance="a",quota="anonymous-sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{deployment="c",cluster="submarine-server",instance="a",quota="rate-limits"}', values: '80x10 83x10'}
+      - {series: 'submarine_cluster_quota_limit_bytes{deployment="c",cluster="submarine-server",instance="a",quota="rate-limits"}', values: '100x21'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterQuotaNearlyFull
@@ -552,17 +660,17 @@ tests:
       - eval_time: 13m
         alertname: SubmarineClusterQuotaNearlyFull
         exp_alerts:
-          - exp_labels: {cluster: c, quota: sessions, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, quota: sessions, severity: warning}
             exp_annotations: {summary: "The quota sessions of cluster c is 81% full"}
-          - exp_labels: {cluster: c, quota: anonymous-sessions, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, quota: anonymous-sessions, severity: warning}
             exp_annotations: {summary: "The quota anonymous-sessions of cluster c is 82% full"}
-          - exp_labels: {cluster: c, quota: rate-limits, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, quota: rate-limits, severity: warning}
             exp_annotations: {summary: "The quota rate-limits of cluster c is 83% full"}
 
   - name: JobOverdue fires while a run is overdue by more than 15 minutes
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_jobs_overdue_seconds{cluster="c",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_jobs_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterJobOverdue
@@ -570,7 +678,7 @@ tests:
       - eval_time: 18m
         alertname: SubmarineClusterJobOverdue
         exp_alerts:
-          - exp_labels: {name: shop/a.run, cluster: c, instance: a, severity: warning}
+          - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "Job shop/a.run on a in cluster c is overdue by more than 15 minutes"}
       - eval_time: 25m
         alertname: SubmarineClusterJobOverdue
@@ -578,7 +686,7 @@ tests:
   - name: JobLongRunning fires while a run has been running for more than 15 minutes
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_jobs_running_seconds{cluster="c",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_jobs_running_seconds{deployment="c",cluster="submarine-server",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterJobLongRunning
@@ -586,7 +694,7 @@ tests:
       - eval_time: 18m
         alertname: SubmarineClusterJobLongRunning
         exp_alerts:
-          - exp_labels: {name: shop/a.run, cluster: c, instance: a, severity: warning}
+          - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, instance: a, severity: warning}
             exp_annotations: {summary: "Job shop/a.run on a in cluster c has been running for more than 15 minutes"}
       - eval_time: 25m
         alertname: SubmarineClusterJobLongRunning
@@ -594,8 +702,8 @@ tests:
   - name: JobMissed fires when a counter increases or starts above 0, and then resolves
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_jobs_missed_total{cluster="c",instance="a",name="shop/a.run",cause="interrupted"}', values: '0x20 1x30'}
-      - {series: 'submarine_cluster_jobs_missed_total{cluster="c",instance="b",name="shop/b.run",cause="late"}', values: '_x20 1x30'}
+      - {series: 'submarine_cluster_jobs_missed_total{deployment="c",cluster="submarine-server",instance="a",name="shop/a.run",cause="interrupted"}', values: '0x20 1x30'}
+      - {series: 'submarine_cluster_jobs_missed_total{deployment="c",cluster="submarine-server",instance="b",name="shop/b.run",cause="late"}', values: '_x20 1x30'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterJobMissed
@@ -603,9 +711,9 @@ tests:
       - eval_time: 25m
         alertname: SubmarineClusterJobMissed
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, name: shop/a.run, cause: interrupted, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, name: shop/a.run, cause: interrupted, severity: warning}
             exp_annotations: {summary: "Job shop/a.run in cluster c missed a run (cause: interrupted)"}
-          - exp_labels: {cluster: c, instance: b, name: shop/b.run, cause: late, severity: warning}
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: b, name: shop/b.run, cause: late, severity: warning}
             exp_annotations: {summary: "Job shop/b.run in cluster c missed a run (cause: late)"}
       - eval_time: 45m
         alertname: SubmarineClusterJobMissed

@@ -3,35 +3,47 @@
 groups:
   - name: submarine-cluster
     rules:
+      - alert: SubmarineClusterAllInstancesDown
+        # An instance that is down publishes nothing, so the rule looks for deployments that were scraped during the last day.
+        # It ignores instances that now publish another deployment name. The "absent" clause applies if Prometheus has never seen a deployment.
+        expr: >
+          count by (deployment, cluster) (
+          max_over_time(submarine_cluster_leader_known{deployment!=""}[1d]) unless on (job, instance, cluster) submarine_cluster_leader_known)
+          unless on (deployment, cluster) submarine_cluster_leader_known
+          or on () absent(submarine_cluster_leader_known)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot scrape any instance of {{ with $labels.deployment }}cluster {{ . }}{{ else }}any cluster{{ end }}"
       - alert: SubmarineClusterNoLeader
         # In database mode, clients can write even if no server is running.
-        expr: max by (cluster) (submarine_cluster_leader_known) == 0 unless on (cluster) submarine_cluster_database_available == 1
+        expr: max by (deployment, cluster) (submarine_cluster_leader_known) == 0 unless on (deployment, cluster) submarine_cluster_database_available == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has no Raft leader or cannot use its database, so all writes fail"
+          summary: "Cluster {{ $labels.deployment }} has no Raft leader or cannot use its database, so all writes fail"
       - alert: SubmarineClusterServerUnreachable
         expr: >
-          max by (cluster) (submarine_cluster_servers)
-          - max by (cluster) (submarine_cluster_servers_reachable and submarine_cluster_leading == 1) > 0
+          max by (deployment, cluster) (submarine_cluster_servers)
+          - max by (deployment, cluster) (submarine_cluster_servers_reachable and submarine_cluster_leading == 1) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The leader of cluster {{ $labels.cluster }} cannot reach {{ $value }} of the servers"
+          summary: "The leader of cluster {{ $labels.deployment }} cannot reach {{ $value }} of the servers"
       - alert: SubmarineClusterUnavailableToInstance
         expr: submarine_cluster_status{status="AVAILABLE"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} is not fully available to instance {{ $labels.instance }}"
+          summary: "Cluster {{ $labels.deployment }} is not fully available to instance {{ $labels.instance }}"
       - alert: SubmarineClusterLeaderChangesOften
         # The term can decrease after a restore, so the rule uses the current term instead of the highest one.
         expr: >
-          max by (cluster) (submarine_cluster_term)
-          - min by (cluster) (min_over_time(submarine_cluster_term[15m]) > 0) > 4
+          max by (deployment, cluster) (submarine_cluster_term)
+          - min by (deployment, cluster) (min_over_time(submarine_cluster_term[15m]) > 0) > 4
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} held {{ $value }} Raft elections in the last 15 minutes"
+          summary: "Cluster {{ $labels.deployment }} held {{ $value }} Raft elections in the last 15 minutes"
       - alert: SubmarineClusterDataLoss
         # The instance may report the loss before its first scrape or exit soon afterward, so the rule compares the highest value with the value an hour ago.
         expr: >-
@@ -39,27 +51,27 @@ groups:
           or (max_over_time(submarine_cluster_server_data_losses_total[1h]) > 0 unless submarine_cluster_server_data_losses_total offset 1h)
         labels: {severity: critical}
         annotations:
-          summary: "Instance {{ $labels.instance }} of cluster {{ $labels.cluster }} has reported that data was lost or is about to be lost"
+          summary: "Instance {{ $labels.instance }} of cluster {{ $labels.deployment }} has reported that data was lost or is about to be lost"
       - alert: SubmarineClusterServerFailed
         expr: submarine_cluster_server_failed == 1 or increase(submarine_cluster_server_restarts_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} has failed or was recently restarted after a failure"
+          summary: "Server {{ $labels.instance }} of cluster {{ $labels.deployment }} has failed or was recently restarted after a failure"
       - alert: SubmarineClusterReplicaBehind
         expr: >
-          max by (cluster) (submarine_cluster_index_committed)
-          - on (cluster) group_right () submarine_cluster_index_applied > 10000
+          max by (deployment, cluster) (submarine_cluster_index_committed)
+          - on (deployment, cluster) group_right () submarine_cluster_index_applied > 10000
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} is {{ $value }} log entries behind"
+          summary: "Server {{ $labels.instance }} of cluster {{ $labels.deployment }} is {{ $value }} log entries behind"
       - alert: SubmarineClusterCompactionBehind
         # The other instances notice a compaction up to a minute late, so under constant load only the lowest value returns to 0.
-        expr: min by (cluster) (submarine_cluster_database_compaction_delay_seconds) > 900
+        expr: min by (deployment, cluster) (submarine_cluster_database_compaction_delay_seconds) > 900
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Compaction of cluster {{ $labels.cluster }} is overdue by {{ $value | humanizeDuration }}, so its log keeps growing"
+          summary: "Compaction of cluster {{ $labels.deployment }} is overdue by {{ $value | humanizeDuration }}, so its log keeps growing"
       - alert: SubmarineClusterDiskNearlyFull
         expr: submarine_cluster_disk_free_bytes < 1e9 and submarine_cluster_disk_free_bytes >= 0
         for: 1m
@@ -69,7 +81,7 @@ groups:
       - alert: SubmarineClusterStateDiffers
         # increase() misses a difference that a server detected before its first scrape, so the "or" clause also matches a new counter that starts above 0.
         expr: >
-          sum by (cluster, instance) (
+          sum by (deployment, cluster, instance) (
           increase(submarine_cluster_state_comparisons_total{outcome="DIFFERENT"}[1h]) > 0
           or (submarine_cluster_state_comparisons_total{outcome="DIFFERENT"} > 0
           unless submarine_cluster_state_comparisons_total{outcome="DIFFERENT"} offset 1h))
@@ -78,7 +90,7 @@ groups:
           summary: "Server {{ $labels.instance }} and another server hold different data at the same log index"
       - alert: SubmarineClusterDiskSlow
         expr: >
-          histogram_quantile(0.99, sum by (cluster, instance, le)
+          histogram_quantile(0.99, sum by (deployment, cluster, instance, le)
           (rate(submarine_cluster_log_fsync_seconds_bucket[5m]))) > 0.25
         for: 5m
         labels: {severity: warning}
@@ -86,38 +98,38 @@ groups:
           summary: "On server {{ $labels.instance }}, the 99th percentile of the time to write and fsync the Raft log is {{ $value | humanizeDuration }}"
       - alert: SubmarineClusterWritesSlow
         expr: >
-          histogram_quantile(0.99, sum by (cluster, le)
+          histogram_quantile(0.99, sum by (deployment, cluster, le)
           (rate(submarine_cluster_proposals_seconds_bucket{outcome="APPLIED"}[5m]))) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The 99th percentile of the write latency in cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }}"
+          summary: "The 99th percentile of the write latency in cluster {{ $labels.deployment }} is {{ $value | humanizeDuration }}"
       - alert: SubmarineClusterWritesRefused
         expr: >
-          sum by (cluster)
+          sum by (deployment, cluster)
           (rate(submarine_cluster_proposals_seconds_count{outcome=~"REFUSED|UNKNOWN"}[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "In cluster {{ $labels.cluster }}, {{ $value | humanize }} writes per second are refused or have an unknown outcome"
+          summary: "In cluster {{ $labels.deployment }}, {{ $value | humanize }} writes per second are refused or have an unknown outcome"
       - alert: SubmarineClusterStoreNearlyFull
-        expr: max by (cluster) (submarine_cluster_store_size_bytes / submarine_cluster_store_limit_bytes) > 0.8
+        expr: max by (deployment, cluster) (submarine_cluster_store_size_bytes / submarine_cluster_store_limit_bytes) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The key-value store of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
+          summary: "The key-value store of cluster {{ $labels.deployment }} is {{ $value | humanizePercentage }} full"
       - alert: SubmarineClusterQuotaNearlyFull
-        expr: max by (cluster, quota) (submarine_cluster_quota_size_bytes / submarine_cluster_quota_limit_bytes) > 0.8
+        expr: max by (deployment, cluster, quota) (submarine_cluster_quota_size_bytes / submarine_cluster_quota_limit_bytes) > 0.8
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The quota {{ $labels.quota }} of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
+          summary: "The quota {{ $labels.quota }} of cluster {{ $labels.deployment }} is {{ $value | humanizePercentage }} full"
       - alert: SubmarineClusterLeasesNearlyFull
-        expr: max by (cluster) (submarine_cluster_leases / submarine_cluster_leases_limit) > 0.8
+        expr: max by (deployment, cluster) (submarine_cluster_leases / submarine_cluster_leases_limit) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} is using {{ $value | humanizePercentage }} of its maximum number of leases"
+          summary: "Cluster {{ $labels.deployment }} is using {{ $value | humanizePercentage }} of its maximum number of leases"
       - alert: SubmarineClusterFeedReaderBehind
         expr: submarine_cluster_feed_lag > 50000
         for: 1m
@@ -136,10 +148,10 @@ groups:
         annotations:
           summary: "Instance {{ $labels.instance }} rejected {{ $value | humanize }} submitted changes because its retry queue was full"
       - alert: SubmarineClusterLeasesExpiring
-        expr: sum by (cluster) (increase(submarine_cluster_leases_expired_total[5m])) > 2
+        expr: sum by (deployment, cluster) (increase(submarine_cluster_leases_expired_total[5m])) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} leases in cluster {{ $labels.cluster }} expired because they were not renewed"
+          summary: "{{ $value | humanize }} leases in cluster {{ $labels.deployment }} expired because they were not renewed"
       - alert: SubmarineClusterConnectionsRefused
         expr: increase(submarine_cluster_connections_refused_total{reason!="silent"}[5m]) > 0
         labels: {severity: warning}
@@ -150,7 +162,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.peer }} of cluster {{ $labels.cluster }} has not acknowledged {{ $value }} log entries"
+          summary: "Server {{ $labels.peer }} of cluster {{ $labels.deployment }} has not acknowledged {{ $value }} log entries"
       - alert: SubmarineClusterListenerBehind
         expr: submarine_cluster_listener_lag > 10000
         for: 5m
@@ -158,33 +170,33 @@ groups:
         annotations:
           summary: "Listener {{ $labels.listener }} on instance {{ $labels.instance }} is {{ $value }} changes behind"
       - alert: SubmarineClusterEventsFailed
-        expr: sum by (cluster, listener) (increase(submarine_cluster_listener_dead_letters_total[5m])) > 0
+        expr: sum by (deployment, cluster, listener) (increase(submarine_cluster_listener_dead_letters_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} skipped {{ $value | humanize }} events of cluster {{ $labels.cluster }} because every attempt to handle them failed"
+          summary: "Listener {{ $labels.listener }} skipped {{ $value | humanize }} events of cluster {{ $labels.deployment }} because every attempt to handle them failed"
       - alert: SubmarineClusterListenerMissedEvents
-        expr: sum by (cluster, listener) (increase(submarine_cluster_listener_gaps_total[5m])) > 0
+        expr: sum by (deployment, cluster, listener) (increase(submarine_cluster_listener_gaps_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} of cluster {{ $labels.cluster }} missed changes that the change feed no longer retains"
+          summary: "Listener {{ $labels.listener }} of cluster {{ $labels.deployment }} missed changes that the change feed no longer retains"
       - alert: SubmarineClusterElectionWithoutOneLeader
-        expr: sum by (cluster, election) (submarine_cluster_election_leading) != 1
+        expr: sum by (deployment, cluster, election) (submarine_cluster_election_leading) != 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Leader election {{ $labels.election }} in cluster {{ $labels.cluster }} has {{ $value }} leaders instead of one"
+          summary: "Leader election {{ $labels.election }} in cluster {{ $labels.deployment }} has {{ $value }} leaders instead of one"
       - alert: SubmarineClusterJobOverdue
         # The threshold is the default of submarine.cluster.jobs.max-delay.
         expr: submarine_cluster_jobs_overdue_seconds > 900
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.cluster }} is overdue by more than 15 minutes"
+          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.deployment }} is overdue by more than 15 minutes"
       - alert: SubmarineClusterJobLongRunning
         # The threshold is the default of submarine.cluster.jobs.long-run-threshold.
         expr: submarine_cluster_jobs_running_seconds > 900
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.cluster }} has been running for more than 15 minutes"
+          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.deployment }} has been running for more than 15 minutes"
       - alert: SubmarineClusterJobMissed
         # An instance often detects a missed run during startup, before Prometheus has scraped the counter at 0.
         # increase() does not count that run, so the "or" clause also matches a new counter that starts above 0.
@@ -193,4 +205,4 @@ groups:
           or (submarine_cluster_jobs_missed_total > 0 unless submarine_cluster_jobs_missed_total offset 15m)
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.name }} in cluster {{ $labels.cluster }} missed a run (cause: {{ $labels.cause }})"
+          summary: "Job {{ $labels.name }} in cluster {{ $labels.deployment }} missed a run (cause: {{ $labels.cause }})"

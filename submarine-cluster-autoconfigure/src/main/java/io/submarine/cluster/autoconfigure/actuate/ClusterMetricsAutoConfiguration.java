@@ -4,16 +4,20 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.actuator.metrics.DeploymentTag;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration for the Micrometer metrics of the clusters that this instance
@@ -26,6 +30,13 @@ import org.springframework.context.annotation.Bean;
 public final class ClusterMetricsAutoConfiguration {
 
 	ClusterMetricsAutoConfiguration() {
+	}
+
+	@Bean("submarine.deploymentTag")
+	static DeploymentTag deploymentTag(Environment environment, BeanFactory beans) {
+		String application = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans).get(0)
+				: "application";
+		return new DeploymentTag(environment, environment.getProperty("spring.application.name", application));
 	}
 
 	@Bean

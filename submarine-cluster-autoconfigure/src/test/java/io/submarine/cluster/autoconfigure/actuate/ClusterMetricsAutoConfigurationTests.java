@@ -100,6 +100,15 @@ class ClusterMetricsAutoConfigurationTests {
 	}
 
 	@Test
+	void everyMeterNamesTheDeployment() {
+		inDirectory(this.runner).withPropertyValues("spring.application.name=shop")
+			.run((context) -> assertThat(context.getBean(MeterRegistry.class).getMeters()).extracting(Meter::getId)
+				.filteredOn((id) -> id.getName().startsWith("submarine."))
+				.isNotEmpty()
+				.allMatch((id) -> "shop".equals(id.getTag("deployment"))));
+	}
+
+	@Test
 	void clientRegistersStatusAndRetryMetersButNoRaftLogMeter() {
 		this.runner.withPropertyValues("submarine.server.addr=233.252.0.1, 233.252.0.2, 233.252.0.3").run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);

@@ -14,13 +14,15 @@ final class Dashboard {
 
 	/**
 	 * What its panels ask for.
-	 * @return the expressions, with a cluster chosen
+	 * @return the expressions, with a cluster chosen, for any deployment
 	 * @throws IOException if there is no dashboard
 	 */
 	static List<String> expressions() throws IOException {
 		List<String> expressions = JsonPath.read(json(), "$.panels[*].targets[*].expr");
 		return expressions.stream()
-			.map((expression) -> expression.replace("$cluster", "submarine-server").replace("$__rate_interval", "10s"))
+			.map((expression) -> expression.replace("=\"$deployment\"", "!=\"\"")
+				.replace("$cluster", "submarine-server")
+				.replace("$__rate_interval", "10s"))
 			.toList();
 	}
 

@@ -55,6 +55,15 @@ class MonitoringFilesTests {
 	}
 
 	@Test
+	void everyAggregationOfAnAlertAndEverySelectorOfAPanelNamesTheDeployment() throws IOException {
+		assertThat(found("monitoring/alerts.yml", "\\b(?:by|on) \\(([^)]+)\\)")).isNotEmpty()
+			.allMatch((labels) -> labels.contains("deployment") || labels.contains("job, instance"));
+		List<String> panels = JsonPath.read(Dashboard.json(), "$.panels[*].targets[*].expr");
+		assertThat(panels).isNotEmpty()
+			.noneMatch(Pattern.compile("submarine_cluster_\\w++(?!\\{deployment=\"\\$deployment\")").asPredicate());
+	}
+
+	@Test
 	void panelsHaveUniqueTitlesAndPositions() throws IOException {
 		String dashboard = Dashboard.json();
 		List<String> titles = JsonPath.read(dashboard, "$.panels[*].title");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Registers meters with common tags and a common unit. */
 public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 
-	private static final String PREFIX = "submarine.cluster.";
+	static final String PREFIX = "submarine.cluster.";
 
 	public Meters(MeterRegistry registry, Tags tags) {
 		this(registry, tags, null);
