@@ -1,7 +1,10 @@
 package io.submarine.cluster.internal.integration.stomp;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,6 +16,7 @@ import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -35,6 +39,10 @@ final class StompBridge implements AutoCloseable {
 
 	/** Marks a received message. Browsers cannot set this header, as it is not native. */
 	private static final String FORWARDED = "submarineClusterForwarded";
+
+	/** Matches the headers that have their own field or describe the local connection. */
+	private static final Pattern SPRING_HEADER = Pattern
+		.compile("(simp|stomp)[A-Z].*|id|timestamp|contentType|nativeHeaders|lookupDestination");
 
 	private final Topics topics;
 
@@ -118,6 +126,12 @@ final class StompBridge implements AutoCloseable {
 			.toNativeHeaderMap()
 			.forEach((name, values) -> values
 				.forEach((value) -> forwarded.addHeaders(StompHeader.newBuilder().setName(name).setValue(value))));
+		Map<String, Object> others = new HashMap<>(message.getHeaders());
+		others.entrySet()
+			.removeIf((header) -> SPRING_HEADER.matcher(header.getKey()).matches() || !isPlain(header.getValue()));
+		if (!others.isEmpty()) {
+			forwarded.setOtherHeaders(JsonMapper.shared().writeValueAsString(others));
+		}
 		try {
 			this.topics.publishToOthers(this.topic, destination, forwarded.build().toByteString());
 		}
@@ -125,6 +139,17 @@ final class StompBridge implements AutoCloseable {
 			// An exception would also prevent the delivery to local browsers.
 			notForwarded(destination, ex.getMessage());
 		}
+	}
+
+	/**
+	 * Returns whether a selector can compare the value, or its elements, with a literal.
+	 */
+	private static boolean isPlain(@Nullable Object value) {
+		if (value instanceof Map<?, ?> map) {
+			return map.keySet().stream().allMatch(String.class::isInstance) && isPlain(map.values());
+		}
+		return (value instanceof Collection<?> elements) ? elements.stream().allMatch(StompBridge::isPlain)
+				: value instanceof String || value instanceof Number || value instanceof Boolean;
 	}
 
 	private static void notForwarded(String destination, @Nullable String reason) {
@@ -142,6 +167,10 @@ final class StompBridge implements AutoCloseable {
 			throw new IllegalArgumentException("Another instance has forwarded a malformed STOMP message", ex);
 		}
 		SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create(SimpMessageType.MESSAGE);
+		if (!message.getOtherHeaders().isEmpty()) {
+			Map<?, ?> others = JsonMapper.shared().readValue(message.getOtherHeaders(), Map.class);
+			others.forEach((name, value) -> headers.setHeader((String) name, value));
+		}
 		headers.setDestination(message.getDestination());
 		headers.setHeader(FORWARDED, true);
 		if (!message.getContentType().isEmpty()) {

@@ -32,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.broker.BrokerAvailabilityEvent;
@@ -46,10 +47,11 @@ import org.springframework.web.socket.messaging.AbstractSubProtocolEvent;
  * transports them on a dedicated topic. The lists never pass through the broker, so a
  * browser can neither subscribe to them nor forge them.
  * <p>
- * An instance sends its list soon after a change, and repeats it periodically. The list
- * of an instance that has crashed expires. Thread-safe.
+ * An instance sends its list soon after a change, and repeats it periodically. It sends
+ * an empty list when it stops, and the list of an instance that has crashed expires.
+ * Thread-safe.
  */
-final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>, AutoCloseable {
+final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>, SmartLifecycle, AutoCloseable {
 
 	private static final Logger logger = Loggers.get(StompBridge.class);
 
@@ -71,6 +73,11 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 	private final long id;
 
 	private final Duration expiry;
+
+	/** Keeps a list that is being sent from overtaking the empty list of a shutdown. */
+	private final Object sending = new Object();
+
+	private volatile boolean stopped;
 
 	// The fields below are guarded by "this".
 
@@ -104,7 +111,11 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 	synchronized void start(Topics topics, String namespace, ClusterUserRegistry registry) {
 		String topic = "_cluster/users/" + namespace;
 		SimpMessagingTemplate template = new SimpMessagingTemplate((message, timeout) -> {
-			publish(topics, topic, (byte[]) message.getPayload(), registry.local.getUserCount() == 0);
+			byte[] json = (byte[]) message.getPayload();
+			synchronized (this.sending) {
+				publish(topics, topic, this.stopped ? withoutUsers(json) : json,
+						this.stopped || registry.local.getUserCount() == 0);
+			}
 			return true;
 		});
 		template.setMessageConverter(new JacksonJsonMessageConverter());
@@ -207,6 +218,12 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 		return list <= this.announcedUntil;
 	}
 
+	private static byte[] withoutUsers(byte[] json) {
+		ObjectNode list = (ObjectNode) JsonMapper.shared().readTree(json);
+		list.putObject("userMap");
+		return JsonMapper.shared().writeValueAsBytes(list);
+	}
+
 	private static byte[] withoutSubscriptions(byte[] json) {
 		JsonNode list = JsonMapper.shared().readTree(json);
 		for (JsonNode user : list.path("userMap")) {
@@ -259,6 +276,26 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 		}
 		sender.parts.add(part.getContent());
 		return part.getLast() ? ByteString.copyFrom(sender.parts) : null;
+	}
+
+	@Override
+	public void start() {
+		this.stopped = false;
+		broadcastSoon();
+	}
+
+	/**
+	 * Runs in the first phase of a shutdown, while the cluster still accepts messages.
+	 */
+	@Override
+	public void stop() {
+		this.stopped = true;
+		broadcast();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return !this.stopped;
 	}
 
 	@Override

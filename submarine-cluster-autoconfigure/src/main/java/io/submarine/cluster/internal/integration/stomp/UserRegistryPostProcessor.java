@@ -1,8 +1,14 @@
 package io.submarine.cluster.internal.integration.stomp;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.messaging.simp.user.DefaultUserDestinationResolver;
 import org.springframework.messaging.simp.user.MultiServerUserRegistry;
+import org.springframework.messaging.simp.user.SimpUser;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.web.socket.messaging.DefaultSimpUserRegistry;
 
@@ -39,6 +45,23 @@ final class UserRegistryPostProcessor implements BeanPostProcessor {
 		ClusterUserRegistry(SimpUserRegistry local) {
 			super(local);
 			this.local = local;
+		}
+
+		@Override
+		public @Nullable SimpUser getUser(String name) {
+			SimpUser user = super.getUser(name);
+			return (user != null) ? withLocalPrincipal(user) : null;
+		}
+
+		@Override
+		public Set<SimpUser> getUsers() {
+			return super.getUsers().stream().map(this::withLocalPrincipal).collect(Collectors.toSet());
+		}
+
+		/** Spring prefers the user from another instance, who has no principal. */
+		private SimpUser withLocalPrincipal(SimpUser user) {
+			SimpUser connected = (user.getPrincipal() == null) ? this.local.getUser(user.getName()) : null;
+			return (connected != null) ? new SharedUser(user, connected.getPrincipal()) : user;
 		}
 
 		/**

@@ -75,6 +75,33 @@ class StompUsersTests {
 	}
 
 	@Test
+	void usersOfAnInstanceDisappearWhenItStopsAndReturnWhenItRestarts() {
+		this.a.connect("ann");
+		this.cluster.advance(2);
+		this.a.users.stop();
+		this.cluster.advance(1);
+		assertThat(this.b.registry.getUsers()).isEmpty();
+		this.cluster.advance(30);
+		assertThat(this.b.registry.getUsers()).isEmpty();
+		this.a.users.start();
+		this.cluster.advance(1);
+		assertThat(this.b.registry.getUsers()).extracting(SimpUser::getName).containsExactly("ann");
+	}
+
+	@Test
+	void userWithALocalAndARemoteConnectionHasThePrincipalAndBothSessions() {
+		String remote = this.a.connect("ann");
+		this.b.connect("ann");
+		this.cluster.advance(2);
+		SimpUser ann = this.b.registry.getUser("ann");
+		assertThat(ann.getPrincipal().getName()).isEqualTo("ann");
+		assertThat(ann.hasSessions()).isTrue();
+		assertThat(ann.getSessions()).hasSize(2).contains(ann.getSession(remote));
+		assertThat(this.b.registry.getUsers()).containsExactly(ann)
+			.allSatisfy((user) -> assertThat(user.getPrincipal()).isNotNull());
+	}
+
+	@Test
 	void tenThousandUsersAreListedWithTheirSubscriptions() {
 		for (int i = 0; i < 10_000; i++) {
 			this.a.connect(UUID.randomUUID() + "@example.org");

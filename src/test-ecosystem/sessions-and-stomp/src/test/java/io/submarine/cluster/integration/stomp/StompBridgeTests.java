@@ -122,6 +122,26 @@ class StompBridgeTests {
 		assertReceivedOnlyBy();
 	}
 
+	@Test
+	void selectorOnHeadersThatAreNotNativeMatchesOnEveryInstance() throws InterruptedException {
+		for (Tab tab : List.of(this.alice, this.aliceRemote)) {
+			tab.socket.send("SUBSCRIBE\nid:3\ndestination:/topic/orders\n"
+					+ "selector:headers.amount > 5 and headers.urgent and headers.tags[0] == 'tea'\n\n\0");
+			// The reply shows that the subscription has been registered.
+			tab.send("/app/tab");
+			tab.socket.next();
+		}
+		for (long amount : new long[] { 3, 10 }) {
+			SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create();
+			headers.copyHeaders(Map.of("amount", amount, "urgent", true, "tags", List.of("tea")));
+			headers.setLeaveMutable(true);
+			template(first).convertAndSend("/topic/orders", "Order " + amount, headers.getMessageHeaders());
+		}
+		for (Tab tab : List.of(this.alice, this.aliceRemote)) {
+			assertThat(tab.socket.next()).endsWith("Order 10\0").doesNotContain("urgent");
+		}
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "/topic/chat", "/app/everyone" })
 	void messageFromABrowserReachesEveryTabOnce(String destination) throws InterruptedException {
@@ -318,6 +338,7 @@ class StompBridgeTests {
 		@Override
 		public void configureMessageBroker(MessageBrokerRegistry registry) {
 			registry.setPreservePublishOrder(true);
+			registry.enableSimpleBroker("/topic", "/queue").setSelectorHeaderName("selector");
 		}
 
 		@Bean
