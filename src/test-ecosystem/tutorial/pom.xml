@@ -33,7 +33,7 @@
 			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- Only the alternative in SideBySideTests has ShedLock on its class path. -->
+		<!-- Only the alternative in SideBySideTests has ShedLock and Spring Session JDBC on its class path. -->
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-spring</artifactId>

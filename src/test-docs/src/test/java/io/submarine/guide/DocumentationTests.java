@@ -355,7 +355,8 @@ class DocumentationTests {
 	 * configuration metadata on the class path.
 	 */
 	private static Set<String> knownProperties() throws IOException {
-		// Spring Session JDBC would change the other tests of this module. TutorialTests
+		// Spring Session JDBC would change the other tests of this module.
+		// SideBySideTests
 		// fails if this property has no effect.
 		Set<String> known = new TreeSet<>(Set.of("spring.session.jdbc.initialize-schema"));
 		for (URL metadata : DocumentationTests.class.getClassLoader()

@@ -67,7 +67,9 @@ final class Shop implements AutoCloseable {
 		this.hasSessionDependency = true;
 	}
 
-	void replaceStarterWithShedLock() {
+	/** Also adds Spring Session JDBC, which replaces the sessions in the cluster. */
+	void replaceStarterWithShedLock() throws IOException {
+		addProperties("spring.session.jdbc.initialize-schema: always\n");
 		this.hasShedLock = true;
 	}
 
@@ -108,6 +110,7 @@ final class Shop implements AutoCloseable {
 		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> this.hasSessionDependency
 					|| !new File(entry).getName().matches("spring-(boot-(starter-)?)?session-.*"))
+			.filter((entry) -> this.hasShedLock || !new File(entry).getName().contains("session-jdbc"))
 			.filter((entry) -> this.hasShedLock ? !STARTER.matcher(entry).find()
 					: !new File(entry).getName().startsWith("shedlock-"))
 			.collect(Collectors.joining(File.pathSeparator, this.classes + File.pathSeparator, ""));

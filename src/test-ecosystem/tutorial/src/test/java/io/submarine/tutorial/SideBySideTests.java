@@ -24,8 +24,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Takes the tutorial's shop through ordinary events, both with this library and with
- * ShedLock, and fails if the library makes the shop worse. Both sides use Spring Session
- * JDBC, and run at the same time so that the load on the machine affects them equally.
+ * ShedLock and Spring Session JDBC, and fails if the library makes the shop worse. Both
+ * sides run at the same time so that the load on the machine affects them equally.
  * {@link Comparison} contains the verdict. The tables in {@code target/side-by-side} are
  * updated after each event.
  */

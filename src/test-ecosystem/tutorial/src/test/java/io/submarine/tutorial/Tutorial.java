@@ -34,7 +34,7 @@ final class Tutorial {
 			shop.replaceJob(method);
 		}
 		for (String artifact : find("<artifactId>(.*)</artifactId>", section)) {
-			assertThat(artifact).isEqualTo("spring-boot-starter-session-jdbc");
+			assertThat(artifact).isEqualTo("spring-boot-session");
 			shop.addSessionDependency();
 		}
 	}

@@ -84,9 +84,8 @@ class TutorialTests {
 	private void assertThatStateIsLocal(List<Instance> instances) throws Exception {
 		List<String> findings = find("\\*\\*`\\[(.+?)]`", section(REPORT));
 		assertThat(findings).hasSize(3);
-		List<String> sessionSetup = find("(spring-boot-starter-session-jdbc|spring\\.session\\.[\\w.-]+)",
-				section(REPORT));
-		assertThat(sessionSetup).hasSizeGreaterThan(1);
+		List<String> sessionSetup = find("<artifactId>(.*)</artifactId>", section(REPORT));
+		assertThat(sessionSetup).hasSize(1);
 		for (Instance instance : instances) {
 			assertThat(this.alice.get(instance, "/index.html").statusCode()).as("redirect to the login").isEqualTo(302);
 			this.alice.logIn(instance);

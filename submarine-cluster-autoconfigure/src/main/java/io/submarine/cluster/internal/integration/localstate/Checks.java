@@ -12,8 +12,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.internal.properties.ServerAddresses;
-
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheOperationSource;
@@ -23,7 +21,6 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
@@ -68,7 +65,9 @@ final class Checks {
 		checks.add(new Check("http-sessions", when(Checks::hasLocalSessions),
 				"HTTP sessions are stored in the memory of one instance. If the application uses sessions, "
 						+ "users lose them when a request reaches another instance.",
-				Checks::sessionRemedy));
+				"Add the dependency org.springframework.boot:spring-boot-session, and leave "
+						+ "submarine.cluster.sessions.enabled set to true. Do not define an in-memory session repository. "
+						+ "With Apache Shiro, also use its ServletContainerSessionManager."));
 		checks.add(new Check("stomp-broker", when(Checks::hasUnbridgedBroker),
 				"The simple STOMP broker delivers messages only to the browsers that are connected to the "
 						+ "same instance.",
@@ -187,19 +186,6 @@ final class Checks {
 
 	private static Function<Components, Stream<String>> when(Predicate<Components> condition) {
 		return (components) -> condition.test(components) ? Stream.of("") : Stream.empty();
-	}
-
-	/** Spring Session JDBC does not support WebFlux. */
-	private static String sessionRemedy(Components components) {
-		boolean databaseMode = components.ofType(Environment.class)
-			.anyMatch((environment) -> ServerAddresses.hasPrefix(environment, "submarine.server.addr", "database:"));
-		String store = (components.has("jakarta.servlet.ServletContext") && databaseMode)
-				? "Add the dependency org.springframework.boot:spring-boot-starter-session-jdbc. To create its tables, set "
-						+ "spring.session.jdbc.initialize-schema to always, or add them to your migrations. "
-				: "Add the dependency org.springframework.boot:spring-boot-session, and leave "
-						+ "submarine.cluster.sessions.enabled set to true. ";
-		return store + "Do not define an in-memory session repository. With Apache Shiro, also use its "
-				+ "ServletContainerSessionManager.";
 	}
 
 	private static boolean hasLocalSessions(Components components) {
@@ -443,19 +429,13 @@ final class Checks {
 	 * @param search returns the name of each occurrence, or one empty string if
 	 * occurrences have no names
 	 */
-	record Check(String id, Function<Components, Stream<String>> search, String problem,
-			Function<Components, String> remedy) {
-
-		Check(String id, Function<Components, Stream<String>> search, String problem, String remedy) {
-			this(id, search, problem, (components) -> remedy);
-		}
+	record Check(String id, Function<Components, Stream<String>> search, String problem, String remedy) {
 
 		List<Finding> run(Components components) {
 			return this.search.apply(components)
 				.distinct()
 				.sorted()
-				.map((name) -> new Finding(name.isEmpty() ? this.id : this.id + ":" + name, this.problem,
-						this.remedy.apply(components)))
+				.map((name) -> new Finding(name.isEmpty() ? this.id : this.id + ":" + name, this.problem, this.remedy))
 				.toList();
 		}
 

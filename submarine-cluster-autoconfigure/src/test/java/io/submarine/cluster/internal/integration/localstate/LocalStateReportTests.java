@@ -138,10 +138,9 @@ class LocalStateReportTests {
 	}
 
 	@Test
-	void springSessionJdbcIsRecommendedOnlyForServletApplicationsInDatabaseMode() {
-		assertThat(sessionRemedy(new MockServletContext(), "database:shop"))
-			.contains("spring-boot-starter-session-jdbc", "spring.session.jdbc.initialize-schema");
-		assertThat(List.of(sessionRemedy(new MockServletContext(), "database:6060"),
+	void sessionsInTheClusterAreRecommendedInBothModes() {
+		assertThat(List.of(sessionRemedy(new MockServletContext(), "database:shop"),
+				sessionRemedy(new MockServletContext(), "10.0.0.1:6060"),
 				sessionRemedy(new DefaultWebSessionManager(), "database:shop")))
 			.allSatisfy((remedy) -> assertThat(remedy).contains("spring-boot-session").doesNotContain("jdbc"));
 	}
