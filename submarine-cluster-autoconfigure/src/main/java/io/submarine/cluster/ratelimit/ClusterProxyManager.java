@@ -13,15 +13,19 @@ import io.submarine.cluster.OutcomeUnknownException;
  * <p>
  * A bucket is deleted ten seconds after it would be full again. If the buckets exceed
  * {@code submarine.cluster.rate-limits.max-size}, the cluster retains only the
- * consumption of the least recently used buckets. If there is no room for that either,
- * those buckets are reset. Refills are calculated with the system clock of the calling
- * instance.
+ * consumption of the least recently used buckets. If there is no room for that either, an
+ * unknown key starts with the highest consumption among the discarded keys of similar
+ * limits. Refills are calculated with the system clock of the calling instance.
  * <p>
  * If the cluster fails or does not respond within
- * {@code submarine.cluster.rate-limits.timeout}, a call uses a bucket in this instance's
- * memory, so each instance then allows the full rate. Use {@link #withoutFallback()} to
- * get an exception instead. Removing a bucket never falls back. If a thread is
- * interrupted while it waits, the call throws an {@link OutcomeUnknownException}.
+ * {@code submarine.cluster.rate-limits.timeout}, a call fails with a
+ * {@link ClusterException}. After an {@link OutcomeUnknownException}, which a call also
+ * throws if its thread is interrupted, the tokens may have been consumed. After any other
+ * exception, they have not.
+ * <p>
+ * With {@code submarine.cluster.rate-limits.local-fallback}, a call uses a bucket in this
+ * instance's memory during an outage, so each instance allows the full rate, and a
+ * discarded key starts with a new bucket. Removing a bucket never falls back.
  * <p>
  * In database mode, all buckets together may write 1 MB per second. Beyond that, a bucket
  * behaves as if it were empty, and a call that would change even an empty bucket throws a
@@ -43,15 +47,9 @@ public abstract class ClusterProxyManager extends AbstractProxyManager<String> {
 	}
 
 	/**
-	 * Returns a manager for the same buckets that never uses local buckets, for limits
-	 * that protect logins or other sensitive operations. If the cluster is unavailable,
-	 * its calls fail with a {@link ClusterException}. After an
-	 * {@link OutcomeUnknownException}, the tokens may have been consumed. After any other
-	 * exception, they have not.
-	 * <p>
-	 * A full quota never resets a bucket that is used only through the returned manager.
-	 * If the cluster cannot track all keys, an unknown key starts with the highest
-	 * consumption among the discarded keys of similar limits.
+	 * Returns a manager for the same buckets that ignores
+	 * {@code submarine.cluster.rate-limits.local-fallback}, for limits that protect
+	 * logins or other sensitive operations.
 	 * @return a manager that fails instead of falling back
 	 */
 	public abstract ClusterProxyManager withoutFallback();

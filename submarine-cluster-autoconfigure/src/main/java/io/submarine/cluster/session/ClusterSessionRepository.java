@@ -35,8 +35,8 @@ public interface ClusterSessionRepository extends FindByIndexNameSessionReposito
 	Session createSession();
 
 	/**
-	 * Saves the changes to a session. By default, a change inside an attribute is saved
-	 * only if you have called {@code setAttribute} since the previous save. Concurrent
+	 * Saves the changes to a session. By default, this includes the changes inside the
+	 * application's attributes that you have read since the previous save. Concurrent
 	 * changes to other attributes are preserved. If only the time of the last access has
 	 * changed, this method returns immediately, and the session is renewed in the
 	 * background when that is due. A session that has been deleted or has expired is not
@@ -45,18 +45,19 @@ public interface ClusterSessionRepository extends FindByIndexNameSessionReposito
 	 * @throws IllegalArgumentException if the session comes from another kind of
 	 * repository, is too large, or has an attribute that cannot be serialized and read
 	 * again. Nothing was saved
-	 * @throws SessionUnavailableException if the cluster is unavailable or the session
-	 * exceeds the application's share of the quota
+	 * @throws SessionUnavailableException if the cluster is unavailable or the quota has
+	 * no room for the session
 	 */
 	@Override
 	void save(Session session);
 
 	/**
-	 * Loads a session. The result contains all completed changes, except that it can be
-	 * outdated by up to {@code submarine.cluster.sessions.max-staleness} while there is
-	 * no quorum. The session of the current HTTP request is loaded only once, and further
-	 * calls on the request's thread return the same object. An attribute that cannot be
-	 * deserialized has the value {@code null}, but remains stored.
+	 * Loads a session. The result contains all completed changes, unless you have allowed
+	 * outdated reads during an outage with
+	 * {@code submarine.cluster.sessions.max-staleness}. The session of the current HTTP
+	 * request is loaded only once, and further calls on the request's thread return the
+	 * same object. An attribute that cannot be deserialized has the value {@code null},
+	 * but remains stored.
 	 * @param id the session ID
 	 * @return the session, or {@code null} if it does not exist or has expired
 	 * @throws SessionUnavailableException if the cluster is unavailable

@@ -31,10 +31,8 @@ public interface TokenRefreshLock {
 	 * without a lock. If protected providers are nested, the lock is acquired only once.
 	 * <p>
 	 * The returned provider blocks for up to 30 seconds while it waits for the lock. If
-	 * the lock is not available by then, or if the cluster has no quorum, the result
-	 * depends on the session store. With sessions in the cluster, the provider throws a
-	 * {@link SessionUnavailableException}. With Spring Session JDBC, it logs a warning
-	 * and refreshes the tokens without the lock.
+	 * the lock is not available by then, or if the cluster is unavailable, the provider
+	 * throws a {@link SessionUnavailableException}.
 	 * @param provider the provider that refreshes the tokens
 	 * @param clockSkew how long before the expiry of an access token that provider
 	 * refreshes it, which is 60 seconds by default in Spring Security. If this value is

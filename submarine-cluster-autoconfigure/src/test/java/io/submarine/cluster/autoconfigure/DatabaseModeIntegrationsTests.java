@@ -98,7 +98,7 @@ class DatabaseModeIntegrationsTests {
 
 	@Test
 	void floodStaysNearTheBudgetsAndAffectsNeitherLocksNorUsers(CapturedOutput log) {
-		this.runner.run((context) -> {
+		this.runner.withPropertyValues("submarine.cluster.rate-limits.timeout=30s").run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			ClusterSessionRepository sessions = context.getBean(ClusterSessionRepository.class);
 			ClusterProxyManager buckets = context.getBean(ClusterProxyManager.class);

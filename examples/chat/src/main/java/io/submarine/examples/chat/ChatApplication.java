@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
@@ -14,9 +15,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.handler.annotation.MessageExceptionHandler;
 import org.springframework.messaging.handler.annotation.MessageMapping;
 import org.springframework.messaging.simp.SimpMessageHeaderAccessor;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
+import org.springframework.messaging.simp.annotation.SendToUser;
 import org.springframework.messaging.simp.config.ChannelRegistration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
 import org.springframework.messaging.support.ChannelInterceptor;
@@ -75,6 +78,14 @@ public class ChatApplication {
 				this.messaging.convertAndSendToUser(user.getName(), "/queue/notices",
 						"Your message was not sent because you are writing too fast.");
 			}
+		}
+
+		// The rate limit throws an exception while the cluster is unavailable.
+		@MessageExceptionHandler
+		@SendToUser(destinations = "/queue/notices", broadcast = false)
+		String onFailure(RuntimeException failure) {
+			LoggerFactory.getLogger(ChatController.class).warn("A message was not sent", failure);
+			return "Your message was not sent. Please try again.";
 		}
 
 	}

@@ -12,11 +12,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is on
  * the class path.
- * @param maxStaleness Maximum time without contact with a Raft leader during which
- * sessions are read from a server's local data. A partitioned instance can accept a
- * revoked login for this long. Set to 0 to disable local reads.
+ * @param maxStaleness Maximum time without contact with the database or a Raft leader
+ * during which sessions are read from a server's local data. A partitioned instance can
+ * accept a revoked login for this long. With 0, requests receive status 503 instead.
  */
 @ConfigurationProperties("submarine.cluster.sessions")
-public record HttpSessionProperties(@DefaultValue("true") boolean enabled, @DefaultValue("30s") Duration maxStaleness) {
+public record HttpSessionProperties(@DefaultValue("true") boolean enabled, @DefaultValue("0s") Duration maxStaleness) {
 
 }

@@ -13,11 +13,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
  * class path.
- * @param timeout Maximum time for which a call to a bucket waits for the cluster before
- * it uses a local bucket.
+ * @param timeout Maximum time for which a call to a bucket waits for the cluster.
+ * @param localFallback Whether to use a bucket in the instance's memory instead of
+ * failing while the cluster is unavailable. Each instance then allows the full rate, even
+ * for a limit that was used up.
  */
 @ConfigurationProperties("submarine.cluster.rate-limits")
-public record RateLimitProperties(@DefaultValue("true") boolean enabled, @DefaultValue("2s") Duration timeout) {
+public record RateLimitProperties(@DefaultValue("true") boolean enabled, @DefaultValue("2s") Duration timeout,
+		@DefaultValue("false") boolean localFallback) {
 
 	public RateLimitProperties {
 		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {

@@ -86,7 +86,7 @@ public final class ApplyEffects {
 			if (after.evictions(quota) > before.evictions(quota)
 					&& this.evictionWarning.atMostEvery(EVICTION_WARNING_INTERVAL, nowNanos, quota)) {
 				String consequence = switch (quota) {
-					case SESSIONS -> "The users of evicted sessions have to log in again.";
+					case SESSIONS -> "An account that holds far more than its share loses its oldest sessions.";
 					case RATE_LIMITS -> "The consumption of evicted buckets is retained with less precision.";
 					default -> "The visitors of evicted sessions lose their session data, such as a login in progress.";
 				};

@@ -7,8 +7,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
@@ -19,6 +17,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ScanPage;
@@ -31,6 +30,7 @@ import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.server.write.PendingCommand;
 import io.submarine.cluster.internal.support.concurrent.Clock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and executes the writes and reads of clients, in the same way with Raft and in
@@ -42,9 +42,10 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
  * @param reader the reader of the applied state
  * @param instrumentation the receiver of measurements
  * @param clock the clock of the deadlines
+ * @param sessions the guard of the session quota
  */
 public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit commits, StateReader reader,
-		Instrumentation instrumentation, Clock clock) {
+		Instrumentation instrumentation, Clock clock, SessionAdmission sessions) {
 
 	/** The response to a local write, which no serialization has checked. */
 	public static final Refusal NOT_UNICODE = RequestRefusals
@@ -56,6 +57,11 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 	private static final Set<Command.OperationCase> SERVERS_OWN = EnumSet.of(Command.OperationCase.LEASE_EXPIRE,
 			Command.OperationCase.LEASE_MARK, Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT,
 			Command.OperationCase.CONFIGURE, Command.OperationCase.OPERATION_NOT_SET);
+
+	public DataRequests(int maxCommandBytes, Replica replica, GroupCommit commits, StateReader reader,
+			Instrumentation instrumentation, Clock clock) {
+		this(maxCommandBytes, replica, commits, reader, instrumentation, clock, new SessionAdmission());
+	}
 
 	/**
 	 * Returns why the command of a request is invalid, or {@code null} if it is valid.
@@ -86,11 +92,15 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 	 */
 	public void submit(CallRequest request, @Nullable Refusal unable, ReplyReceiver receiver) {
 		long begin = this.instrumentation.begin();
-		this.commits.submit(new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
-				deadline(request.getTimeoutMillis()), (reply) -> {
+		SessionAdmission.Decision decision = this.sessions.decide(request.getCommand(), this.replica::state);
+		this.commits.submit(new PendingCommand(decision.command(), request.getTerm(), request.getFlow(),
+				deadline(request.getTimeoutMillis()), (applied) -> {
+					this.sessions.release(decision);
+					Reply reply = decision.translate(applied);
 					this.instrumentation.applied(begin, reply);
 					reply(request, CallReply.newBuilder().setCommand(reply), receiver);
 				}, (refusal) -> {
+					this.sessions.release(decision);
 					this.instrumentation.refused(begin, refusal);
 					refuse(request, refusal, receiver);
 				}), unable);

@@ -28,7 +28,7 @@ final class TransientOperations {
 	 * quota. Users legitimately differ in their number of devices. The owners in the
 	 * other quotas are classes of entries, which get equal parts.
 	 */
-	private static final int USER_TOLERANCE = 8;
+	static final int USER_TOLERANCE = 8;
 
 	private TransientOperations() {
 	}

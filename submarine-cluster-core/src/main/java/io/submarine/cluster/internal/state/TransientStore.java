@@ -32,7 +32,11 @@ record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> qu
 	 * the version, so some renewals would cause an eviction.
 	 */
 	static long cost(Entry entry) {
-		return OVERHEAD + entry.getKey().length() + entry.getUse().getOwner().length() + entry.getValue().size();
+		return cost(entry.getKey(), entry.getUse().getOwner(), entry.getValue().size());
+	}
+
+	static long cost(String key, String owner, int valueBytes) {
+		return OVERHEAD + key.length() + owner.length() + valueBytes;
 	}
 
 	/**

@@ -241,7 +241,7 @@ abstract class AbstractLoginTests {
 			.doesNotContain("SessionUnavailableException");
 		start(1);
 		browser.assertEverywhere("/name", "laura");
-		// This server's copy exceeds its maximum staleness immediately.
+		// This server has the default settings, so it never trusts its own copy.
 		loseQuorumExceptFor(1);
 		assertUnavailable(browser.get("/name"));
 		assertThat(this.running.get(1)
@@ -273,8 +273,8 @@ abstract class AbstractLoginTests {
 								"submarine.server.addr=" + String.join(",", this.addresses),
 								"submarine.cluster.self=" + this.addresses.get(i),
 								"submarine.cluster.data-dir=" + this.directory.resolve("server" + i),
-								"submarine.cluster.operation-timeout=30s",
-								"submarine.cluster.sessions.max-staleness=" + ((i == 1) ? "1ms" : "5m"))
+								"submarine.cluster.operation-timeout=30s")
+						.properties((i == 1) ? Map.of() : Map.of("submarine.cluster.sessions.max-staleness", "5m"))
 						.run());
 		}
 		awaitStatus(ClusterStatus.AVAILABLE);

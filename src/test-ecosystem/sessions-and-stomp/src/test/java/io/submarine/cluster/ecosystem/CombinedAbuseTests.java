@@ -118,7 +118,8 @@ class CombinedAbuseTests {
 			assertThat(attempt(instance, "victim")).as("limit that was used up before the attacks").isFalse();
 			assertThat(Files.readString(log(instance))).doesNotContain("OutOfMemoryError", "missed STOMP messages");
 		}
-		for (String quota : List.of("sessions", "anonymous-sessions", "rate-limits")) {
+		assertThat(Files.readString(log(BLOG))).as("rejected logins of the attacker").contains("the quota is full");
+		for (String quota : List.of("anonymous-sessions", "rate-limits")) {
 			assertThat(new Browser().get(0, "/open/evictions?quota=" + quota)).as("evictions from %s", quota)
 				.isNotEqualTo("0");
 		}

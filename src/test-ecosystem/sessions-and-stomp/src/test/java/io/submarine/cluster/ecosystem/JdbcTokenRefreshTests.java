@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -60,14 +59,12 @@ class JdbcTokenRefreshTests extends ServletTokenRefreshTests {
 	/** Runs last, because it stops the only server. */
 	@Test
 	@Order(Order.DEFAULT + 1)
-	void loginsAndRefreshesWorkWhileTheClusterIsUnavailable(CapturedOutput log) {
+	void loginsWorkButRefreshesFailWhileTheClusterIsUnavailable() {
 		logIn(1);
 		this.instances.remove(0).close();
 		Cluster cluster = this.instances.get(0).getBean(Cluster.class);
 		await().atMost(TIMEOUT).until(() -> cluster.view().status() != ClusterStatus.AVAILABLE);
-		assertThat(send(0, "/token/bean").join().body()).isEqualTo("new");
-		assertThat(send(0, "/token/bean").join().body()).isEqualTo("new");
-		assertThat(log).contains("so the refresh continues without it");
+		assertThat(send(0, "/token/bean").join().statusCode()).isEqualTo(503);
 		logIn(3600);
 		assertThat(send(0, "/token/bean").join().body()).isEqualTo("old");
 	}

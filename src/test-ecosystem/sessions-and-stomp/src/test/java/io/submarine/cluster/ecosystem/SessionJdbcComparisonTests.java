@@ -67,6 +67,9 @@ class SessionJdbcComparisonTests {
 
 	private final List<Side> sides = new ArrayList<>();
 
+	/** Whether both stores treat a change without setAttribute in the same way. */
+	private boolean sameSaveMode;
+
 	@TempDir
 	Path directory;
 
@@ -87,6 +90,7 @@ class SessionJdbcComparisonTests {
 	@ParameterizedTest
 	@CsvSource({ "ON_SET_ATTRIBUTE,IMMEDIATE", "ON_GET_ATTRIBUTE,ON_SAVE", "ALWAYS,ON_SAVE" })
 	void clusterSessionsBehaveLikeSpringSessionJdbcWithCustomSaveAndFlushModes(SaveMode saveMode, FlushMode flushMode) {
+		this.sameSaveMode = true;
 		start(WebApplicationType.SERVLET, Customizations.class, "spring.session.timeout=2h",
 				"spring.session.jdbc.save-mode=" + saveMode, "spring.session.jdbc.flush-mode=" + flushMode);
 		// With ON_GET_ATTRIBUTE, JDBC lets unchanged attributes overwrite parallel
@@ -159,6 +163,10 @@ class SessionJdbcComparisonTests {
 	 * Each assertion has the result of the cluster first, and the result of JDBC second.
 	 */
 	private void verifyDocumentedDifferences() {
+		run(1, "set:a:1");
+		run(1, "mutate:a:2");
+		assertThat(onBoth((side) -> side.run(1, "get:a"))).containsExactly("200 [[1, 2]] cookie=kept",
+				"200 [[1]] cookie=kept");
 		assertThat(afterRace("text:new:slow", "text:new:fast", "get:new")).containsExactly("200 [slow] cookie=kept",
 				"200 [fast] cookie=kept");
 		assertThat(afterRace("text:a:slow", "rename", "get:a")).containsExactly("200 [old] cookie=kept",
@@ -186,7 +194,8 @@ class SessionJdbcComparisonTests {
 	}
 
 	private String step(String attribute) {
-		return oneOf("get", "set", "text", "remove", "mutate", "update") + ":" + attribute + ":" + oneOf("1", "2");
+		return oneOf("get", "set", "text", "remove", this.sameSaveMode ? "mutate" : "update", "update") + ":"
+				+ attribute + ":" + oneOf("1", "2");
 	}
 
 	private String oneOf(String... choices) {

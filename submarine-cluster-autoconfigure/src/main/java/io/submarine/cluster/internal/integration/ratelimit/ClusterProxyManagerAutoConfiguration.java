@@ -46,7 +46,8 @@ final class ClusterProxyManagerAutoConfiguration {
 			.map((services) -> new SharedBuckets(services.transientEntries(),
 					web.namespaceOr(services.applicationName()), properties.timeout(), config))
 			.orElse(null);
-		return new DefaultClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
+		return new DefaultClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM),
+				properties.localFallback());
 	}
 
 	@Bean("submarine.asyncProxyManager")

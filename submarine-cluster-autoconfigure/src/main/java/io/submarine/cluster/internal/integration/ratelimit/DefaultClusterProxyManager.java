@@ -15,7 +15,7 @@ import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs Bucket4j's commands on the {@link SharedBuckets}, and falls back to the
+ * Runs Bucket4j's commands on the {@link SharedBuckets}, and optionally falls back to the
  * {@link LocalBuckets} if the cluster fails.
  */
 class DefaultClusterProxyManager extends ClusterProxyManager {

@@ -180,10 +180,10 @@ final class SharedBuckets {
 		if (bucket.overflowed()) {
 			this.overflows.increment();
 			this.overflowLog
-				.warn("A rate limit has more keys than the cluster can track. With withoutFallback(), unknown keys "
-						+ "start with the highest consumption among the discarded keys, so their requests can be denied. Otherwise, the "
-						+ "limits of the least recently used keys are reset. Limit the requests at your proxy, or increase "
-						+ "submarine.cluster.rate-limits.max-size.");
+				.warn("A rate limit has more keys than the cluster can track. Unknown keys start with the highest "
+						+ "consumption among the discarded keys, so their requests can be denied. With "
+						+ "submarine.cluster.rate-limits.local-fallback, they start with a new bucket instead. Limit the "
+						+ "requests at your proxy, or increase submarine.cluster.rate-limits.max-size.");
 		}
 		if (!bucket.needsWrite()) {
 			return CompletableFuture.completedFuture(true);

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -34,6 +35,11 @@ final class ClusterSession implements Session {
 	/** The prefix of the attributes that hold session-scoped beans. */
 	private static final String SCOPED_BEAN = "scopedTarget.";
 
+	/**
+	 * Matches the attributes of Spring and of this library, which they always put back.
+	 */
+	private static final Pattern MANAGED = Pattern.compile("SPRING_|org\\.springframework\\.|submarine\\.");
+
 	private final SessionStore.Settings settings;
 
 	private final Clock clock;
@@ -51,6 +57,8 @@ final class ClusterSession implements Session {
 	private Duration timeout;
 
 	private @Nullable Instant accessed;
+
+	private boolean servlet;
 
 	private CompletableFuture<?> lastSave = CompletableFuture.completedFuture(null);
 
@@ -73,6 +81,10 @@ final class ClusterSession implements Session {
 	 */
 	void afterEachChange(Runnable action) {
 		this.afterChange = action;
+	}
+
+	synchronized void markAsServletSession() {
+		this.servlet = true;
 	}
 
 	@Override
@@ -139,7 +151,11 @@ final class ClusterSession implements Session {
 	@Override
 	public void setMaxInactiveInterval(Duration interval) {
 		synchronized (this) {
-			this.timeout = interval;
+			// For the HttpSession of a request, zero means that the session never
+			// expires.
+			// For a session from the repository, it means that the session has expired.
+			boolean httpSession = this.servlet && isAccessed() && !isExpired();
+			this.timeout = (interval.isZero() && httpSession) ? SessionRecord.NO_TIMEOUT : interval;
 		}
 		this.afterChange.run();
 	}
@@ -274,10 +290,7 @@ final class ClusterSession implements Session {
 		}
 
 		@Nullable Object get() {
-			// Spring puts a bean back only after the response has been sent, which is too
-			// late for the browser's next request.
-			boolean tracked = this.name.startsWith(SCOPED_BEAN)
-					|| ClusterSession.this.settings.options().saveMode() != SaveMode.ON_SET_ATTRIBUTE;
+			boolean tracked = isTracked();
 			if (this.value == null && !this.unreadable) {
 				this.value = serializer().deserialize(this.name, this.bytes);
 				this.unreadable = this.value == null;
@@ -287,6 +300,17 @@ final class ClusterSession implements Session {
 			}
 			this.putBack |= tracked;
 			return this.value;
+		}
+
+		/** Returns whether a change inside the value is saved without setAttribute. */
+		private boolean isTracked() {
+			SaveMode mode = ClusterSession.this.settings.options().saveMode();
+			if (mode == null) {
+				return !MANAGED.matcher(this.name).lookingAt();
+			}
+			// Spring puts a bean back only after the response has been sent, which is too
+			// late for the browser's next request.
+			return mode != SaveMode.ON_SET_ATTRIBUTE || this.name.startsWith(SCOPED_BEAN);
 		}
 
 		void set(Object value) {

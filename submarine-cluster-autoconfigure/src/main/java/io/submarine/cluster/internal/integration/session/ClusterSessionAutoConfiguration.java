@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletContext;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -39,12 +40,14 @@ import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionProperties;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.session.FlushMode;
 import org.springframework.session.IndexResolver;
@@ -57,6 +60,7 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
+import org.springframework.session.web.http.DefaultCookieSerializer;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.server.session.WebSessionManager;
 
@@ -126,8 +130,7 @@ final class ClusterSessionAutoConfiguration {
 			// Spring Session JDBC applies ALWAYS before it loads the attributes, so that
 			// mode has no effect there.
 			.map((mode) -> (mode == SaveMode.ALWAYS) ? SaveMode.ON_SET_ATTRIBUTE : mode)
-			.orElseGet(() -> binder.bind("spring.session.data.redis.save-mode", SaveMode.class)
-				.orElseGet(SessionOptions.DEFAULTS::saveMode));
+			.orElse(binder.bind("spring.session.data.redis.save-mode", SaveMode.class).orElse(null));
 		FlushMode flushMode = binder.bind("spring.session.jdbc.flush-mode", FlushMode.class)
 			.orElseGet(() -> binder.bind("spring.session.data.redis.flush-mode", FlushMode.class)
 				.orElseGet(SessionOptions.DEFAULTS::flushMode));
@@ -152,7 +155,7 @@ final class ClusterSessionAutoConfiguration {
 			return MapSession.DEFAULT_MAX_INACTIVE_INTERVAL;
 		}
 		// As in a servlet container, a configured value of zero means "no timeout".
-		return timeout.isZero() ? Duration.ofSeconds(-1) : timeout;
+		return timeout.isZero() ? SessionRecord.NO_TIMEOUT : timeout;
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -181,6 +184,17 @@ final class ClusterSessionAutoConfiguration {
 		SessionEvents sessionEvents(SessionStore store, ClusterSessionRepository repository,
 				ApplicationContext context) {
 			return new SessionEvents(store, repository, context);
+		}
+
+		@Bean("submarine.servletContextSessionSettings")
+		ServletContextSettings servletContextSettings(SessionStore store, SessionProperties properties,
+				ObjectProvider<DefaultCookieSerializer> cookies) {
+			return new ServletContextSettings(store, properties.getTimeout() != null, cookies);
+		}
+
+		@Bean("submarine.servletContextSessionDefaults")
+		ServletContextInitializer servletContextDefaults(ServletContextSettings settings) {
+			return new FirstInitializer(settings);
 		}
 
 		@Bean("submarine.sessionFilter")
@@ -213,6 +227,17 @@ final class ClusterSessionAutoConfiguration {
 			registration
 				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
 			return registration;
+		}
+
+		/** Spring Boot ignores the order on the factory method of an initializer. */
+		@Order(Ordered.HIGHEST_PRECEDENCE)
+		record FirstInitializer(ServletContextSettings settings) implements ServletContextInitializer {
+
+			@Override
+			public void onStartup(ServletContext context) {
+				this.settings.rememberDefaults(context);
+			}
+
 		}
 
 		@Configuration(proxyBeanMethods = false)

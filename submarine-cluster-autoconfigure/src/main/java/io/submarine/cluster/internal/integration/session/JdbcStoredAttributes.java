@@ -8,12 +8,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
-import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.support.RateLimitedLog;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.session.SessionUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -29,9 +27,6 @@ import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
  * An update is not atomic. Refreshes of tokens exclude each other with the lock, and an
  * update cannot restore an attribute or a session that has just been removed, because its
  * SQL then matches no row.
- * <p>
- * These sessions must remain usable without the cluster. If the lock is unavailable, the
- * caller therefore continues without it, as Spring Security does by default.
  */
 final class JdbcStoredAttributes implements StoredAttributes {
 
@@ -39,8 +34,6 @@ final class JdbcStoredAttributes implements StoredAttributes {
 	private final BeanFactory beans;
 
 	private final SaveMode saveMode;
-
-	private final RateLimitedLog log = new RateLimitedLog(Loggers.get(JdbcStoredAttributes.class));
 
 	JdbcStoredAttributes(BeanFactory beans, SaveMode saveMode) {
 		this.beans = beans;
@@ -89,27 +82,17 @@ final class JdbcStoredAttributes implements StoredAttributes {
 
 	@Override
 	public CompletableFuture<Runnable> lock(Key key, Duration wait) {
-		Cluster cluster = this.beans.getBean(Cluster.class);
-		Optional<Services> services = ClusterParts.findServices(cluster,
-				this.beans.getBeanProvider(ClusterInstance.class));
-		if (services.isEmpty()) {
-			return CompletableFuture.completedFuture(withoutLock("The Cluster bean has been replaced."));
-		}
-		ClusterStatus status = cluster.view().status();
-		if (status != ClusterStatus.AVAILABLE) {
-			return CompletableFuture.completedFuture(withoutLock("The status of the cluster is " + status + "."));
-		}
-		return key.lock(services.get(), wait)
-			.exceptionally((failure) -> withoutLock(
-					String.valueOf((failure instanceof CompletionException) ? failure.getCause() : failure)));
-	}
-
-	private Runnable withoutLock(String cause) {
-		this.log.warn("Cannot acquire the cluster lock for refreshing OAuth2 tokens, so the refresh continues without "
-				+ "it. If parallel requests use the same refresh token, the provider may reject one of them. Cause: "
-				+ cause);
-		return () -> {
-		};
+		// A test can replace the Cluster bean with a mock, which has no locks.
+		return ClusterParts
+			.findServices(this.beans.getBean(Cluster.class), this.beans.getBeanProvider(ClusterInstance.class))
+			.map((services) -> key.lock(services, wait).exceptionally((failure) -> {
+				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+				throw (cause instanceof ClusterException outage)
+						? new SessionUnavailableException(UnavailableResponse.TEXT, outage)
+						: new CompletionException(cause);
+			}))
+			.orElseGet(() -> CompletableFuture.completedFuture(() -> {
+			}));
 	}
 
 }

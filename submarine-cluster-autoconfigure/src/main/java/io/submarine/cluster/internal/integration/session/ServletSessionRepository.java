@@ -27,7 +27,7 @@ class ServletSessionRepository implements ClusterSessionRepository {
 
 	@Override
 	public Session createSession() {
-		return applyFlushMode(this.store.create());
+		return adopt(this.store.create());
 	}
 
 	@Override
@@ -52,7 +52,7 @@ class ServletSessionRepository implements ClusterSessionRepository {
 			return own;
 		}
 		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open)
-			.map(this::applyFlushMode)
+			.map(this::adopt)
 			.orElse(null);
 		if (request != null) {
 			request.remember(session);
@@ -69,11 +69,12 @@ class ServletSessionRepository implements ClusterSessionRepository {
 	@Override
 	public Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue) {
 		Map<String, Session> sessions = this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
-		sessions.values().forEach((session) -> applyFlushMode((ClusterSession) session));
+		sessions.values().forEach((session) -> adopt((ClusterSession) session));
 		return sessions;
 	}
 
-	private ClusterSession applyFlushMode(ClusterSession session) {
+	private ClusterSession adopt(ClusterSession session) {
+		session.markAsServletSession();
 		if (this.store.options().flushMode() == FlushMode.IMMEDIATE) {
 			session.afterEachChange(() -> save(session));
 		}

@@ -52,13 +52,22 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	private void publish(HttpSessionEvent kind, SessionRecord record) {
 		// The version is unknown. If a listener saves the session, the comparison fails,
 		// and the changes are applied to the current entry if there is one.
-		Session session = this.store.copyOf(new StoredSession(record, Long.MAX_VALUE, false));
+		ClusterSession session = this.store.copyOf(new StoredSession(record, Long.MAX_VALUE, false));
 		AbstractSessionEvent event = switch (kind) {
 			case CREATED -> new SessionCreatedEvent(this.repository, session);
 			case DELETED -> new SessionDeletedEvent(this.repository, session);
 			case EXPIRED -> new SessionExpiredEvent(this.repository, session);
 		};
 		this.publisher.publishEvent(event);
+		if (kind == HttpSessionEvent.CREATED) {
+			if (session.getMaxInactiveInterval().isZero()) {
+				session.setMaxInactiveInterval(SessionRecord.NO_TIMEOUT);
+			}
+			SessionChanges changes = session.changes();
+			if (!changes.isEmpty()) {
+				this.store.initialize(changes).join();
+			}
+		}
 	}
 
 	@Override

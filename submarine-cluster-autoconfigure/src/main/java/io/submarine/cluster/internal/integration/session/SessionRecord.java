@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, @Nullable String principal,
 		Map<String, ByteString> attributes) {
 
+	static final Duration NO_TIMEOUT = Duration.ofSeconds(-1);
+
 	private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofMinutes(1);
 
 	private static final int FORMAT = 1;

@@ -47,6 +47,12 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	private static final Duration STALE_RETRY_DELAY = Duration.ofSeconds(2);
 
+	/**
+	 * Bounds the time for which a connection outlives its session if no event arrives,
+	 * because this instance is partitioned or the instance of the logout has crashed.
+	 */
+	private static final Duration VERIFICATION_PERIOD = Duration.ofMinutes(1);
+
 	private static final CloseStatus ENDED = CloseStatus.POLICY_VIOLATION.withReason("The HTTP session has ended");
 
 	/**
@@ -67,6 +73,8 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 	private final Executor verifier;
 
 	private @Nullable TopicSubscription subscription;
+
+	private boolean closed;
 
 	SessionSockets(SessionStore store, Scheduler scheduler) {
 		this.store = store;
@@ -141,6 +149,7 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 	private synchronized void add(Connection connection) {
 		if (this.subscription == null) {
 			this.subscription = this.store.subscribe(this);
+			verifyPeriodically();
 		}
 		this.connections.computeIfAbsent(connection.login().created(), (created) -> ConcurrentHashMap.newKeySet())
 			.add(connection);
@@ -182,6 +191,17 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 				this.verificationPending.set(false);
 				this.connections.values().forEach((open) -> open.forEach(this::verify));
 			});
+		}
+	}
+
+	private synchronized void verifyPeriodically() {
+		if (!this.closed) {
+			this.scheduler.schedule(() -> {
+				onGap();
+				// The verifier has one thread, so the next period starts after this
+				// round.
+				this.verifier.execute(this::verifyPeriodically);
+			}, VERIFICATION_PERIOD, this.verifier);
 		}
 	}
 
@@ -232,6 +252,7 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	@Override
 	public synchronized void close() {
+		this.closed = true;
 		if (this.subscription != null) {
 			this.subscription.close();
 		}

@@ -99,6 +99,8 @@ final class SessionStore {
 
 	private final Settings settings;
 
+	private volatile Duration defaultTimeout;
+
 	private final Clock clock;
 
 	private final String sessionPrefix;
@@ -109,16 +111,21 @@ final class SessionStore {
 		this.entries = entries;
 		this.topics = topics;
 		this.settings = settings;
+		this.defaultTimeout = settings.timeout();
 		this.clock = clock;
 		String namespace = TransientEntries.segment(settings.namespace());
 		this.sessionPrefix = Keys.HTTP_SESSIONS + namespace + "/";
 		this.indexPrefix = Keys.PRINCIPALS + namespace + "/";
 	}
 
+	void setDefaultTimeout(Duration timeout) {
+		this.defaultTimeout = timeout;
+	}
+
 	ClusterSession create() {
 		Instant now = this.clock.instant();
 		return copyOf(new StoredSession(
-				new SessionRecord(this.settings.ids().generate(), now, now, this.settings.timeout(), null, Map.of()), 0,
+				new SessionRecord(this.settings.ids().generate(), now, now, this.defaultTimeout, null, Map.of()), 0,
 				false));
 	}
 
@@ -392,10 +399,7 @@ final class SessionStore {
 		String index = indexKey(after);
 		ByteString value = after.encode();
 		String owner = owner(after, value.size(), current.isNew());
-		// Nobody can use a revoked session, so a full quota evicts it before idle
-		// sessions.
-		Duration idle = after.isRevoked() ? TransientEntries.MAX_TTL
-				: Duration.between(after.accessed(), this.clock.instant());
+		Duration idle = Duration.between(after.accessed(), this.clock.instant());
 		boolean moves = !current.isNew() && !before.id().equals(after.id());
 		Transaction.Builder transaction = Transaction.newBuilder()
 			.addCompare(TransientEntries.versionIs(key, moves ? 0 : current.version()))
@@ -516,6 +520,34 @@ final class SessionStore {
 	/** Saves a session unless another caller has changed it since it was loaded. */
 	CompletableFuture<Boolean> saveIfLatest(ClusterSession session) {
 		return commit(session.stored(), session.changes()).thenApply(Optional::isPresent);
+	}
+
+	/**
+	 * Stores what the listeners have set in a new session. The listeners run on every
+	 * instance and after the request, so their values must never replace those that a
+	 * request has set.
+	 */
+	CompletableFuture<Boolean> initialize(SessionChanges changes) {
+		return findLatest(changes.before().id()).thenComposeAsync((found) -> {
+			if (found.isEmpty()) {
+				return CompletableFuture.completedFuture(true);
+			}
+			SessionRecord current = found.get().record();
+			Map<String, ByteString> attributes = new HashMap<>(current.attributes());
+			changes.after().attributes().forEach((name, value) -> {
+				if (!changes.before().attributes().containsKey(name)) {
+					attributes.putIfAbsent(name, value);
+				}
+			});
+			boolean untouched = current.timeout().equals(this.defaultTimeout)
+					&& current.timeout().equals(changes.before().timeout());
+			SessionChanges missing = new SessionChanges(current,
+					new SessionRecord(current.id(), current.created(), current.accessed(),
+							(untouched ? changes.after() : current).timeout(), current.principal(), attributes));
+			return missing.isEmpty() ? CompletableFuture.completedFuture(true)
+					: commit(found.get(), missing).thenApply(Optional::isPresent);
+		}, this.entries.steps())
+			.thenCompose((done) -> done ? CompletableFuture.completedFuture(true) : initialize(changes));
 	}
 
 	TopicSubscription subscribe(TopicListener<ByteString> listener) {

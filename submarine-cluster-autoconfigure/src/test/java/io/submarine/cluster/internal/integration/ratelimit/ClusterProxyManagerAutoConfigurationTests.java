@@ -61,10 +61,21 @@ class ClusterProxyManagerAutoConfigurationTests {
 	}
 
 	@Test
-	void serverOutageFallsBackToLocalBucketsOrThrowsIfFallbackIsDisabled() {
+	void serverOutageDoesNotRefillALimit() {
+		ConfigurableApplicationContext server = this.instances.start(Object.class, TIMEOUT);
+		ClusterProxyManager impatient = this.instances
+			.start(Object.class, "submarine.cluster.rate-limits.timeout=100ms")
+			.getBean(ClusterProxyManager.class);
+		assertThat(search(server.getBean(ClusterProxyManager.class)).tryConsume(5)).isTrue();
+		server.close();
+		assertThatThrownBy(() -> search(impatient).tryConsume(1)).isInstanceOf(ClusterException.class);
+	}
+
+	@Test
+	void localFallbackAppliesUnlessALimitOptsOut() {
 		ConfigurableApplicationContext server = this.instances.start();
 		ConfigurableApplicationContext client = this.instances.start(Object.class,
-				"submarine.cluster.rate-limits.timeout=100ms");
+				"submarine.cluster.rate-limits.timeout=100ms", "submarine.cluster.rate-limits.local-fallback=true");
 		server.close();
 		ClusterProxyManager buckets = client.getBean(ClusterProxyManager.class);
 		assertThat(search(buckets).tryConsume(5)).isTrue();

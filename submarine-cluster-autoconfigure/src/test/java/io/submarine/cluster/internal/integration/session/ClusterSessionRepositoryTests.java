@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
+import io.submarine.cluster.session.SessionUnavailableException;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.InBothModes.Mode;
 import io.submarine.cluster.testing.Instances;
@@ -57,6 +58,7 @@ import org.springframework.web.server.session.DefaultWebSessionManager;
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Uses the repositories of a server and a client, which share a controllable clock. */
@@ -139,17 +141,27 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void changesInsideAnAttributeAreSavedOnlyAfterSetAttribute() {
-		Session session = load(save("cart", new ArrayList<>()));
-		List<String> cart = session.getAttribute("cart");
-		cart.add("book");
+	void changesInsideAnAttributeAreSavedWithoutSetAttribute() {
+		Session reader = load(save("cart", new ArrayList<>()));
+		assertThat(reader.<List<String>>getAttribute("cart")).isEmpty();
+		Session writer = load(reader);
+		writer.<List<String>>getAttribute("cart").add("book");
+		this.second.save(writer);
+		this.second.save(reader);
+		assertThat(load(reader).<List<String>>getAttribute("cart")).containsExactly("book");
+	}
+
+	@Test
+	void changesInsideAnAttributeOfSpringAreSavedOnlyAfterSetAttribute() {
+		String name = "SPRING_SECURITY_SAVED_REQUEST";
+		Session session = load(save(name, new ArrayList<>()));
+		List<String> value = session.getAttribute(name);
+		value.add("temporary");
 		this.second.save(session);
-		assertThat(load(session).<List<String>>getAttribute("cart")).isEmpty();
-		session.setAttribute("cart", cart);
+		assertThat(load(session).<List<String>>getAttribute(name)).isEmpty();
+		session.setAttribute(name, value);
 		this.second.save(session);
-		cart.clear();
-		this.second.save(session);
-		assertThat(load(session).<List<String>>getAttribute("cart")).containsExactly("book");
+		assertThat(load(session).<List<String>>getAttribute(name)).containsExactly("temporary");
 	}
 
 	@Test
@@ -394,14 +406,71 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void fullQuotaEvictsRevokedSessionsBeforeIdleSessions() {
-		List<Session> sessions = IntStream.range(0, 20)
-			.mapToObj((i) -> save(PRINCIPAL, i + "x".repeat(25_000)))
+	void fullQuotaRejectsNewLoginsAndLogsNobodyOut() {
+		SessionStore store = store(this.client, "shop");
+		Map<Session, CompletableFuture<?>> saves = new HashMap<>();
+		for (int i = 0; i < 60; i++) {
+			Session session = store.create();
+			session.setAttribute(PRINCIPAL, "user" + i);
+			session.setAttribute("data", new byte[30_000]);
+			saves.put(session, store.save(session));
+		}
+		List<Session> accepted = saves.keySet()
+			.stream()
+			.filter((session) -> saves.get(session).handle((done, failure) -> failure == null).join())
 			.toList();
-		Session revoked = sessions.get(10);
-		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
-		save(PRINCIPAL, "y".repeat(25_000));
-		assertThat(sessions).filteredOn((session) -> load(session) == null).containsExactly(revoked);
+		assertThat(accepted).hasSizeBetween(20, 29).allMatch((session) -> this.first.findById(session.getId()) != null);
+		assertThatThrownBy(() -> IntStream.range(0, 20).forEach((i) -> save(PRINCIPAL, i + "x".repeat(15_000))))
+			.isInstanceOf(SessionUnavailableException.class)
+			.cause()
+			.hasMessageContainingAll("the quota is full", "submarine.cluster.sessions.max-size");
+		Session growing = load(accepted.get(0));
+		growing.setAttribute("data", new byte[60_000]);
+		this.second.save(growing);
+		assertThat(accepted).allMatch((session) -> load(session) != null);
+		this.first.deleteById(growing.getId());
+		assertThat(load(save(PRINCIPAL, "y".repeat(10_000)))).isNotNull();
+	}
+
+	@Test
+	void severalGreedyAccountsOrAnotherApplicationLeaveRoomForLogins() {
+		Session existing = save(PRINCIPAL, "alice");
+		ClusterSessionRepository blog = new ServletSessionRepository(store(this.client, "blog"));
+		for (boolean greedy : List.of(true, false)) {
+			List<Session> flood = new ArrayList<>();
+			ClusterSessionRepository sessions = greedy ? this.first : blog;
+			assertThatThrownBy(() -> IntStream.range(0, 60).forEach((i) -> {
+				Session session = sessions.createSession();
+				session.setAttribute(PRINCIPAL, "mallory" + (greedy ? i % 5 : i));
+				session.setAttribute("data", new byte[30_000]);
+				sessions.save(session);
+				flood.add(session);
+			})).isInstanceOf(SessionUnavailableException.class);
+			flood.forEach((session) -> assertThat(sessions.findById(session.getId())).isNotNull());
+			Session honest = save(PRINCIPAL, "x".repeat(20_000));
+			assertThat(List.of(existing, honest)).allMatch((session) -> load(session) != null);
+			this.first.deleteById(honest.getId());
+			flood.forEach((session) -> sessions.deleteById(session.getId()));
+		}
+	}
+
+	@Test
+	void listenerInitializesANewSessionWithoutOverwritingTheRequest() {
+		listen(this.client);
+		new SessionEvents(store(this.client, "shop"), this, (event) -> {
+			Session session = ((AbstractSessionEvent) event).getSession();
+			session.setMaxInactiveInterval(Duration.ofMinutes(5));
+			session.setAttribute("language", "en");
+			session.setAttribute("theme", "dark");
+		}).start();
+		Session plain = save("language", "de");
+		Session custom = this.first.createSession();
+		custom.setMaxInactiveInterval(Duration.ofHours(2));
+		this.first.save(custom);
+		await().until(() -> Stream.of(plain, custom).allMatch((each) -> load(each).getAttribute("theme") != null));
+		assertThat(load(plain).getMaxInactiveInterval()).hasMinutes(5);
+		assertThat(load(plain).<String>getAttribute("language")).isEqualTo("de");
+		assertThat(load(custom).getMaxInactiveInterval()).hasHours(2);
 	}
 
 	@Test

@@ -90,6 +90,23 @@ class SessionSocketsTests {
 		verify(socket, never()).close(any());
 	}
 
+	@Test
+	void webSocketIsClosedWithinAMinuteIfTheEventOfItsLogoutIsLost() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
+		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
+		given(store.find(any()))
+			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
+		WebSocketSession socket = connect(new SessionSockets(store, time), new MockHttpServletRequest());
+		time.advance(Duration.ofSeconds(150));
+		verify(socket, never()).close(any());
+
+		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		givenSessionsOfAlice(store);
+		time.advance(Duration.ofMinutes(1));
+		verify(socket).close(argThat((status) -> status.getCode() == 1008));
+	}
+
 	private static void givenSessionsOfAlice(SessionStore store, Instant... creationTimes) {
 		List<StoredSession> sessions = Stream.of(creationTimes)
 			.map((created) -> new SessionRecord("new", created, created, Duration.ZERO, "alice", Map.of()))
