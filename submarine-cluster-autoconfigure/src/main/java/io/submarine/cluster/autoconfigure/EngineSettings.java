@@ -57,6 +57,8 @@ final class EngineSettings {
 
 	private static final int VALUES_PER_MESSAGE = 128;
 
+	private static final int MAX_CONNECTIONS = 1_000_000;
+
 	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
 
 	private final ClusterName name;
@@ -147,7 +149,8 @@ final class EngineSettings {
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.limits(limits())
 				.snapshots(new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
-						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
+						upTo(DataSize.ofGigabytes(64).toBytes(), "server.snapshot-log-size",
+								this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
 				.writes(writes())
 				.topicBufferBytes(inHeap("topics.buffer-size", this.properties.topics().bufferSize()))
@@ -190,11 +193,10 @@ final class EngineSettings {
 				this.properties.security(), this.context.getBeanProvider(SslBundles.class).getIfAvailable(),
 				this.role.server() ? bind(self()) : null)
 			.forServerList(this.setup.seeds(this.role));
-		return checked(() -> new TransportSettings(
-				new PortLimits(messageBytes(),
-						(int) positive("server.max-connections-per-address",
-								this.properties.server().maxConnectionsPerAddress()),
-						(int) positive("server.max-connections", this.properties.server().maxConnections())),
+		return checked(() -> new TransportSettings(new PortLimits(messageBytes(),
+				(int) upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
+						this.properties.server().maxConnectionsPerAddress()),
+				(int) upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
 				LinkSettings.DEFAULT, security, List.of(), this.properties.environment()));
 	}
 
@@ -246,8 +248,8 @@ final class EngineSettings {
 			.setMaxValueBytes(positive("metadata.max-value-size", metadata.maxValueSize().toBytes()))
 			.setMaxStoreBytes(inHeap("metadata.max-store-size", metadata.maxStoreSize()))
 			.setMaxTransactionOperations(DefaultLimits.limits().getMaxTransactionOperations())
-			.setMaxLeases((int) positive("metadata.max-leases", metadata.maxLeases()))
-			.setFeedMaxItems(positive("feed.max-items", this.properties.feed().maxItems()))
+			.setMaxLeases((int) upTo(10_000_000, "metadata.max-leases", metadata.maxLeases()))
+			.setFeedMaxItems(upTo(100_000_000, "feed.max-items", this.properties.feed().maxItems()))
 			.setFeedMaxBytes(inHeap("feed.max-size", this.properties.feed().maxSize()))
 			.setSessionsBytes(inHeap("sessions.max-size", this.properties.sessions().maxSize()))
 			.setAnonymousSessionsBytes(
@@ -286,6 +288,14 @@ final class EngineSettings {
 						.formatted(this.name.property(setting), value.toMegabytes(), heap >> 20));
 		}
 		return (value != null) ? positive(setting, value.toBytes()) : 0;
+	}
+
+	private long upTo(long max, String setting, long value) {
+		if (value > max) {
+			throw new IllegalArgumentException(
+					"%s is %s, but must not exceed %s".formatted(this.name.property(setting), value, max));
+		}
+		return positive(setting, value);
 	}
 
 	private long positive(String setting, long value) {

@@ -223,6 +223,7 @@ class StartFailuresTests {
 					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | Cannot set up shared-secret authentication for cluster submarine-server | Configure
 					submarine.cluster.security.secret=${MY_CLUSTER_SECRET} | The value of submarine.cluster.security.secret contains the unresolved placeholder | Define
 					submarine.server.address=a | The property submarine.server.address does not exist | If you meant submarine.server.addr
+					submarine.cluster.metadata.max-leases=2000000000 | The configuration of cluster submarine-server is invalid: submarine.cluster.metadata.max-leases is 2000000000, but must not exceed 10000000 | Correct the property
 					submarine.cluster.metadata.max-leases=0 | The configuration of cluster submarine-server is invalid: | Correct the property
 					""")
 	void reportsAnInvalidPropertyWithACorrectiveAction(String property, String description, String action) {
