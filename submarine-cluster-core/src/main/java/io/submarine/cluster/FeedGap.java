@@ -36,6 +36,7 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 			case DATA_REPLACED -> "any changes that were still undelivered when the cluster continued with a new "
 					+ "change feed after a restore, a recovery or a bootstrap";
 			case POSITION_LOST -> "any changes since its last shutdown, because its saved position could not be read";
+			case EVENTS_LOST -> "any events that an instance could not publish after their transactions had committed";
 		};
 	}
 
@@ -60,7 +61,14 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 		/**
 		 * The position that an event listener had saved could not be read.
 		 */
-		POSITION_LOST
+		POSITION_LOST,
+
+		/**
+		 * An event of a committed database transaction could not be published, or an
+		 * instance that publishes such events without the outbox has crashed or lost its
+		 * connection. Only readers of events receive this cause.
+		 */
+		EVENTS_LOST
 
 	}
 

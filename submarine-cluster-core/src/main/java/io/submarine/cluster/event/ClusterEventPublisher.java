@@ -29,8 +29,13 @@ import io.submarine.cluster.metadata.WatchOptions;
  * event is published once, even if the process crashes or the cluster is unavailable at
  * that time. The committing thread waits up to the operation timeout for the publication,
  * also after an asynchronous call. If that attempt fails, events that the thread later
- * publishes without the outbox can arrive first. In any other transaction, the event is
- * lost if the process crashes or publishing fails after the commit.
+ * publishes without the outbox can arrive first.
+ * <p>
+ * In any other transaction, the event is kept in memory and retried after the commit, so
+ * it can arrive twice. If the event is lost, for example in a crash, listeners receive a
+ * {@link io.submarine.cluster.FeedGap}. If the cluster has been unreachable for six
+ * seconds, that gap cannot be guaranteed, so the commit fails with a
+ * {@link io.submarine.cluster.NotAppliedException}.
  * <p>
  * Use {@link #immediately()} to publish regardless of the transaction. Events are not
  * deferred in reactive transactions, and a call that may be part of one logs a warning.

@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
@@ -22,10 +24,9 @@ import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.EventContent;
+import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
-import io.submarine.cluster.internal.support.caller.AfterCommit;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
@@ -71,6 +72,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private final ClusterEventPublisher immediate = new Immediate();
 
+	private final DeferredEvents deferred;
+
 	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
 
 	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterEventPublisher.class);
@@ -104,6 +107,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		this.memberKind = memberKind;
 		this.directory = directory;
 		this.settings = settings;
+		this.deferred = new DeferredEvents(this);
 		client.encodeEventsWith(this::encode);
 	}
 
@@ -145,7 +149,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		if (ReactiveTransactions.isAnyOpen()) {
 			this.reactiveWarning.log("An event was published while a reactive transaction was open. If the call is "
 					+ "part of that transaction, listeners receive the event before the commit, and even after a "
-					+ "rollback. Publish the event after the transaction has completed, and use "
+					+ "rollback. Publish the event from a @TransactionalEventListener, and use "
 					+ "ClusterEventPublisher.immediately() to turn off this check.");
 		}
 		return false;
@@ -153,7 +157,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private PublishedEvent defer(EventMessage message, boolean blocking) {
 		if (!store(Outbox.Kind.EVENT, () -> message)) {
-			AfterCommit.add(new DeferredEvent(this, message, blocking));
+			this.deferred.add(message, blocking);
 		}
 		return new PublishedEvent(message.id(), 0);
 	}
@@ -220,10 +224,18 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return EventWatch.open(this, type, listener, WatchOptions.of(options));
 	}
 
-	/** See {@link LocalServer#isBehind()}. */
+	/**
+	 * Returns whether events that have been published may be overdue on this instance.
+	 */
 	public boolean isBehind() {
 		LocalServer local = this.client.localServer();
-		return local != null && local.isBehind();
+		if (local != null && local.handlesAllCalls()) {
+			return local.isBehind();
+		}
+		// A server whose disk is nearly full is read-only, but still receives events.
+		ClusterView view = this.client.view();
+		return view.status() != ClusterStatus.AVAILABLE
+				&& (view.status() != ClusterStatus.READ_ONLY || view.staleness().toSeconds() > 0);
 	}
 
 	EventMessage encode(Object event, String target) {
@@ -258,7 +270,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	 * to all instances.
 	 */
 	FeedFilter filter() {
-		return FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name());
+		return PublisherMarker.addTo(FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name()));
 	}
 
 	private final class Immediate implements ClusterEventPublisher {

@@ -32,8 +32,9 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 
 	private EventWatch(ClusterEventTemplate events, Class<T> type, WatchListener<ClusterEvent<T>> listener,
 			WatchOptions options) {
-		super(events.client, "events of " + type.getSimpleName(), FeedFilter.nothing().withEvents(),
-				options.executorOr(events.client.watchers()), options.revision(), events.settings.timeout());
+		super(events.client, "events of " + type.getSimpleName(),
+				PublisherMarker.addTo(FeedFilter.nothing().withEvents()), options.executorOr(events.client.watchers()),
+				options.revision(), events.settings.timeout());
 		this.events = events;
 		this.type = type;
 		this.listener = listener;
@@ -53,7 +54,12 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 	public void onItems(List<FeedItem> items) {
 		List<ClusterEvent<T>> found = new ArrayList<>();
 		List<ReadFailedException> unreadable = new ArrayList<>();
+		FeedGap gap = null;
 		for (FeedItem item : items) {
+			FeedGap lost = PublisherMarker.gapOf(item);
+			if (lost != null) {
+				gap = lost;
+			}
 			if (!isClosed() && item instanceof EventPublished event) {
 				try {
 					read(event).ifPresent(found::add);
@@ -63,8 +69,15 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 				}
 			}
 		}
-		if (!found.isEmpty()) {
-			this.listener.onBatch(found);
+		try {
+			if (!found.isEmpty()) {
+				this.listener.onBatch(found);
+			}
+		}
+		finally {
+			if (gap != null && !isClosed()) {
+				onGap(gap);
+			}
 		}
 		// Report errors last, so that an error handler that throws cannot prevent the
 		// delivery of the readable events.

@@ -8,10 +8,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 
@@ -32,8 +29,6 @@ import org.springframework.util.ClassUtils;
  */
 final class ListenerResults {
 
-	private static final Logger logger = Loggers.get(ClusterEventListener.class);
-
 	private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
 
 	private final Method method;
@@ -51,8 +46,8 @@ final class ListenerResults {
 
 	/**
 	 * Validates the method's return type. Throws an exception if a library that is needed
-	 * to run an asynchronous result is missing, and logs a warning if the method is
-	 * {@code @Async} but returns nothing to wait for.
+	 * to run an asynchronous result is missing, or if the method is {@code @Async} but
+	 * returns nothing to wait for.
 	 */
 	void check(ListableBeanFactory beans, Class<?> bean) {
 		Class<?> returned = this.method.getReturnType();
@@ -69,9 +64,11 @@ final class ListenerResults {
 				&& Stream.of(this.method, bean)
 					.anyMatch((element) -> AnnotatedElementUtils.hasAnnotation(element, Async.class))
 				&& beans.getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, false, false).length > 0) {
-			logger.warn("Listener method {} is @Async and returns void, so events can be handled out of order "
-					+ "and failed calls are not retried. Remove @Async, because the listener already runs on a "
-					+ "dedicated thread, or return a CompletableFuture.", this.method);
+			throw new IllegalStateException(
+					("Listener method %s is @Async and returns void, so events would be handled out of order "
+							+ "and failed calls would not be retried. Remove @Async, because the listener already runs on a "
+							+ "dedicated thread, or return a CompletableFuture.")
+						.formatted(this.method));
 		}
 	}
 

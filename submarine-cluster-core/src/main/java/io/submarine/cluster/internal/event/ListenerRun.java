@@ -185,13 +185,20 @@ final class ListenerRun implements FeedFollower.Reader {
 			// again.
 			if (item.revision() >= this.position.next()) {
 				this.position.moveTo(item.revision());
-				if (this.stop.isGiven()
-						|| (item instanceof EventPublished event && !this.delivery.deliver(event, this.stop))) {
+				if (this.stop.isGiven() || !deliver(item)) {
 					return;
 				}
 				this.position.moveTo(item.revision() + 1);
 			}
 		}
+	}
+
+	private boolean deliver(FeedItem item) {
+		if (item instanceof EventPublished event) {
+			return this.delivery.deliver(event, this.stop);
+		}
+		FeedGap gap = PublisherMarker.gapOf(item);
+		return gap == null || this.delivery.deliver(gap, this.stop);
 	}
 
 	@Override

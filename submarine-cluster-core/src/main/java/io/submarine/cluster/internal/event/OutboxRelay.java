@@ -50,7 +50,7 @@ public final class OutboxRelay {
 	static final int MAX_ROWS = 100;
 
 	/** The rejections that can be caused by a row, and that a retry would not resolve. */
-	private static final Set<Reason> INVALID = EnumSet.of(Reason.INVALID_REQUEST, Reason.LIMIT_EXCEEDED,
+	static final Set<Reason> INVALID = EnumSet.of(Reason.INVALID_REQUEST, Reason.LIMIT_EXCEEDED,
 			Reason.MEMBER_NOT_FOUND);
 
 	private final ClusterClient client;
@@ -154,7 +154,9 @@ public final class OutboxRelay {
 			}
 			// Recording the row without its operation proves that the row caused the
 			// rejection, and that no other relay has sent it.
-			if (!commit(revision, receipt, List.of(), deadline)) {
+			boolean noReceiver = ex instanceof NotAppliedException rejected
+					&& rejected.reason() == Reason.MEMBER_NOT_FOUND;
+			if (!commit(revision, receipt, noReceiver ? List.of() : PublisherMarker.reportGap(), deadline)) {
 				return List.of();
 			}
 			Event event = operations.isEmpty() ? Event.getDefaultInstance() : operations.get(0).getPublish().getEvent();

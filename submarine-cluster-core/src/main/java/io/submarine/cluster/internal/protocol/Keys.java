@@ -41,6 +41,13 @@ public final class Keys {
 	public static final String OUTBOX_RECEIPTS = JOBS + "!outbox/";
 
 	/**
+	 * The key prefix of the entries that mark instances which may have unpublished
+	 * events. It lies under {@link #JOBS}, because the first format level accepts no new
+	 * prefixes.
+	 */
+	public static final String PUBLISHERS = JOBS + "!publishers/";
+
+	/**
 	 * The key prefix of the entries with which the clients of earlier releases announced
 	 * their shutdown in database mode. The state machine must keep accepting these keys,
 	 * because a restored Raft log has to produce the same revisions again.

@@ -16,13 +16,10 @@ import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.member.Registrations;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -34,6 +31,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.stereotype.Component;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class AnnotatedListenerTests {
@@ -248,10 +246,10 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void asyncListenerThatReturnsVoidCausesAWarning(CapturedOutput output) {
-		start(Detached.class);
-		assertThat(output).contains("Detached.on(", "is @Async and returns void");
+	void asyncListenerThatReturnsVoidFailsStartup() {
+		assertThatException().isThrownBy(() -> start(Detached.class))
+			.withStackTraceContaining("Detached.on(")
+			.withStackTraceContaining("is @Async and returns void");
 	}
 
 	@EnableAsync(proxyTargetClass = true)

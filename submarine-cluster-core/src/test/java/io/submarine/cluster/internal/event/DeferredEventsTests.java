@@ -2,8 +2,20 @@ package io.submarine.cluster.internal.event;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LeaseRevoke;
+import io.submarine.cluster.metadata.Watch;
+import io.submarine.cluster.metadata.WatchListener;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,8 +29,13 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
 
 @ExtendWith(OutputCaptureExtension.class)
 class DeferredEventsTests {
@@ -86,6 +103,70 @@ class DeferredEventsTests {
 		assertThat(output).contains("Failed to publish event 'text'");
 	}
 
+	@Test
+	void eventsAreRetriedInOrderAfterAnOutage() {
+		this.manager.afterCommit = () -> IntStream.range(0, 3)
+			.forEach((i) -> this.client.failNext(DeferredEventsTests::outage));
+		this.transactions.executeWithoutResult((status) -> Stream.of("a", "b").forEach(this::publish));
+		try (ReadEvents read = new ReadEvents(this.client)) {
+			read.await(2);
+		}
+		assertPublished("a", "b");
+	}
+
+	@Test
+	void transactionRollsBackIfTheLossOfItsEventCouldNotBeReported() {
+		this.client.failNext(DeferredEventsTests::outage);
+		assertThatNotApplied(Reason.NO_QUORUM)
+			.isThrownBy(() -> this.transactions.executeWithoutResult((status) -> publish("discarded")))
+			.withMessageContainingAll("not committed", "submarine_outbox");
+		this.transactions.executeWithoutResult((status) -> publish("a"));
+		assertPublished("a");
+	}
+
+	@Test
+	void listenersReceiveAGapWhenAPublisherCrashesButNotWhenItShutsDown() {
+		this.transactions.executeWithoutResult((status) -> publish("a"));
+		RecordingHandler handler = new RecordingHandler();
+		ListenerContainer listener = TestListeners.start(new ListenerContainer("texts", this.events,
+				handler.forPayloads(Text.class), new ListenerContainer.Options(true, true, false)));
+		WatchListener<ClusterEvent<Text>> subscriber = mock();
+		Watch watch = this.events.subscribe(Text.class, subscriber);
+		try {
+			this.client.expire(markers().get(0).getLeaseId());
+			verify(subscriber, timeout(30_000)).onGap(argThat((gap) -> gap.cause() == FeedGap.Cause.EVENTS_LOST));
+			ClusterEventTemplate other = TestListeners.publisher(this.client, CODEC, "other");
+			this.transactions.executeWithoutResult((status) -> other.publish(new Text("b")));
+			this.client.apply(Command.newBuilder()
+				.setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(markers().get(0).getLeaseId()))
+				.build());
+			publish("c");
+			handler.awaitEvents(2);
+			assertThat(handler.gaps).extracting(FeedGap::cause).containsExactly(FeedGap.Cause.EVENTS_LOST);
+		}
+		finally {
+			watch.close();
+			listener.stop();
+		}
+	}
+
+	@Test
+	void markerOfARejectedEventIsLeftToExpire() {
+		this.transactions.executeWithoutResult((status) -> publish("x".repeat(100_000)));
+		this.transactions.executeWithoutResult((status) -> publish("a"));
+		assertThat(markers()).hasSize(2);
+		this.client.stop();
+		assertThat(markers()).hasSize(1);
+	}
+
+	private static NotAppliedException outage() {
+		return new NotAppliedException(Reason.NO_QUORUM, "outage", null);
+	}
+
+	private List<Entry> markers() {
+		return this.client.state().list(Keys.PUBLISHERS, "", 10).getEntriesList();
+	}
+
 	private void publish(String text) {
 		this.events.publish(new Text(text));
 	}
@@ -106,6 +187,9 @@ class DeferredEventsTests {
 
 		private boolean commitFails;
 
+		private Runnable afterCommit = () -> {
+		};
+
 		@Override
 		protected Object doGetTransaction() {
 			return this;
@@ -120,6 +204,7 @@ class DeferredEventsTests {
 			if (this.commitFails) {
 				throw new TransactionSystemException("The connection was lost");
 			}
+			this.afterCommit.run();
 		}
 
 		@Override

@@ -8,8 +8,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.event.OutboxRelay.Page;
@@ -23,6 +25,9 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.metadata.Watch;
+import io.submarine.cluster.metadata.WatchListener;
+import io.submarine.cluster.metadata.WatchOptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +41,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
 
 @ExtendWith(OutputCaptureExtension.class)
 class OutboxRelayTests {
@@ -115,6 +124,12 @@ class OutboxRelayTests {
 		assertThat(this.table).isEmpty();
 		assertAllPublished();
 		assertThat(output).containsOnlyOnce("(departed)").containsOnlyOnce("(large)").contains("row 1 ", "row 2 ");
+		WatchListener<ClusterEvent<byte[]>> subscriber = mock();
+		Watch watch = TestListeners.publisher(this.client, TestListeners.codec(), "me")
+			.subscribe(byte[].class, subscriber, WatchOptions.after(0));
+		verify(subscriber, timeout(30_000).atLeastOnce())
+			.onGap(argThat((gap) -> gap.cause() == FeedGap.Cause.EVENTS_LOST));
+		watch.close();
 	}
 
 	@Test

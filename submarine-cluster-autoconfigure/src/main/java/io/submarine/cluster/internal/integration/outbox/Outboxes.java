@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.integration.outbox;
 
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,16 +13,19 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.hibernate.HibernateTransactionManager;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Creates a {@link JdbcOutbox} for each combination of a cluster and a transaction
@@ -34,6 +36,9 @@ final class Outboxes
 		implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory>, SmartLifecycle, PriorityOrdered {
 
 	private static final int MAX_NAME_LENGTH = 255;
+
+	private static final boolean ORM = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
+			Outboxes.class.getClassLoader());
 
 	private final Function<Services, String> clusterNames;
 
@@ -57,15 +62,12 @@ final class Outboxes
 		instances.forEach((instance) -> ClusterParts.findServices(instance, instances).ifPresent(this::add));
 	}
 
-	/**
-	 * Finds the data source by reflection, because the transaction managers for JDBC, JPA
-	 * and Hibernate have no common interface for it.
-	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (bean instanceof AbstractPlatformTransactionManager transactions) {
-			Method getter = ClassUtils.getMethodIfAvailable(bean.getClass(), "getDataSource");
-			if (getter != null && ReflectionUtils.invokeMethod(getter, bean) instanceof DataSource dataSource) {
+			DataSource dataSource = (bean instanceof DataSourceTransactionManager jdbc) ? jdbc.getDataSource()
+					: ORM ? Orm.dataSourceOf(bean) : null;
+			if (dataSource != null) {
 				OpenTransaction.Manager manager = new OpenTransaction.Manager(beanName, dataSource);
 				// The application may have set an immutable collection.
 				List<TransactionExecutionListener> listeners = new ArrayList<>(List.of(manager));
@@ -133,6 +135,20 @@ final class Outboxes
 	@Override
 	public int getPhase() {
 		return Integer.MIN_VALUE / 2 + 1;
+	}
+
+	/**
+	 * Contains the code that needs spring-orm, which is an optional dependency.
+	 */
+	private static final class Orm {
+
+		static @Nullable DataSource dataSourceOf(Object manager) {
+			if (manager instanceof JpaTransactionManager jpa) {
+				return jpa.getDataSource();
+			}
+			return (manager instanceof HibernateTransactionManager hibernate) ? hibernate.getDataSource() : null;
+		}
+
 	}
 
 }

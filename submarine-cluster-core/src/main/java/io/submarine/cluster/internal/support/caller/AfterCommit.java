@@ -89,6 +89,11 @@ public final class AfterCommit implements TransactionSynchronization {
 	}
 
 	@Override
+	public void beforeCommit(boolean readOnly) {
+		this.actions.forEach(Action::beforeCommit);
+	}
+
+	@Override
 	public void afterCompletion(int status) {
 		if (status == STATUS_COMMITTED) {
 			// The caller still occupies a database connection, so it waits for at most
@@ -104,9 +109,16 @@ public final class AfterCommit implements TransactionSynchronization {
 	}
 
 	/**
-	 * Work that depends on the commit. Implementations log failures instead of throwing.
+	 * Work that depends on the commit. After the commit, implementations log failures
+	 * instead of throwing.
 	 */
 	public interface Action {
+
+		/**
+		 * Runs before the commit, and can throw an exception to cause a rollback.
+		 */
+		default void beforeCommit() {
+		}
 
 		/**
 		 * Performs the work.
