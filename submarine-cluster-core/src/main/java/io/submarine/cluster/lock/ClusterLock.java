@@ -88,8 +88,9 @@ public interface ClusterLock extends AutoCloseable {
 	 * in the background. On a thread that Reactor marks as non-blocking, this method does
 	 * not wait at all. It never throws an exception, and repeated calls have no effect.
 	 * <p>
-	 * If you call this method inside a Spring transaction, the lock is released before
-	 * the transaction commits. The first such call logs a warning.
+	 * If you call this method inside a Spring transaction, the lock is released only
+	 * after that transaction has completed, so that the next holder sees the committed
+	 * data. Until then, the calling thread can acquire the lock again without waiting.
 	 */
 	@Override
 	void close();

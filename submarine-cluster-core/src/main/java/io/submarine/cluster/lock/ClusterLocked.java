@@ -23,8 +23,7 @@ import java.lang.annotation.Target;
  * {@code @Async}, {@code @Retryable}, this lock, {@code @Transactional},
  * {@code @Cacheable}. The lock is therefore released after the method's transaction has
  * committed. If the caller already has an active transaction, the lock is held until that
- * transaction completes. A reactive transaction of the caller is an exception: the lock
- * is released before the commit, and the first such call logs a warning.
+ * transaction completes. This also applies to a reactive transaction.
  * <p>
  * <b>Reentrancy.</b> While the method is running, and until the caller's transaction
  * completes, the same thread can call other methods that are annotated with the same
@@ -69,9 +68,10 @@ import java.lang.annotation.Target;
  * injection callback, such as a {@code @PostConstruct} method. Startup also fails if the
  * work of the result would run after the lock has been released, as with a {@code Flux},
  * {@code Callable} or {@code DeferredResult}. A call on {@code this} bypasses the proxy
- * and does not acquire the lock. At startup, the library logs a warning for each such
- * call that it detects. If the application context has no cluster, as in a test slice,
- * annotated methods run without a lock and a single warning is logged.
+ * and does not acquire the lock. The application fails to start if the library detects
+ * such a call, unless the caller may already hold the lock. If the application context
+ * has no cluster, as in a test slice, annotated methods run without a lock and a single
+ * warning is logged.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -26,23 +26,27 @@ import org.jspecify.annotations.Nullable;
  * reentrant and is held until the caller's transaction completes, use
  * {@link ClusterLocked}.
  * <p>
- * <b>Transactions.</b> If a lock is lost during a Spring transaction of the thread that
- * acquired it, the commit fails with a {@link io.submarine.cluster.NotAppliedException}
- * and the transaction is rolled back. A transaction that starts after the loss only logs
- * a warning, because the thread may have moved on to unrelated work. With
- * {@link #withLock}, every transaction that the function commits on its own thread is
- * checked.
+ * <b>Transactions.</b> A lock that is closed inside a Spring transaction is released
+ * after that transaction has completed. If a lock is lost during a Spring transaction of
+ * the thread that acquired it, the commit fails with a
+ * {@link io.submarine.cluster.NotAppliedException} and the transaction is rolled back. A
+ * transaction that starts after the loss only logs a warning, because the thread may have
+ * moved on to unrelated work. With {@link #withLock}, every transaction that the function
+ * commits on its own thread is checked.
  * <p>
  * <b>JPA.</b> If the thread has an open persistence context, as with open-in-view,
  * entities that were loaded before the lock was acquired keep their old state. Changing
  * such an entity can overwrite an update by the previous holder. {@link #acquire} and
- * {@link #tryAcquire} log a warning in that situation, once for each calling method.
+ * {@link #tryAcquire} log a warning in that situation, once for each calling method. With
+ * Hibernate, saving such an entity fails with an optimistic locking exception if its row
+ * has changed.
  * <p>
- * A lock name can be any non-empty string. Names are not hierarchical, so the locks
- * {@code orders} and {@code orders/7} are independent. If a name is not a valid key, is
- * longer than 400 bytes in UTF-8, or contains a segment that starts with {@code !}, it is
- * stored and displayed in an encoded form. That form consists of {@code !}, the first
- * characters of the name, and the name's SHA-256 hash.
+ * A lock name can be any non-empty string of up to 65,536 characters that does not
+ * contain an identity hash code, such as {@code java.lang.Object@5e91993f}. Names are not
+ * hierarchical, so the locks {@code orders} and {@code orders/7} are independent. If a
+ * name is not a valid key, is longer than 400 bytes in UTF-8, or contains a segment that
+ * starts with {@code !}, it is stored and displayed in an encoded form. That form
+ * consists of {@code !}, the first characters of the name, and the name's SHA-256 hash.
  * <p>
  * Implementations are thread-safe. You can mock this interface in tests.
  */
@@ -56,7 +60,7 @@ public interface ClusterLocks {
 	 * warning that names the holder and the locks of the waiting thread.
 	 * @param name the name of the lock
 	 * @return the lock, which the caller must close
-	 * @throws io.submarine.cluster.NotAppliedException if the name is empty, the
+	 * @throws io.submarine.cluster.NotAppliedException if the name is invalid, the
 	 * key-value store is full, the cluster does not respond within the operation timeout,
 	 * the application starts destroying its beans, or the thread is interrupted (its
 	 * interrupt flag remains set). In all these cases the lock was not acquired and does
@@ -96,11 +100,13 @@ public interface ClusterLocks {
 	 * on a library thread, and may block.
 	 * @param <T> the result type of the work
 	 * @return a future that completes with the outcome of the work, on a library thread,
-	 * after the lock has been released. If the lock is not acquired, the work is not
-	 * called. The future then fails with
-	 * {@link io.submarine.cluster.LockTimeoutException} if the wait time has elapsed, or
-	 * with another {@link io.submarine.cluster.NotAppliedException} in the same cases as
-	 * {@link #acquire}.
+	 * after the lock has been released. If the stage completes inside a Spring
+	 * transaction, the lock is released after that transaction, and the future does not
+	 * wait for the release. If the lock is not acquired, the work is not called. The
+	 * future then fails with {@link io.submarine.cluster.LockTimeoutException} if the
+	 * wait time has elapsed, or with another
+	 * {@link io.submarine.cluster.NotAppliedException} in the same cases as
+	 * {@link #acquire} or if 10,000 earlier calls have not finished.
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work);
@@ -114,7 +120,7 @@ public interface ClusterLocks {
 	 * @return the member ID of the holder, or empty if the lock is free
 	 * @throws io.submarine.cluster.ReadFailedException if the cluster does not respond
 	 * within the operation timeout
-	 * @throws io.submarine.cluster.NotAppliedException if the name is empty
+	 * @throws io.submarine.cluster.NotAppliedException if the name is empty or too long
 	 * @throws IllegalStateException in the same cases as {@link #acquire}
 	 */
 	Optional<String> holder(String name);
@@ -129,7 +135,7 @@ public interface ClusterLocks {
 	 * becoming a candidate, use {@link #holder}.
 	 * @param name the name of the election
 	 * @return the election. Calls with the same name return the same object.
-	 * @throws io.submarine.cluster.NotAppliedException if the name is empty or starts
+	 * @throws io.submarine.cluster.NotAppliedException if the name is invalid or starts
 	 * with {@code scheduled-tasks/}. That prefix is reserved for the elections of
 	 * scheduled jobs, which only instances that can run those jobs may win.
 	 * @see LeadershipEvent

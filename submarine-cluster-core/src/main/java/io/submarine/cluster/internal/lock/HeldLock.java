@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
+import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -30,6 +31,9 @@ import org.slf4j.Logger;
  * When the lease lapses, the lock is <em>in doubt</em> until it is either confirmed or
  * lost. A lock that has an {@code onLost} callback is lost at once, because the callback
  * must stop the holder's work before another holder can start.
+ * <p>
+ * A lock that is closed inside a transaction keeps its ticket until that transaction has
+ * completed. Otherwise, the next holder could read the data before the commit.
  */
 final class HeldLock implements ClusterLock {
 
@@ -65,6 +69,17 @@ final class HeldLock implements ClusterLock {
 	 * yet. Guarded by "this".
 	 */
 	private @Nullable CompletableFuture<?> deletion;
+
+	/**
+	 * The number of open transactions in which the lock was closed. Guarded by "this".
+	 */
+	private int transactions;
+
+	/**
+	 * How often the lock was reopened, so that the callbacks of an earlier use do not
+	 * run. Guarded by "this".
+	 */
+	private int use;
 
 	private volatile boolean closed;
 
@@ -120,7 +135,9 @@ final class HeldLock implements ClusterLock {
 	@Override
 	public synchronized void onLost(Runnable task) {
 		this.hasCallbacks = true;
-		var unused = this.lost.thenRunAsync(() -> run(task), this.lockCalls.client.callbacks(CallbackPool.LOSS));
+		int registeredIn = this.use;
+		var unused = this.lost.thenRunAsync(() -> run(task, registeredIn),
+				this.lockCalls.client.callbacks(CallbackPool.LOSS));
 		if (!isConfirmed()) {
 			giveUp(this.lease.describe(Loss.UNCONFIRMED));
 		}
@@ -227,10 +244,10 @@ final class HeldLock implements ClusterLock {
 		lost();
 	}
 
-	private void run(Runnable task) {
+	private void run(Runnable task, int registeredIn) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
 		synchronized (this) {
-			if (this.closed && !this.revoked) {
+			if ((this.closed && !this.revoked) || registeredIn != this.use) {
 				return;
 			}
 			this.begun.put(Thread.currentThread(), ended);
@@ -246,20 +263,76 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public void close() {
-		List<Future<?>> tasks;
 		synchronized (this) {
 			if (this.closed) {
 				return;
 			}
 			this.closed = true;
+		}
+		if (!keepForTransaction()) {
+			releaseAndWait();
+		}
+	}
+
+	/**
+	 * Closes the lock without blocking.
+	 * @return a future like that of {@link #release}, which does not wait for a
+	 * transaction
+	 */
+	CompletableFuture<?> closeAsync() {
+		this.closed = true;
+		return keepForTransaction() ? CompletableFuture.completedFuture(true) : release();
+	}
+
+	/**
+	 * Postpones the release until the current transaction has completed, and returns
+	 * whether any transaction still needs the lock.
+	 */
+	private synchronized boolean keepForTransaction() {
+		if (this.deletion != null || wasLost()) {
+			return false;
+		}
+		this.hasCallbacks = false;
+		if (CallingThread.isInTransaction()) {
+			this.transactions++;
+			ThreadLocks.addAcquired(this);
+			AfterCompletion.run(this::transactionCompleted);
+		}
+		return this.transactions > 0;
+	}
+
+	private void transactionCompleted() {
+		synchronized (this) {
+			if (--this.transactions > 0 || !this.closed) {
+				return;
+			}
+		}
+		releaseAndWait();
+	}
+
+	/**
+	 * Opens this lock again if it has the given key prefix and is kept only for a
+	 * transaction. The transaction's thread would otherwise wait for itself.
+	 */
+	synchronized boolean reopen(LockCalls cluster, String prefix) {
+		if (!this.closed || this.transactions == 0 || this.deletion != null || cluster != this.lockCalls
+				|| !this.key.startsWith(prefix)) {
+			return false;
+		}
+		if (wasLost()) {
+			var unused = release();
+			return false;
+		}
+		this.use++;
+		this.closed = false;
+		return true;
+	}
+
+	private void releaseAndWait() {
+		List<Future<?>> tasks;
+		synchronized (this) {
 			this.begun.remove(Thread.currentThread());
 			tasks = List.copyOf(this.begun.values());
-		}
-		if (CallingThread.isInTransaction() && !wasLost()) {
-			this.lockCalls.warnOfMisuse(Ticket.nameOf(this.key),
-					"was closed inside a transaction. The next holder can therefore read data before the "
-							+ "transaction commits, and then overwrite the transaction's changes. Acquire and close "
-							+ "the lock outside the transaction, or use @ClusterLocked");
 		}
 		if (CallingThread.isNonBlocking()) {
 			var unused = release();

@@ -105,7 +105,7 @@ final class LockCalls implements Executor {
 	 */
 	void warnOfMisuse(String lock, String problem) {
 		if (this.misuseWarning.onceFor(problem)) {
-			logger.warn("Lock '{}' {}. This warning is logged only once.", lock, problem,
+			logger.warn("Lock '{}' {}. This warning is logged only once.", Ticket.storedName(lock), problem,
 					new Throwable("Stack trace of the call"));
 		}
 	}

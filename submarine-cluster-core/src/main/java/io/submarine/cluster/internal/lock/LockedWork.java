@@ -115,7 +115,7 @@ final class LockedWork<T extends @Nullable Object> {
 
 	@SuppressWarnings("NullAway") // On success, the value has the nullness of T.
 	private void finish(HeldLock lock, @Nullable T value, @Nullable Throwable failure) {
-		var unused = lock.release().thenRunAsync(() -> {
+		var unused = lock.closeAsync().thenRunAsync(() -> {
 			if (failure == null) {
 				this.result.complete(value);
 			}

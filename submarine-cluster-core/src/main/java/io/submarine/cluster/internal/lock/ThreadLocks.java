@@ -61,7 +61,22 @@ public final class ThreadLocks {
 	}
 
 	static void addAcquired(ClusterLock lock) {
-		addUntilClosed(ACQUIRED.get(), lock);
+		if (!ACQUIRED.get().contains(lock)) {
+			addUntilClosed(ACQUIRED.get(), lock);
+		}
+	}
+
+	/**
+	 * Returns the lock with the given key prefix that the current thread has closed in a
+	 * transaction that is still open, after opening the lock again.
+	 */
+	static @Nullable ClusterLock reopen(LockCalls cluster, String prefix) {
+		for (ClusterLock lock : new ArrayList<>(ACQUIRED.get())) {
+			if (lock instanceof HeldLock held && held.reopen(cluster, prefix)) {
+				return lock;
+			}
+		}
+		return null;
 	}
 
 	public static void removeAcquired(ClusterLock lock) {

@@ -45,6 +45,8 @@ public record Ticket(String key, long token, String holder, String since, String
 	 */
 	private static final int MAX_NAME_BYTES = 400;
 
+	private static final int MAX_NAME_CHARS = 65_536;
+
 	private static final int READABLE_CHARS = 80;
 
 	private static final int DISPLAYED_CHARS = 200;
@@ -80,12 +82,18 @@ public record Ticket(String key, long token, String holder, String since, String
 	 * names produce different results.
 	 * @param name the name of a lock, an election or a job
 	 * @return the name itself if it can be stored unchanged, otherwise an encoded form
-	 * @throws NotAppliedException if the name is empty
+	 * @throws NotAppliedException if the name is empty or too long
 	 */
 	public static String storedName(String name) {
 		if (name.isEmpty()) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					"The name of a lock or an election must contain at least one character", null);
+		}
+		if (name.length() > MAX_NAME_CHARS) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"The name of the lock or election that starts with '%.80s' has %s characters, but the limit is %s"
+						.formatted(name, name.length(), MAX_NAME_CHARS),
+					null);
 		}
 		if (Keys.problem(name) == null && !name.startsWith("!") && !name.contains(MARK)
 				&& name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES) {

@@ -64,6 +64,10 @@ public final class TicketLocks implements ClusterLocks {
 
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
+	static final int MAX_PENDING_CALLS = 10_000;
+
+	private final AtomicInteger pendingCalls = new AtomicInteger();
+
 	private final AtomicInteger held = new AtomicInteger();
 
 	private final AtomicLong lost = new AtomicLong();
@@ -158,6 +162,11 @@ public final class TicketLocks implements ClusterLocks {
 
 	@Override
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait) {
+		ClusterLock kept = ThreadLocks.reopen(this.lockCalls, Ticket.prefixOf(Ticket.storedName(name)));
+		if (kept != null) {
+			return kept;
+		}
+		this.unstableNames.check(name);
 		ClusterLock lock = tryAcquire(name, wait, "");
 		if (lock == null) {
 			return null;
@@ -214,14 +223,28 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
-		return withLock(name, wait, this.lockCalls.client.callbacks(), this.lockCalls.client.startupWait(), (lock) -> {
-			Runnable unbind = ThreadLocks.bind(lock);
-			try {
-				return work.apply(lock);
+		return ReplyReader.startAsync(() -> {
+			this.unstableNames.check(name);
+			if (this.pendingCalls.get() >= MAX_PENDING_CALLS) {
+				throw new NotAppliedException(Reason.QUEUE_FULL,
+						("Lock '%.400s' was not acquired because this instance has reached the limit of %s unfinished "
+								+ "asynchronous lock calls. Wait for earlier calls before you start more.")
+							.formatted(name, MAX_PENDING_CALLS),
+						null);
 			}
-			finally {
-				unbind.run();
-			}
+			CompletableFuture<T> result = withLock(name, wait, this.lockCalls.client.callbacks(),
+					this.lockCalls.client.startupWait(), (lock) -> {
+						Runnable unbind = ThreadLocks.bind(lock);
+						try {
+							return work.apply(lock);
+						}
+						finally {
+							unbind.run();
+						}
+					});
+			this.pendingCalls.incrementAndGet();
+			var unused = result.whenComplete((value, failure) -> this.pendingCalls.decrementAndGet());
+			return result;
 		});
 	}
 
@@ -376,7 +399,7 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	Waiter enqueue(Waiter waiter) {
-		this.unstableNames.check(waiter.name);
+
 		this.lockCalls.execute(() -> {
 			if (this.stopped) {
 				waiter.result.completeExceptionally(stoppedFailure());
@@ -479,6 +502,7 @@ public final class TicketLocks implements ClusterLocks {
 						.formatted(name),
 					null);
 		}
+		this.unstableNames.check(name);
 		return findOrAdd(name, this.lockCalls.client.callbacks(CallbackPool.ELECTION), this.events);
 	}
 

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.StateMachineClient;
@@ -30,6 +30,7 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.AdditionalAnswers.delegatesTo;
@@ -197,6 +198,30 @@ class LockedWorkTests {
 			answers.complete(null);
 		}
 		await().until(() -> tickets() == 0);
+	}
+
+	@Test
+	void callsBeyondTheLimitAreRejectedUntilEarlierCallsFinish() {
+		this.b.acquire("x");
+		List<CompletableFuture<ClusterLock>> calls = Stream
+			.generate(() -> this.a.withLock("x", LONG, CompletableFuture::completedFuture))
+			.limit(TicketLocks.MAX_PENDING_CALLS)
+			.toList();
+		assertThat(calls).noneMatch(CompletableFuture::isDone);
+		assertThatFailureOf(this.a.withLock("y", LONG, CompletableFuture::completedFuture))
+			.withMessageContaining("limit of 10000");
+		calls.forEach((call) -> call.cancel(false));
+		assertThat(this.a.withLock("y", LONG, CompletableFuture::completedFuture)).succeedsWithin(LONG);
+	}
+
+	@Test
+	void hugeNameIsRejectedWithAShortMessage() {
+		String name = "x".repeat(1 << 20);
+		String message = "The name of the lock or election that starts with '" + "x".repeat(80)
+				+ "' has 1048576 characters, but the limit is 65536";
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.a.acquire(name)).withMessage(message);
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.a.election(name)).withMessage(message);
+		assertThatFailureOf(this.a.withLock(name, LONG, CompletableFuture::completedFuture)).withMessage(message);
 	}
 
 	private static ConditionFactory await() {

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -22,9 +25,20 @@ class UnstableLockNameTests {
 	private final StateMachineClient client = new StateMachineClient();
 
 	@ParameterizedTest
-	@ValueSource(
-			strings = { "orders/a:com.example.Order$Id@555279de", "[B@17aeff7c", "Key[ids=[Ljava.lang.Long;@7aeff7c]" })
-	void lockNameContainingAnIdentityHashCodeLogsOneWarning(String name, CapturedOutput output) {
+	@ValueSource(strings = { "orders/java.lang.Object@555279de", "[B@17aeff7c", "Key[ids=[Ljava.lang.Long;@7aeff7c]" })
+	void lockNameContainingAnIdentityHashCodeIsRejected(String name) {
+		TicketLocks locks = new TicketLocks(this.client, () -> "a", Duration.ofSeconds(6), Duration.ofSeconds(30),
+				(event) -> {
+				});
+		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> locks.acquire(name))
+			.withMessageContaining(WARNING);
+		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> locks.election(name));
+		assertThat(locks.withLock(name, Duration.ZERO, CompletableFuture::completedFuture)).isCompletedExceptionally();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "orders/a:com.example.Order$Id@555279de", "java.util.UUID@17aeff7c" })
+	void lockNameThatMayContainAnIdentityHashCodeLogsOneWarning(String name, CapturedOutput output) {
 		TicketLocks locks = new TicketLocks(this.client, () -> "a", Duration.ofSeconds(6), Duration.ofSeconds(30),
 				(event) -> {
 				});

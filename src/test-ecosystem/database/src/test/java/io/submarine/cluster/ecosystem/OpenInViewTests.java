@@ -1,13 +1,17 @@
 package io.submarine.cluster.ecosystem;
 
+import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
+import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +77,7 @@ class OpenInViewTests extends PostgresTestSupport {
 
 	@Test
 	void lockedMethodSavesChangesToPreviouslyLoadedEntitiesAndWarnsOnceAboutStaleness(CapturedOutput output) {
+		this.jdbc.sql("update item set amount = 0").update();
 		List<String> tags = this.item.tags;
 		this.stock.restock(() -> tags.add("new"));
 		this.stock.restock(() -> tags.add("sale"));
@@ -118,6 +123,47 @@ class OpenInViewTests extends PostgresTestSupport {
 		}
 	}
 
+	@Test
+	void staleEntityDoesNotOverwriteTheUpdateOfThePreviousHolder() {
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> this.stock.sell(() -> this.item.amount++));
+		assertThat(amount()).isEqualTo(10);
+	}
+
+	@Test
+	void staleEntityIsAlsoRejectedWhenAQueryFlushesIt() {
+		assertThatExceptionOfType(OptimisticLockException.class).isThrownBy(() -> this.stock.sell(() -> {
+			this.item.amount++;
+			this.entities.createQuery("from Item", Item.class).getResultList();
+		})).withMessageContaining("attribute 'amount' has since changed");
+		assertThat(amount()).isEqualTo(10);
+	}
+
+	@Test
+	void valuesThatTheDatabaseHasRoundedAndUnchangedStaleEntitiesAreNoConflict() {
+		Article article = new Article();
+		this.transactions.executeWithoutResult((status) -> this.entities.persist(article));
+		this.stock.sell(() -> article.sold++);
+		assertThat(this.jdbc.sql("select sold from article").query(Integer.class).single()).isOne();
+	}
+
+	@Entity(name = "Article")
+	static class Article {
+
+		@Id
+		int id;
+
+		int sold;
+
+		BigDecimal price = new BigDecimal("1.005");
+
+		Instant created = Instant.ofEpochSecond(1, 123_456_789);
+
+		@Column(columnDefinition = "char(10)")
+		String code = "tea";
+
+	}
+
 	@Entity(name = "Item")
 	static class Item {
 
@@ -144,6 +190,12 @@ class OpenInViewTests extends PostgresTestSupport {
 	}
 
 	static class Stock {
+
+		@ClusterLocked(name = "stock")
+		@Transactional
+		void sell(Runnable work) {
+			work.run();
+		}
 
 		@ClusterLocked(name = "stock")
 		@Transactional

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
@@ -22,6 +23,7 @@ import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -34,6 +36,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.context.event.EventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -89,7 +92,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final LogLimiter keyWarning = new LogLimiter();
 
-	private final LogLimiter reactiveWarning = new LogLimiter();
+	/** The members that have joined and not left. */
+	private final Set<List<Object>> members = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable ClusterEventTemplate publisher;
 
@@ -166,13 +170,10 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	void send(Eviction eviction) {
 		if (!isLocalOnly()) {
-			if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()
-					&& this.reactiveWarning.onceFor(eviction.cache())) {
-				logger
-					.warn("Cache '{}' was changed while a reactive transaction was open. If the change is part of that "
-							+ "transaction, instances can cache the old value again before the commit. Evict the entry "
-							+ "after the transaction has completed. This warning is logged only once.",
-							eviction.cache());
+			if (!CallingThread.isInTransaction()) {
+				// The change may belong to any of the open reactive transactions.
+				ReactiveTransactions.afterEach(new Repeat(this, eviction),
+						new Repeat(this, Eviction.ofAll(eviction.cache())));
 			}
 			this.outgoing.add(eviction);
 			// Send the eviction again after the transaction, because other instances can
@@ -249,6 +250,23 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		clearAll();
 	}
 
+	/**
+	 * Clears the caches when a member has crashed, because it may have changed data
+	 * without sending the eviction. A member that joins twice has been restarted before
+	 * the cluster noticed its crash.
+	 */
+	@EventListener
+	void onMember(MemberEvent event) {
+		List<Object> member = List.of(event.member().cluster(), event.member().kind(), event.member().id());
+		if (event.kind() == MemberEvent.Kind.LOST || event.kind() == MemberEvent.Kind.LEFT) {
+			this.members.remove(member);
+		}
+		if (event.kind() == MemberEvent.Kind.LOST
+				|| (event.kind() == MemberEvent.Kind.JOINED && !this.members.add(member))) {
+			clearAll();
+		}
+	}
+
 	private void clearAll() {
 		this.names.stream().map(Eviction::ofAll).forEach(this::receive);
 	}
@@ -293,6 +311,16 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		finally {
 			localOnly.remove();
 		}
+	}
+
+	private record Repeat(CacheEvictions evictions, Eviction eviction) implements Runnable {
+
+		@Override
+		public void run() {
+			this.evictions.receive(this.eviction);
+			this.evictions.outgoing.add(this.eviction);
+		}
+
 	}
 
 	/**

@@ -58,7 +58,15 @@ final class SharedCache implements Cache {
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		return found(key, forReading(key).retrieve(key));
+		Load load = this.used ? null : beginLoad(key);
+		CompletableFuture<?> lookup = found(key, forReading(key).retrieve(key));
+		// A cache that looks up values asynchronously reports a miss through the future.
+		return (lookup == null) ? null : lookup.thenApply((value) -> {
+			if (value == null) {
+				this.miss.set(load);
+			}
+			return value;
+		});
 	}
 
 	/**

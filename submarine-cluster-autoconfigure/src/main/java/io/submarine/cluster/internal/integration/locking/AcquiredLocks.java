@@ -33,7 +33,7 @@ public final class AcquiredLocks {
 			CommitCheck.checkBeforeCommit(lock);
 		}
 		if (JPA) {
-			PersistenceContexts.warnIfStale(lock);
+			PersistenceContexts.watch(lock);
 		}
 	}
 

@@ -104,20 +104,6 @@ record CommitCheck(PlatformTransactionManager manager) implements TransactionExe
 	}
 
 	/**
-	 * Runs a task after the current transaction has been committed or rolled back.
-	 */
-	static void afterCompletion(Runnable task) {
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-			@Override
-			public void afterCompletion(int status) {
-				task.run();
-			}
-
-		});
-	}
-
-	/**
 	 * Records that a lock protects a transaction. Its early check avoids pointless
 	 * writes, and is the only check if the transaction manager is not a bean.
 	 */

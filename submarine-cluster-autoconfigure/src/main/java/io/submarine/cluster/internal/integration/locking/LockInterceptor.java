@@ -20,6 +20,7 @@ import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -101,7 +102,7 @@ final class LockInterceptor implements MethodInterceptor {
 		try {
 			if (CallingThread.isInTransaction()) {
 				CommitCheck.checkBeforeCommit(hold.lock);
-				CommitCheck.afterCompletion(hold.enter()::leave);
+				AfterCompletion.run(hold.enter()::leave);
 			}
 			return holdForResult(invocation.proceed(), called.getReturnType(), method, hold);
 		}

@@ -46,6 +46,10 @@ final class LockScope {
 			.toList();
 	}
 
+	boolean isFor(ClusterLocks locks, String name) {
+		return this.locks.equals(locks) && this.name.equals(name);
+	}
+
 	ContextView addTo(ContextView context) {
 		List<LockScope> scopes = new ArrayList<>(of(context));
 		scopes.add(0, this);
@@ -59,7 +63,7 @@ final class LockScope {
 	 */
 	synchronized @Nullable CompletableFuture<?> reenter(ClusterLocks locks, String name,
 			CompletableFuture<?> finished) {
-		if (this.closed || !this.locks.equals(locks) || !this.name.equals(name)) {
+		if (this.closed || !isFor(locks, name)) {
 			return null;
 		}
 		CompletableFuture<?> turn = this.nestedCalls.copy();

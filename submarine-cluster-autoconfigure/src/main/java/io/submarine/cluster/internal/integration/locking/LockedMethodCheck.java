@@ -47,8 +47,6 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	private final Map<Class<?>, Set<Method>> checked = new ConcurrentHashMap<>();
 
-	private final LogLimiter destroyMethodWarning = new LogLimiter();
-
 	private final LogLimiter noClusterWarning = new LogLimiter();
 
 	private @Nullable ConfigurableListableBeanFactory beanFactory;
@@ -81,12 +79,10 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 							+ "ContextClosedEvent, or to a locked method of a different bean.")
 						.formatted(reason)));
 		}
-		// Only warn, because the method may be intended for calls through the proxy.
-		if (ContainerCallbacks.isInferredDestroyMethod(method, type, definition)
-				&& this.destroyMethodWarning.onceFor(method)) {
-			logger.warn(LockedMethod.problem(method,
+		if (ContainerCallbacks.isInferredDestroyMethod(method, type, definition)) {
+			throw new IllegalStateException(LockedMethod.problem(method,
 					("Spring calls this method when it destroys bean '%s'. That call bypasses the proxy and does not "
-							+ "acquire the lock. Move the work to a method with a different name.")
+							+ "acquire the lock. Rename the method, or declare the bean with @Bean(destroyMethod = \"\").")
 						.formatted(name)));
 		}
 	}
@@ -106,11 +102,16 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 			return Set.of();
 		}
 		methods.forEach((method) -> LockedMethod.of(method, type, beans()));
-		SelfCalls.find(type, methods)
-			.forEach((call) -> logger.warn(LockedMethod.problem(call.callee(),
+		for (SelfCalls.Call call : SelfCalls.find(type, methods)) {
+			String problem = LockedMethod.problem(call.callee(),
 					("%s calls this method on 'this', which bypasses the proxy and does not acquire the lock. "
 							+ "Move one of the two methods to a different bean.")
-						.formatted(call.caller()))));
+						.formatted(call.caller()));
+			if (!call.mayHoldLock()) {
+				throw new IllegalStateException(problem);
+			}
+			logger.warn(problem);
+		}
 		if (!beans().containsBeanDefinition(ADVISOR) && this.noClusterWarning.once()) {
 			logger.warn("@ClusterLocked methods, such as {}, run without a lock because this application context "
 					+ "has no cluster. Either submarine.cluster.enabled is false, or the context is a test " + "slice.",

@@ -56,7 +56,15 @@ final class LockedMono {
 	static Object of(ClusterLocks locks, String name, LockedMethod method, MethodInvocation invocation,
 			Executor executor) {
 		LockedMono call = new LockedMono(locks, name, method, invocation, executor);
-		return Mono.deferContextual((context) -> Mono.fromFuture(call.start(context)));
+		return Mono.deferContextual(call::withTransactionScope)
+			.flatMap((context) -> Mono.fromFuture(call.start(context)));
+	}
+
+	private Mono<ContextView> withTransactionScope(ContextView context) {
+		if (!TRANSACTIONS || LockScope.of(context).stream().anyMatch((scope) -> scope.isFor(this.locks, this.name))) {
+			return Mono.just(context);
+		}
+		return ReactiveTransactionLock.addTo(context, this.locks, this.name, this.method.timeout);
 	}
 
 	private CompletableFuture<?> start(ContextView context) {
@@ -67,11 +75,7 @@ final class LockedMono {
 				return reenter(scope.lock, context, turn, finished);
 			}
 		}
-		if (TRANSACTIONS && Transactions.isOpen(context)) {
-			this.method.warnOnce(
-					() -> "The method was called inside a reactive transaction, so its lock is released before the "
-							+ "transaction commits. Move the annotation to the method that starts the transaction.");
-		}
+
 		return this.locks.withLock(this.name, this.method.timeout, (lock) -> run(lock, context));
 	}
 
@@ -125,19 +129,6 @@ final class LockedMono {
 		catch (Throwable ex) {
 			return Mono.error(ex);
 		}
-	}
-
-	/**
-	 * Detects reactive transactions. This code is in a separate class because spring-tx
-	 * is an optional dependency.
-	 */
-	private static final class Transactions {
-
-		static boolean isOpen(ContextView context) {
-			return context.hasKey(TransactionContext.class)
-					&& context.get(TransactionContext.class).isActualTransactionActive();
-		}
-
 	}
 
 }

@@ -30,26 +30,28 @@ final class PersistenceContexts {
 	}
 
 	/**
-	 * Logs a warning if the thread may have loaded entities before it acquired the lock.
-	 * The entities are deliberately left alone. Refreshing or detaching them would
-	 * silently discard changes to objects that the application still refers to, and a
-	 * refresh would also bypass optimistic locking.
+	 * Logs a warning if the thread may have loaded entities before it acquired the lock,
+	 * and makes Hibernate reject a lost update. The entities are deliberately left alone.
+	 * Refreshing or detaching them would silently discard changes to objects that the
+	 * application still refers to, and a refresh would also bypass optimistic locking.
 	 */
-	static void warnIfStale(ClusterLock lock) {
-		if (TransactionSynchronizationManager.getResourceMap()
-			.values()
-			.stream()
-			.anyMatch(PersistenceContexts::mayContainEntities)) {
-			WARNING.log("JPA entities that were loaded before {} was acquired may be stale. Changing such an entity "
-					+ "can overwrite or conflict with an update by the previous lock holder, even if you query the "
-					+ "entity again. Acquire the lock before you start the transaction or load entities, and set "
-					+ "spring.jpa.open-in-view=false in a web application.", lock);
+	static void watch(ClusterLock lock) {
+		for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+			if (resource instanceof EntityManagerHolder holder && mayContainEntities(holder.getEntityManager())) {
+				if (HIBERNATE) {
+					StaleEntities.watch(holder.getEntityManager());
+				}
+				WARNING
+					.log("JPA entities that were loaded before {} was acquired may be stale. Changing such an entity "
+							+ "can overwrite or conflict with an update by the previous lock holder, even if you query the "
+							+ "entity again. Acquire the lock before you start the transaction or load entities, and set "
+							+ "spring.jpa.open-in-view=false in a web application.", lock);
+			}
 		}
 	}
 
-	private static boolean mayContainEntities(Object resource) {
-		return resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()
-				&& !(HIBERNATE && Sessions.isEmpty(holder.getEntityManager()));
+	private static boolean mayContainEntities(EntityManager manager) {
+		return manager.isOpen() && !(HIBERNATE && Sessions.isEmpty(manager));
 	}
 
 	/**

@@ -68,7 +68,7 @@ final class ReactiveCommitCheck extends StaticMethodMatcherPointcut implements M
 		return Mono.empty();
 	}
 
-	private static Mono<Boolean> check(ClusterLock lock) {
+	static Mono<Boolean> check(ClusterLock lock) {
 		if (lock.isHeld()) {
 			return Mono.empty();
 		}

@@ -3,7 +3,10 @@ package io.submarine.cluster.internal.integration.locking;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +15,6 @@ import java.util.Set;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.asm.ClassReader;
@@ -24,6 +26,8 @@ import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /**
  * Scans a class file for calls to {@link ClusterLocked} methods on {@code this}, which
@@ -42,7 +46,15 @@ final class SelfCalls extends ClassVisitor {
 	 */
 	private final Map<String, Method> locked = new HashMap<>();
 
-	private final Set<Call> found = new LinkedHashSet<>();
+	/**
+	 * The locked methods that are called on {@code this}, by the name of the caller.
+	 */
+	private final MultiValueMap<String, Method> found = new LinkedMultiValueMap<>();
+
+	/**
+	 * The names of all methods of the class that are called, by the name of the caller.
+	 */
+	private final MultiValueMap<String, String> callGraph = new LinkedMultiValueMap<>();
 
 	private SelfCalls(Class<?> type, Set<Method> methods) {
 		super(SpringAsmInfo.ASM_VERSION);
@@ -60,18 +72,39 @@ final class SelfCalls extends ClassVisitor {
 		catch (IOException | IllegalArgumentException ex) {
 			logger.debug("Cannot scan {} for calls to @ClusterLocked methods on 'this'", type, ex);
 		}
-		return calls.found;
+		Set<Call> result = new LinkedHashSet<>();
+		calls.found.forEach((caller, callees) -> callees
+			.forEach((callee) -> result.add(new Call(caller, callee, calls.mayHoldLock(caller, callee)))));
+		return result;
+	}
+
+	/**
+	 * Returns whether a method can be reached from a method whose lock has the same name
+	 * as the lock of the callee. Their keys can then be equal at runtime.
+	 */
+	private boolean mayHoldLock(String caller, Method callee) {
+		Deque<String> pending = new ArrayDeque<>();
+		this.locked.values()
+			.stream()
+			.filter((method) -> lockOf(method).get(0).equals(lockOf(callee).get(0)))
+			.forEach((method) -> pending.add(method.getName()));
+		Set<String> reached = new HashSet<>();
+		while (!pending.isEmpty()) {
+			String next = pending.remove();
+			if (reached.add(next)) {
+				pending.addAll(this.callGraph.getOrDefault(next, List.of()));
+			}
+		}
+		return reached.contains(caller);
 	}
 
 	@Override
-	public @Nullable MethodVisitor visitMethod(int access, String name, String descriptor, String signature,
+	public MethodVisitor visitMethod(int access, String name, String descriptor, String signature,
 			String[] exceptions) {
 		// Skip bridge methods and static methods, because compilers generate them to
 		// forward calls (static methods in the case of Kotlin).
-		if ((access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_STATIC)) != 0 || mentionsOwner(descriptor)) {
-			return null;
-		}
-		return new Caller(name.startsWith("lambda$") ? name.split("\\$", -1)[1] : name);
+		boolean skipped = (access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_STATIC)) != 0 || mentionsOwner(descriptor);
+		return new Caller(name.startsWith("lambda$") ? name.split("\\$", -1)[1] : name, skipped);
 	}
 
 	private boolean mentionsOwner(String descriptor) {
@@ -84,7 +117,7 @@ final class SelfCalls extends ClassVisitor {
 		return List.of(lock.name(), lock.key());
 	}
 
-	record Call(String caller, Method callee) {
+	record Call(String caller, Method callee, boolean mayHoldLock) {
 	}
 
 	private final class Caller extends MethodVisitor {
@@ -95,8 +128,9 @@ final class SelfCalls extends ClassVisitor {
 
 		private boolean hasOtherObject;
 
-		Caller(String name) {
+		Caller(String name, boolean hasOtherObject) {
 			super(SpringAsmInfo.ASM_VERSION);
+			this.hasOtherObject = hasOtherObject;
 			this.name = name;
 		}
 
@@ -104,8 +138,11 @@ final class SelfCalls extends ClassVisitor {
 		public void visitMethodInsn(int opcode, String type, String method, String descriptor, boolean isInterface) {
 			this.hasOtherObject |= mentionsOwner(Type.getReturnType(descriptor).getDescriptor());
 			Method callee = SelfCalls.this.locked.get(method + descriptor);
-			if (callee != null && type.equals(SelfCalls.this.owner)) {
-				this.callees.add(callee);
+			if (type.equals(SelfCalls.this.owner)) {
+				SelfCalls.this.callGraph.add(this.name, method);
+				if (callee != null) {
+					this.callees.add(callee);
+				}
 			}
 		}
 
@@ -135,7 +172,7 @@ final class SelfCalls extends ClassVisitor {
 			if (!this.hasOtherObject) {
 				this.callees.stream()
 					.filter((callee) -> !holdsLockOf(callee))
-					.forEach((callee) -> SelfCalls.this.found.add(new Call(this.name, callee)));
+					.forEach((callee) -> SelfCalls.this.found.add(this.name, callee));
 			}
 		}
 

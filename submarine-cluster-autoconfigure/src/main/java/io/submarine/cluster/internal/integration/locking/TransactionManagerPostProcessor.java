@@ -91,16 +91,6 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartI
 		}
 
 		@Override
-		public void beforeCommit(TransactionExecution transaction) {
-			ReactiveTransactions.closed(transaction);
-		}
-
-		@Override
-		public void beforeRollback(TransactionExecution transaction) {
-			ReactiveTransactions.closed(transaction);
-		}
-
-		@Override
 		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
 			ReactiveTransactions.closed(transaction);
 		}

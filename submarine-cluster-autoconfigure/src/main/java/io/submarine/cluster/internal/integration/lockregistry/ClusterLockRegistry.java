@@ -13,6 +13,8 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.lock.LongWaits;
 import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.internal.support.caller.AfterCompletion;
+import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -68,6 +70,12 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 		 * lock.
 		 */
 		private @Nullable ClusterLock held;
+
+		/**
+		 * The number of holds that have been unlocked, but wait for the end of a
+		 * transaction. Guarded by the local lock.
+		 */
+		private int postponed;
 
 	}
 
@@ -158,7 +166,7 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 				// false result. Do not wait for a lock that is in doubt, because this
 				// exception is what stops the initiator's leader.
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-						"Cannot reenter lock '%s' because this thread has lost it. Unlock it before acquiring it again."
+						"Cannot reenter lock '%.400s' because this thread has lost it. Unlock it before acquiring it again."
 							.formatted(this.name),
 						null);
 			}
@@ -180,10 +188,26 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 		@Override
 		public void unlock() {
 			InUse lock = ClusterLockRegistry.this.inUse.get(this.name);
-			if (lock == null || !lock.local.isHeldByCurrentThread()) {
+			if (lock == null || !lock.local.isHeldByCurrentThread() || lock.local.getHoldCount() == lock.postponed) {
 				throw new IllegalMonitorStateException(
-						"Cannot unlock lock '%s' because the current thread does not hold it".formatted(this.name));
+						"Cannot unlock lock '%.400s' because the current thread does not hold it".formatted(this.name));
 			}
+			if (CallingThread.isInTransaction() && lock.held != null && !ThreadLocks.wasLost(lock.held)) {
+				// Keep the local lock too. Another thread could otherwise take it and
+				// wait
+				// for this transaction, which would deadlock when it locks again.
+				lock.postponed++;
+				AfterCompletion.run(() -> {
+					lock.postponed--;
+					release(lock);
+				});
+			}
+			else {
+				release(lock);
+			}
+		}
+
+		private void release(InUse lock) {
 			if (lock.local.getHoldCount() == 1 && lock.held != null) {
 				lock.held.close();
 				lock.held = null;

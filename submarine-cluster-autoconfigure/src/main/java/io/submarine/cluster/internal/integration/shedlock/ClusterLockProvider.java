@@ -77,7 +77,7 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 			return locked;
 		}
 		catch (ClusterException ex) {
-			throw new LockException("Task '%s' will not run because its lock could not be acquired. Cause: %s"
+			throw new LockException("Task '%.400s' will not run because its lock could not be acquired. Cause: %s"
 				.formatted(configuration.getName(), ex.getMessage()), ex);
 		}
 		finally {
@@ -144,7 +144,7 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 				return Optional.empty();
 			}
 			catch (ClusterException ex) {
-				throw new LockException("Lock '%s' might not have been extended. Cause: %s"
+				throw new LockException("Lock '%.400s' might not have been extended. Cause: %s"
 					.formatted(extended.getName(), ex.getMessage()), ex);
 			}
 		}

@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.integration.cache;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,10 @@ import java.util.stream.Stream;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.member.MemberEvent;
+import io.submarine.cluster.member.MemberEvent.Kind;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
@@ -31,6 +37,7 @@ import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -43,6 +50,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
 
 @Tag("server")
 @InBothModes
@@ -318,6 +326,69 @@ class SharedCacheTests {
 		outbox.stop();
 		assertThat(attempts).hasValueGreaterThan(2);
 		assertThat(published).isEqualTo(sent);
+	}
+
+	@Test
+	void missThatIsReportedThroughAFutureMakesTheNextPutALoad() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().find("tea", () -> 1);
+		Cache asynchronous = new ConcurrentMapCache("prices") {
+
+			@Override
+			public CompletableFuture<?> retrieve(Object key) {
+				return CompletableFuture.completedFuture(get(key));
+			}
+
+		};
+		Cache cache = new SharedCache(asynchronous, a.context().getBean(CacheEvictions.class));
+		assertThat(cache.retrieve("tea").join()).isNull();
+		cache.put("tea", 1);
+		sync(a, b);
+		assertThat(b.keys("prices")).containsOnly("tea");
+	}
+
+	@Test
+	void evictionIsRepeatedEverywhereAfterAReactiveTransaction() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		Object transaction = new Object();
+		ReactiveTransactions.opened(transaction);
+		try {
+			a.prices().remove("tea");
+			sync(a, b);
+			Stream.of(a, b).forEach((each) -> each.prices().find("tea", () -> 1));
+		}
+		finally {
+			ReactiveTransactions.closed(transaction);
+		}
+		await().until(() -> a.keys("prices").isEmpty() && b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void cachesAreClearedWhenAMemberCrashesButNotWhenItLeaves() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		ClusterMember member = new ClusterMember("crashing", ClusterMember.Kind.CLIENT, "submarine-server", "localhost",
+				0, null, ClusterMember.State.UP, 1, Instant.EPOCH, Map.of());
+		a.prices().find("tea", () -> 1);
+		Stream.of(Kind.JOINED, Kind.LEFT, Kind.JOINED)
+			.forEach((kind) -> a.context().publishEvent(new MemberEvent(kind, member, 1)));
+		sync(b, a);
+		assertThat(a.keys("prices")).containsOnly("tea");
+		for (Kind crash : List.of(Kind.JOINED, Kind.LOST)) {
+			a.prices().find("tea", () -> 1);
+			a.context().publishEvent(new MemberEvent(crash, member, 1));
+			await().until(() -> a.keys("prices").isEmpty());
+		}
+	}
+
+	@Test
+	void cacheIsBypassedWhileTheInstanceIsDisconnected() {
+		Instance instance = start(Prices.class);
+		instance.prices().find("tea", () -> 1);
+		instance.context().stop();
+		assertThat(instance.prices().find("tea", () -> 2)).isEqualTo(2);
 	}
 
 	private record Instance(ConfigurableApplicationContext context) {

@@ -49,7 +49,6 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -176,11 +175,11 @@ class ClusterLockedTests {
 	}
 
 	@Test
-	void closingAManuallyAcquiredLockInsideATransactionLogsAWarning(CapturedOutput output) {
+	void lockThatIsClosedInsideATransactionIsHeldUntilTheCommit() {
 		new TransactionTemplate(this.transactions)
 			.executeWithoutResult((status) -> this.locks.acquire("orders/7").close());
-		assertThat(this.transactions.ends).containsExactly("commit");
-		assertThat(output).contains("Lock 'orders/7' was closed inside a transaction");
+		assertThat(this.transactions.ends).containsExactly("commit under the lock");
+		assertThat(isHeld("orders/7")).isFalse();
 	}
 
 	@Test
@@ -204,20 +203,6 @@ class ClusterLockedTests {
 		work.complete("done");
 		assertThat(first).succeedsWithin(LONG);
 		assertThat(output).doesNotContain("Lock '");
-	}
-
-	@Test
-	void lockedMonoInsideAReactiveTransactionLogsAWarning(CapturedOutput output) {
-		Mono<String> locked = this.orders.reactive(() -> Mono.just("done"));
-		locked.block(LONG);
-		assertThat(output).doesNotContain("reactive transaction");
-		TransactionContextManager.currentContext()
-			.doOnNext((context) -> context.setActualTransactionActive(true))
-			.then(locked)
-			.contextWrite(TransactionContextManager.getOrCreateContext())
-			.contextWrite(TransactionContextManager.getOrCreateContextHolder())
-			.block(LONG);
-		assertThat(output).contains("Orders.reactive: The method was called inside a reactive transaction");
 	}
 
 	@Test

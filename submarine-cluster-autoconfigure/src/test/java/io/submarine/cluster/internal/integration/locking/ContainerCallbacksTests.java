@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.integration.locking;
 
 import io.submarine.cluster.lock.ClusterLocked;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,13 +13,10 @@ import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@ExtendWith(OutputCaptureExtension.class)
 class ContainerCallbacksTests {
 
 	private static final String PROBLEM = "bypasses the proxy";
@@ -44,12 +40,12 @@ class ContainerCallbacksTests {
 	}
 
 	@Test
-	void clusterLockedOnAnInferredDestroyMethodLogsAWarning(CapturedOutput output) {
+	void clusterLockedOnAnInferredDestroyMethodFailsStartup() {
 		withDefinition((bean) -> bean.setDestroyMethodName(AbstractBeanDefinition.INFER_METHOD))
-			.withBean("closing", Closing.class)
-			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output).contains("destroys bean 'custom'", "destroys bean 'closing'")
-			.doesNotContain("destroys bean 'plain'");
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("destroys bean 'custom'"));
+		this.runner.withBean("closing", Closing.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("destroys bean 'closing'"));
+		this.runner.withBean(Plain.class).run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private ApplicationContextRunner withDefinition(BeanDefinitionCustomizer customizer) {

@@ -119,17 +119,24 @@ class LockedMethodCheckTests {
 	}
 
 	@Test
-	void selfInvocationThatBypassesTheLockLogsAWarning(CapturedOutput output) {
-		this.runner.withBean(CallsItself.class).run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output.getAll().lines().filter((line) -> line.contains("calls this method on 'this'")))
-			.map((line) -> line.replaceAll(".*CallsItself.work: (\\w+) calls.*", "$1"))
-			.containsExactlyInAnyOrder("direct", "inLambda", "byReference", "underAnotherLock", "underAnotherKey");
+	void selfInvocationThatCertainlyBypassesTheLockFailsStartup() {
+		this.runner.withBean(CallsItself.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("calls this method on 'this'"));
+		assertThat(SelfCalls.find(CallsItself.class, LockedMethodCheck.lockedMethods(CallsItself.class)))
+			.map((call) -> call.caller() + (call.mayHoldLock() ? "?" : ""))
+			.containsExactlyInAnyOrder("direct", "inLambda", "byReference", "underAnotherLock", "underAnotherKey?");
+	}
+
+	@Test
+	void selfInvocationThatMayHoldTheLockLogsAWarning(CapturedOutput output) {
+		this.runner.withBean(CallsItselfUnderTheLock.class).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).contains("helper calls this method on 'this'");
 	}
 
 	@Test
 	void withoutAClusterMethodsRunUnlockedWithOneWarning(CapturedOutput output) {
 		this.withoutCluster.withBean(Valid.class)
-			.withBean(CallsItself.class)
+			.withBean(CallsItselfUnderTheLock.class)
 			.run((context) -> assertThat(context.getBean(Valid.class).work()).isEmpty());
 		assertThat(output.getAll()).containsOnlyOnce("run without a lock");
 	}
@@ -202,6 +209,23 @@ class LockedMethodCheckTests {
 
 		void throughTheProxy() {
 			this.proxy.getObject().work("1");
+		}
+
+	}
+
+	static class CallsItselfUnderTheLock {
+
+		@ClusterLocked(name = "a")
+		void work() {
+		}
+
+		@ClusterLocked(name = "a")
+		void outer() {
+			helper();
+		}
+
+		private void helper() {
+			work();
 		}
 
 	}

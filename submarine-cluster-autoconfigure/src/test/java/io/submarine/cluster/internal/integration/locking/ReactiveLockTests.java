@@ -114,6 +114,23 @@ class ReactiveLockTests {
 		assertThat(output).contains("An event was published while a reactive transaction was open");
 	}
 
+	@Test
+	void lockIsHeldAndReentrantUntilTheCallersTransactionHasCompleted() {
+		ClusterLocks locks = this.context.getBean(ClusterLocks.class);
+		Mono<Boolean> held = Mono.fromCallable(() -> locks.holder("orders").isPresent());
+		Mono<Boolean> calls = this.orders.withoutWaiting(Mono.just(1)).repeat(2).then(held);
+		assertThat(this.orders.transactional(calls).block(LIMIT)).isTrue();
+		assertThat(held.block(LIMIT)).isFalse();
+		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(
+				() -> this.orders.transactional(calls.then(Mono.error(new IllegalStateException()))).block(LIMIT));
+		assertThat(held.block(LIMIT)).isFalse();
+		ClusterLock other = locks.acquire("orders");
+		assertThatExceptionOfType(LockTimeoutException.class)
+			.isThrownBy(() -> this.orders.transactional(calls).block(LIMIT));
+		other.close();
+		assertThat(this.context.getBean(Transactions.class).outcomes).containsExactly("commit", "rollback", "rollback");
+	}
+
 	@ClusterEventType("reactive-order")
 	record Ordered(int id) {
 	}

@@ -22,6 +22,9 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,6 +62,24 @@ class ClusterLockRegistryTests {
 		for (String key : List.of("", "é".repeat(1000))) {
 			assertThat(here.executeLocked(key, () -> "ran")).isEqualTo("ran");
 		}
+	}
+
+	@Test
+	void lockThatIsUnlockedInsideATransactionIsHeldUntilTheCommit() {
+		Lock lock = registry().obtain("x");
+		Lock elsewhere = registry().obtain("x");
+		new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
+			.executeWithoutResult((status) -> {
+				for (int i = 0; i < 2; i++) {
+					assertThat(lock.tryLock()).isTrue();
+					lock.unlock();
+					assertThat(elsewhere.tryLock()).isFalse();
+					assertThat(CompletableFuture.supplyAsync(lock::tryLock)).succeedsWithin(LONG).isEqualTo(false);
+				}
+				assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
+			});
+		assertThat(elsewhere.tryLock()).isTrue();
+		elsewhere.unlock();
 	}
 
 	@Test

@@ -1,31 +1,59 @@
 package io.submarine.cluster.internal.support.caller;
 
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 
 /**
  * Tracks the open reactive transactions of this JVM. A reactive transaction is stored in
  * the subscriber's context, which an ordinary method cannot access. Such a method can
- * therefore only find out that it might be part of a transaction, and log a warning.
- * Thread-safe.
+ * therefore only find out which transactions it might be part of. Thread-safe.
  */
 public final class ReactiveTransactions {
 
-	private static final Set<Object> OPEN = ConcurrentHashMap.newKeySet();
+	private static final int MAX_TASKS = 1_000;
+
+	/**
+	 * The tasks to run after each transaction. The keys are weak, because Spring does not
+	 * report the end of a transaction whose commit is canceled. Guarded by itself.
+	 */
+	private static final Map<Object, Set<Runnable>> OPEN = new WeakHashMap<>();
 
 	private ReactiveTransactions() {
 	}
 
 	public static void opened(Object transaction) {
-		OPEN.add(transaction);
+		synchronized (OPEN) {
+			OPEN.put(transaction, new LinkedHashSet<>());
+		}
 	}
 
 	public static void closed(Object transaction) {
-		OPEN.remove(transaction);
+		Set<Runnable> tasks;
+		synchronized (OPEN) {
+			tasks = OPEN.remove(transaction);
+		}
+		if (tasks != null) {
+			tasks.forEach(Runnable::run);
+		}
 	}
 
 	public static boolean isAnyOpen() {
-		return !OPEN.isEmpty();
+		synchronized (OPEN) {
+			return !OPEN.isEmpty();
+		}
+	}
+
+	/**
+	 * Runs a non-blocking task after each transaction that is open now. Equal tasks run
+	 * only once for each transaction.
+	 * @param overflow replaces the task for a transaction that has too many tasks
+	 */
+	public static void afterEach(Runnable task, Runnable overflow) {
+		synchronized (OPEN) {
+			OPEN.values().forEach((tasks) -> tasks.add((tasks.size() < MAX_TASKS) ? task : overflow));
+		}
 	}
 
 }
