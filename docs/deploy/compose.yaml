@@ -6,6 +6,9 @@
 # To create the database password and start the cluster, run:
 #   echo "DATABASE_PASSWORD=$(openssl rand -hex 32)" > .env
 #   docker compose up -d
+#
+# To find a token for the login page, run:
+#   docker compose logs workbench | grep "To log in"
 services:
   workbench:
     image: submarine-workbench
@@ -25,7 +28,7 @@ services:
         limits: {memory: 1g}
     ports:
       # Publishes each container on a free host port, which "docker compose ps" shows. The port is bound to the loopback
-      # interface, because anyone who can open the sample application can run programs in the container.
+      # interface, because plain HTTP does not protect the login token.
       - "127.0.0.1::8080"
     restart: unless-stopped
     # Docker's default of ten seconds can interrupt requests and jobs.

@@ -43,9 +43,8 @@ spec:
             # If developers also run the application against this database, set submarine.cluster.environment here, so
             # that their instances cannot join this cluster.
             - --submarine.server.addr=database:workbench
-            # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
-            # run programs in the pod and read the database password, unless you require a login with the Spring profile
-            # "secured" (see docs/threat-model.md in the Submarine Cluster project).
+            # Only for the sample application: the URL under which browsers open it. The log of each pod contains a
+            # token for the login page. Anyone who has a token can run programs and read the database password.
             - --sample.allowed-origins=http://workbench-web
           env:
             - name: SPRING_DATASOURCE_URL

@@ -75,9 +75,8 @@ spec:
             - --submarine.cluster.self=$(POD_NAME).workbench:6060
             # A pod that is not in the server list runs as a client instead of failing to start.
             - --submarine.cluster.role=auto
-            # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
-            # run programs in the pod, unless you require a login with the Spring profile "secured" (see
-            # docs/threat-model.md in the Submarine Cluster project).
+            # Only for the sample application: the URL under which browsers open it. The log of each pod contains a
+            # token for the login page.
             - --sample.allowed-origins=http://workbench-web
             - --submarine.cluster.bind-address=0.0.0.0
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret

@@ -27,8 +27,7 @@ spring:
     timeout-per-shutdown-phase: 10s
 
 server:
-  # Listens on loopback only, because notes can run arbitrary code. Setting --server.address=0.0.0.0 exposes that
-  # ability to the network.
+  # Listens on loopback only, because notes can run arbitrary code and plain HTTP does not protect the token.
   address: 127.0.0.1
   tomcat:
     # Makes Tomcat read and discard an oversized request body, so that the HTTP client receives the error response
@@ -39,10 +38,12 @@ submarine:
   cluster:
     operation-timeout: 5s
     local-state:
-      # The scheduled check is meant to run on every server, and the sample stores nothing in HTTP sessions.
-      ignore: scheduled:serverListeners.checkRuns, http-sessions
+      # These scheduled methods are meant to run on every server, and the sample stores nothing in HTTP sessions.
+      ignore: scheduled:serverListeners.checkRuns, scheduled:tokens.share, http-sessions
 
 sample:
+  # With "none", everyone who can reach the HTTP port can run programs.
+  login: token
   # Additional origins whose pages may call this server, such as https://notes.example. Set this if users reach the
   # sample through a reverse proxy.
   allowed-origins:

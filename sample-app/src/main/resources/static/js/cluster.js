@@ -24,7 +24,7 @@ showStatus(connection);
  */
 connection.addEventListener('open', () => {
 	if (connection.address !== location.host) {
-		location.replace(`${location.protocol}//${connection.address}/cluster.html${location.hash}`);
+		location.replace(connection.pageUrl('/cluster.html') + location.hash);
 	}
 });
 
@@ -65,8 +65,8 @@ function draw() {
 }
 
 document.getElementById('start').addEventListener('click', async () => {
-	const groupId = await ask('Start an interpreter', freeName(), 'Start', 'Enter a name for the interpreter group. To run a paragraph in this group, start the paragraph with the group name and a language, such as “%interpreter-2.python”. The interpreter is started on the least loaded server.');
-	const place = groupId && await attempt(call('POST', '/api/interpreters', { groupId }));
+	const { groupId, place } = await ask('Start an interpreter', freeName(), 'Start', 'Enter a name for the interpreter group. To run a paragraph in this group, start the paragraph with the group name and a language, such as “%interpreter-2.python”. The interpreter is started on the least loaded server.',
+		async (name) => ({ groupId: name, place: await call('POST', '/api/interpreters', { groupId: name }) })) ?? {};
 	if (place?.state === 'STARTING') {
 		starting.set(groupId, el('li', {}, el('b', { textContent: groupId }), el('span', { className: 'hint', textContent: `Starting on ${place.server}` })));
 		setTimeout(() => starting.delete(groupId) && toast(`Interpreter “${groupId}” has not started yet. Check the log of server ${place.server}.`), START_LIMIT);

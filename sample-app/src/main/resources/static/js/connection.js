@@ -1,8 +1,11 @@
-import { openBestLink } from './link.js';
+import { isLoggedOut, loginQuery, openBestLink } from './link.js';
 
 const HEARTBEAT_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
 const PAUSE = 400;
+
+/** The server's limit for a message, in characters. The server cannot tell which request a longer message was. */
+export const MAX_MESSAGE = 4 * 1024 * 1024;
 
 /** An error response from the server. The request was either rejected or has an unknown outcome. */
 export class RequestError extends Error {
@@ -47,6 +50,12 @@ export class Connection extends EventTarget {
 		return this.#link?.address ?? null;
 	}
 
+	/** Returns the URL of a page on the connected server, which may not be the server that served this page. */
+	pageUrl(path) {
+		const address = this.address ?? location.host;
+		return `${location.protocol}//${address}${path}${loginQuery(address, this.cluster.token)}`;
+	}
+
 	get canWrite() {
 		return this.cluster.connected && this.cluster.status === 'AVAILABLE';
 	}
@@ -58,6 +67,9 @@ export class Connection extends EventTarget {
 	request(op, data = {}) {
 		const msgId = crypto.randomUUID?.() ?? `${Date.now()}-${Math.random()}`;
 		const text = JSON.stringify({ op, data, msgId });
+		if (text.length > MAX_MESSAGE) {
+			return Promise.reject(new RequestError({ outcome: 'NOT_APPLIED', message: `The text exceeds the limit of ${MAX_MESSAGE} characters for a request.` }));
+		}
 		return new Promise((resolve, reject) => {
 			this.#pending.set(msgId, { text, resolve, reject });
 			this.#send(text);
@@ -72,7 +84,7 @@ export class Connection extends EventTarget {
 
 	async #run() {
 		for (;;) {
-			const link = await openBestLink(this.#addresses);
+			const link = await openBestLink(this.#addresses, this.cluster.token);
 			if (link) {
 				await this.#use(link);
 				this.#know({ ...this.cluster, status: 'CONNECTING', connected: false });
@@ -80,9 +92,7 @@ export class Connection extends EventTarget {
 				this.#addresses = [...this.#addresses.filter((address) => address !== link.address), link.address];
 			}
 			else {
-				if (this.cluster.loading) {
-					this.#know({ ...this.cluster, loading: false });
-				}
+				this.#know({ ...this.cluster, status: await isLoggedOut() ? 'LOGGED_OUT' : 'CONNECTING', loading: false });
 				await new Promise((resolve) => setTimeout(resolve, PAUSE));
 			}
 		}
@@ -154,7 +164,7 @@ export class Connection extends EventTarget {
 		this.#send(JSON.stringify({ op: 'GET_CLUSTER', msgId: 'heartbeat' }));
 		if (this.cluster.status !== 'AVAILABLE' && !this.#looking) {
 			this.#looking = true;
-			const better = await openBestLink(this.#addresses.filter((address) => address !== link.address));
+			const better = await openBestLink(this.#addresses.filter((address) => address !== link.address), this.cluster.token);
 			this.#looking = false;
 			const found = better?.cluster.status === 'AVAILABLE';
 			better?.socket.close();

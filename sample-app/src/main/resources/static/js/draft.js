@@ -3,20 +3,24 @@ import { RequestError } from './connection.js';
 const PAUSE = 250;
 const RETRY = 1500;
 const RARE_RETRY = 15000;
+const MAX_UNCONFIRMED = 5;
+
+/** The ID of the draft that holds a note's name. It is not a valid paragraph ID. */
+export const NAME = '.name';
 
 /**
- * Holds the text of one paragraph while the user edits it, and saves the text to the cluster automatically. Each save
- * includes the revision of the text that it replaces. If someone else has edited the paragraph first, the server
- * rejects the save, and both texts are kept until the user chooses between them.
+ * Holds the text of one paragraph, or the name of a note, while the user edits it, and saves the text to the cluster.
+ * Each save identifies the version that it replaces. If someone else has edited the text first, the server rejects the
+ * save, and both texts are kept until the user chooses between them.
  *
- * Unsaved text is kept in session storage, so it survives a page reload. Dispatches "text" when the editor must
- * display a different text, and "state" when the save state may have changed.
+ * A paragraph is saved while the user types. A name is saved only by save(), because half of a name would move the note
+ * to a different folder. Dispatches "change" when the text or the state may have changed.
  */
 export class Draft extends EventTarget {
 
 	/**
 	 * The conflicting edit by another user as {text, revision}, or null if there is no conflict. The text is null if
-	 * the paragraph was deleted.
+	 * the paragraph or the note was deleted.
 	 */
 	conflict = null;
 
@@ -26,74 +30,85 @@ export class Draft extends EventTarget {
 	 */
 	problem = null;
 
+	/** The position at which the paragraph still has to be inserted, or null if the paragraph has been stored. */
+	index;
+
 	#connection;
-	#noteId;
-	#id;
+
+	/** The stored version on which the user's text is based. */
 	#saved;
+
+	/** The newest stored version. It is ahead of the saved version while there are local edits. */
+	#latest;
+
+	/** The texts that were sent without a definite response. Any of them may be the stored text. */
+	#unconfirmed;
+
+	#held = false;
 	#saving = null;
 	#timer = 0;
 
-	constructor(connection, noteId, paragraph) {
+	constructor(connection, { noteId, id, saved, text = saved.text, index = null, unconfirmed = [], held = false }) {
 		super();
 		this.#connection = connection;
-		this.#noteId = noteId;
-		this.#id = paragraph.id;
-		this.#saved = { text: paragraph.text, revision: paragraph.revision };
-		this.text = paragraph.text;
-		const kept = JSON.parse(sessionStorage.getItem(this.#key) ?? 'null');
-		if (kept && kept.text !== paragraph.text) {
-			this.text = kept.text;
-			this.#saved = kept.saved;
+		this.noteId = noteId;
+		this.id = id;
+		this.text = text;
+		this.index = index;
+		this.#saved = saved;
+		this.#latest = saved;
+		this.#unconfirmed = unconfirmed;
+		this.#held = held;
+		if (this.state === 'unsaved') {
 			this.#saveSoon();
 		}
 	}
 
-	get #key() {
-		return `draft/${this.#noteId}/${this.#id}`;
+	/** Returns the data from which the constructor recreates this draft. */
+	toJSON() {
+		const { noteId, id, text, index } = this;
+		return { noteId, id, text, index, saved: this.#saved, unconfirmed: this.#unconfirmed, held: this.#held };
 	}
 
 	get state() {
 		if (this.conflict) {
 			return 'conflict';
 		}
-		return this.text === this.#saved.text ? 'saved' : 'unsaved';
+		return this.text === this.#saved.text && this.index === null && !this.#unconfirmed.length ? 'saved' : 'unsaved';
 	}
 
-	/** Records the text that the user has typed and schedules a save. */
+	/** The revision of the newest stored text that the user can see. */
+	get revision() {
+		return Math.max(this.#saved.revision, this.conflict?.revision ?? 0);
+	}
+
+	/** Records the text that the user has typed. */
 	type(text) {
 		this.text = text;
+		this.#held = this.id === NAME;
 		if (this.problem) {
 			this.#stopTimer();
 		}
-		this.#keep();
 		this.#saveSoon();
+		this.#changed();
 	}
 
-	/** Handles a version of the paragraph that was received from the server. */
+	/** Handles a version of the text that was received from the server. */
 	receive({ text, revision }) {
-		if (revision <= this.#saved.revision) {
-			return;
-		}
-		if (this.conflict) {
-			this.#object({ text, revision });
-			return;
-		}
-		const untouched = this.text === this.#saved.text && !this.#saving;
-		if (untouched || this.text === text) {
-			this.#saved = { text, revision };
-			if (this.text !== text) {
-				this.text = text;
-				this.dispatchEvent(new Event('text'));
+		if (revision > this.#latest.revision && revision > this.#saved.revision) {
+			this.#latest = { text, revision };
+			if (this.conflict && text !== this.conflict.text) {
+				this.conflict = this.#latest;
 			}
-			this.#keep();
+			this.#changed();
 		}
-		// Otherwise there are local edits. The server will reject the next save, and the conflict is shown at that point.
 	}
 
-	/** Handles the deletion of the paragraph. Unsaved text is reported as a conflict, so that the user does not lose it. */
+	/** Handles the deletion of the paragraph or note. Unsaved text is reported as a conflict, so that it is not lost. */
 	remove() {
-		if (this.state !== 'saved') {
-			this.#object({ text: null, revision: 0 });
+		if (this.state !== 'saved' && this.conflict?.text !== null) {
+			this.conflict = { text: null, revision: 0 };
+			this.#changed();
 		}
 	}
 
@@ -102,8 +117,16 @@ export class Draft extends EventTarget {
 		this.#saved = this.conflict;
 		this.conflict = null;
 		this.text = text;
-		this.dispatchEvent(new Event('text'));
-		this.#keep();
+		this.#changed();
+		return this.save();
+	}
+
+	/** Inserts a deleted paragraph again, with the user's text. */
+	reinsert(index) {
+		this.conflict = null;
+		this.index = index;
+		this.#saved = { text: '', revision: this.#saved.revision };
+		this.#changed();
 		return this.save();
 	}
 
@@ -111,8 +134,10 @@ export class Draft extends EventTarget {
 	forget() {
 		this.#stopTimer();
 		this.conflict = null;
+		this.index = null;
+		this.#unconfirmed = [];
 		this.text = this.#saved.text;
-		this.#keep();
+		this.#changed();
 	}
 
 	/**
@@ -120,49 +145,96 @@ export class Draft extends EventTarget {
 	 * a save has failed.
 	 */
 	save() {
+		if (this.#held) {
+			this.#held = false;
+			// The server removes this white space, and the field must show what is stored.
+			this.text = this.text.split('/').map((part) => part.trim()).join('/');
+		}
+		return this.#start();
+	}
+
+	#start() {
 		this.#stopTimer();
-		this.#saving ??= this.#commit().finally(() => this.#saving = null);
+		this.#saving ??= this.#commit().finally(() => {
+			this.#saving = null;
+			this.#changed();
+		});
 		return this.#saving;
 	}
 
 	async #commit() {
-		while (this.state === 'unsaved') {
-			const text = this.text;
+		while (this.state === 'unsaved' && !this.#held) {
 			try {
-				const data = await this.#connection.request('COMMIT_PARAGRAPH',
-					{ noteId: this.#noteId, paragraphId: this.#id, text, revision: this.#saved.revision });
-				this.#saved = { text, revision: Math.max(data.revision, this.#saved.revision) };
+				await (this.index === null ? this.#replace(this.text) : this.#insert());
 			}
 			catch (error) {
-				this.#refused(error);
-				return;
-			}
-			finally {
-				this.#keep();
+				if (!this.#recover(error)) {
+					return;
+				}
 			}
 		}
 	}
 
-	#refused(error) {
+	/** Inserts the paragraph without its text, because the server ignores the text of a repeated request. */
+	async #insert() {
+		const data = await this.#connection.request('INSERT_PARAGRAPH', { noteId: this.noteId, paragraphId: this.id, index: this.index });
+		const stored = data.note?.paragraphs[0];
+		this.index = null;
+		this.#saved = { text: '', revision: stored?.text === '' ? stored.revision : 1 };
+		if (stored) {
+			this.receive(stored);
+		}
+	}
+
+	async #replace(text) {
+		const { noteId } = this;
+		const before = this.#unconfirmed;
+		this.#unconfirmed = [...new Set([...before, text])].slice(-MAX_UNCONFIRMED);
+		this.#changed();
+		try {
+			const { revision } = await (this.id === NAME
+				? this.#connection.request('RENAME_NOTE', { noteId, name: text, previous: this.#saved.text })
+				: this.#connection.request('COMMIT_PARAGRAPH', { noteId, paragraphId: this.id, text, revision: this.#saved.revision }));
+			this.#saved = { text, revision: Math.max(revision, this.#saved.revision) };
+			this.#unconfirmed = [];
+			this.problem = null;
+		}
+		catch (error) {
+			if (error.data?.outcome === 'NOT_APPLIED') {
+				this.#unconfirmed = this.#unconfirmed.filter((sent) => before.includes(sent));
+			}
+			throw error;
+		}
+	}
+
+	/** Handles a failed save, and returns whether the save can be repeated immediately. */
+	#recover(error) {
 		if (!(error instanceof RequestError)) {
 			throw error;
 		}
-		if (error.data.missing) {
-			this.#object({ text: null, revision: 0 });
+		const { missing, theirs, revision } = error.data;
+		if (missing) {
+			this.remove();
 		}
-		else if (error.data.theirs !== undefined) {
-			this.#object({ text: error.data.theirs, revision: error.data.revision });
-		}
-		else {
+		else if (theirs === undefined) {
 			this.problem = this.#connection.canWrite ? error.message : null;
 			// If the cluster is available but rejected this text, a retry will probably fail too, so retry less often.
-			this.#saveSoon(this.problem ? RARE_RETRY : RETRY);
+			this.#saveSoon(this.problem && error.data.outcome !== 'UNKNOWN' ? RARE_RETRY : RETRY);
 		}
-	}
-
-	#object(conflict) {
-		this.conflict = conflict;
-		this.dispatchEvent(new Event('state'));
+		else {
+			const own = this.#unconfirmed.includes(theirs) || theirs === this.#saved.text;
+			this.#unconfirmed = [];
+			this.problem = null;
+			if (own) {
+				this.#saved = { text: theirs, revision };
+				return true;
+			}
+			if (this.state !== 'saved') {
+				this.conflict = this.#latest.revision > revision ? this.#latest : { text: theirs, revision };
+			}
+			this.receive({ text: theirs, revision });
+		}
+		return false;
 	}
 
 	/**
@@ -170,7 +242,7 @@ export class Draft extends EventTarget {
 	 * the text as it is typed.
 	 */
 	#saveSoon(pause = PAUSE) {
-		this.#timer ||= setTimeout(() => this.save(), pause);
+		this.#timer ||= setTimeout(() => this.#start(), pause);
 	}
 
 	#stopTimer() {
@@ -178,15 +250,18 @@ export class Draft extends EventTarget {
 		this.#timer = 0;
 	}
 
-	#keep() {
-		if (this.text === this.#saved.text) {
+	/** Adopts the newest stored version as soon as that does not discard any of the user's edits. */
+	#changed() {
+		const adoptable = this.state === 'saved' || (this.text === this.#latest.text && this.index === null && !this.#unconfirmed.length);
+		if (adoptable && this.#latest.revision > this.#saved.revision) {
+			this.#saved = this.#latest;
+			this.text = this.#latest.text;
+			this.conflict = null;
+		}
+		if (this.state === 'saved') {
 			this.problem = null;
-			sessionStorage.removeItem(this.#key);
 		}
-		else {
-			sessionStorage.setItem(this.#key, JSON.stringify({ text: this.text, saved: this.#saved }));
-		}
-		this.dispatchEvent(new Event('state'));
+		this.dispatchEvent(new Event('change'));
 	}
 
 }

@@ -1,13 +1,24 @@
 const ANSWER_LIMIT = 4000;
 
+/** Returns the query that logs in at a server. The page's own host needs none, because it receives the cookie. */
+export function loginQuery(address, token) {
+	return token && new URL(`http://${address}`).hostname !== location.hostname ? `?token=${token}` : '';
+}
+
+/** Returns whether the server that served this page is running, but rejects the browser's login. */
+export async function isLoggedOut() {
+	const response = await fetch('/', { method: 'HEAD', signal: AbortSignal.timeout(ANSWER_LIMIT) }).catch(() => null);
+	return response?.status === 401;
+}
+
 /**
  * Opens a WebSocket to one server and requests the cluster status.
  * @returns {Promise<{socket: WebSocket, address: string, cluster: object}>} the link, once the server has responded
  */
-export function openLink(address) {
+function openLink(address, token) {
 	return new Promise((resolve, reject) => {
 		const scheme = location.protocol === 'https:' ? 'wss:' : 'ws:';
-		const socket = new WebSocket(`${scheme}//${address}/ws`);
+		const socket = new WebSocket(`${scheme}//${address}/ws${loginQuery(address, token)}`);
 		const fail = () => {
 			clearTimeout(timer);
 			socket.onclose = null;
@@ -33,10 +44,10 @@ export function openLink(address) {
  * Opens a link to the first server that can accept writes. If there is none, uses the first server that responds.
  * @returns the link, or null if no server responds
  */
-export async function openBestLink(addresses) {
+export async function openBestLink(addresses, token) {
 	let spare = null;
 	for (const address of addresses) {
-		const link = await openLink(address).catch(() => null);
+		const link = await openLink(address, token).catch(() => null);
 		if (link?.cluster.status === 'AVAILABLE') {
 			spare?.socket.close();
 			return link;

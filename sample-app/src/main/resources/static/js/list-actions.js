@@ -1,48 +1,62 @@
+import { MAX_MESSAGE } from './connection.js';
 import { ask, confirm, toast } from './dialogs.js';
-import { attempt, newId } from './note-actions.js';
+import { attempt, newId, openCreated } from './note-actions.js';
 
 const FOLDERS = 'Use slashes to create folders, for example “Reports/2026/May”.';
 
-/** Creates the handlers for user actions on the note list and its folders. */
-export function listActions(connection) {
+const count = (notes) => (notes.length === 1 ? '1 note' : `${notes.length} notes`);
+
+/** Returns the note in an exported file, or null if the file has a different structure. */
+async function readNote(file) {
+	try {
+		const { name, paragraphs } = JSON.parse(await file.text());
+		return typeof name === 'string' && paragraphs.every(({ text }) => typeof text === 'string') ? { name, paragraphs } : null;
+	}
+	catch {
+		return null;
+	}
+}
+
+/**
+ * Creates the handlers for user actions on the note list and its folders. A handler that receives notes affects only
+ * those notes, which are the ones that the list shows.
+ */
+export function listActions(connection, notebook) {
 	const request = (op, data) => attempt(connection.request(op, data));
-	const open = (made) => {
-		if (made) {
-			location.hash = made.noteId;
+	const ids = (notes) => notes.map(({ id }) => id);
+	const erase = async (op, title, notes, folder) => {
+		const revision = notebook.listRevision;
+		if (await confirm(title, `${count(notes)} will be deleted. This cannot be undone.`, 'Delete', notes.map(({ name }) => name))) {
+			const done = await request(op, { folder, noteIds: ids(notes), revision });
+			if (done && done.notes < notes.length) {
+				toast(`Deleted ${done.notes} of ${count(notes)}. The others had just been changed or were already deleted.`);
+			}
 		}
 	};
 	return {
 		create: async () => {
-			const name = await ask('New note', '', 'Create', FOLDERS);
-			if (name) {
-				open(await request('NEW_NOTE', { newId: newId(), name }));
-			}
+			// All attempts use one ID, because an attempt that seems to have failed may have created the note.
+			const id = newId();
+			openCreated(await ask('New note', '', 'Create', FOLDERS, (name) => connection.request('NEW_NOTE', { newId: id, name })));
 		},
 		load: async (file) => {
-			try {
-				open(await request('IMPORT_NOTE', { newId: newId(), note: JSON.parse(await file.text()) }));
+			const tooLarge = file.size > MAX_MESSAGE;
+			const note = tooLarge ? null : await readNote(file);
+			if (note) {
+				openCreated(await request('IMPORT_NOTE', { newId: newId(), note }));
 			}
-			catch {
-				toast(`“${file.name}” could not be imported because it is not an exported note.`);
-			}
-		},
-		renameFolder: async (folder) => {
-			const name = await ask('Rename folder', folder, 'Rename', FOLDERS);
-			if (name && name !== folder) {
-				await request('FOLDER_RENAME', { folder, name });
+			else {
+				toast(`“${file.name}” could not be imported because it is ${tooLarge ? `larger than ${MAX_MESSAGE} bytes` : 'not an exported note'}.`);
 			}
 		},
-		trashFolder: (folder) => request('MOVE_FOLDER_TO_TRASH', { folder }),
-		restoreFolder: (folder) => request('RESTORE_FOLDER', { folder }),
-		removeFolder: async (folder) => {
-			if (await confirm('Delete permanently?', `All notes from the folder “${folder}” that are in the trash will be deleted. This cannot be undone.`, 'Delete')) {
-				await request('REMOVE_FOLDER', { folder });
-			}
+		renameFolder: (folder) => {
+			const all = [...notebook.list.values()].filter(({ name }) => name.startsWith(`${folder}/`));
+			return ask('Rename folder', folder, 'Rename', `The folder contains ${count(all)}, including any in the trash. ${FOLDERS}`,
+				(name) => name === folder || connection.request('FOLDER_RENAME', { folder, name }));
 		},
-		emptyTrash: async () => {
-			if (await confirm('Empty the trash?', 'All notes in the trash will be deleted. This cannot be undone.', 'Delete all')) {
-				await request('EMPTY_TRASH');
-			}
-		},
+		trashFolder: (folder, notes) => request('MOVE_FOLDER_TO_TRASH', { folder, noteIds: ids(notes) }),
+		restoreFolder: (folder, notes) => request('RESTORE_FOLDER', { folder, noteIds: ids(notes) }),
+		removeFolder: (folder, notes) => erase('REMOVE_FOLDER', 'Delete permanently?', notes, folder),
+		emptyTrash: (notes) => erase('EMPTY_TRASH', 'Delete from the trash?', notes),
 	};
 }

@@ -2,16 +2,17 @@ import { el, icon, iconButton } from './dom.js';
 
 /** Builds a folder tree from the notes by splitting their names at slashes. */
 function tree(notes) {
-	const root = { folders: new Map(), notes: [], path: '' };
+	const root = { folders: new Map(), notes: [], all: [], path: '' };
 	for (const note of notes) {
 		const parts = note.name.split('/');
 		let folder = root;
 		for (const part of parts.slice(0, -1)) {
 			const path = folder.path ? `${folder.path}/${part}` : part;
 			if (!folder.folders.has(part)) {
-				folder.folders.set(part, { folders: new Map(), notes: [], path });
+				folder.folders.set(part, { folders: new Map(), notes: [], all: [], path });
 			}
 			folder = folder.folders.get(part);
+			folder.all.push(note);
 		}
 		folder.notes.push({ ...note, title: parts.at(-1) });
 	}
@@ -35,6 +36,7 @@ export class ListView {
 		notebook.addEventListener('list', () => this.show());
 		notebook.addEventListener('note', () => this.#mark());
 		this.#search.addEventListener('input', () => this.show());
+		this.show();
 	}
 
 	show() {
@@ -44,7 +46,7 @@ export class ListView {
 		const trash = found.filter((note) => note.trashed);
 		this.#element.replaceChildren(
 			this.#folder(tree(found.filter((note) => !note.trashed)), false),
-			...(found.length ? [] : [el('p', { className: 'hint', textContent: wanted ? 'No notes match your search.' : 'No notes yet.' })]),
+			...(found.length ? [] : [el('p', { className: 'hint', textContent: this.#emptyText(wanted) })]),
 			...(trash.length ? [this.#trash(trash)] : []));
 		this.#mark();
 		if (focused) {
@@ -53,10 +55,16 @@ export class ListView {
 		this.#actions.shown();
 	}
 
+	#emptyText(wanted) {
+		if (!this.#notebook.loaded) {
+			return 'Loading the notes.';
+		}
+		return wanted ? 'No notes match your search.' : 'No notes yet.';
+	}
+
 	#mark() {
-		const open = decodeURIComponent(location.hash);
 		for (const link of this.#element.querySelectorAll('a')) {
-			if (decodeURIComponent(link.hash) === open) {
+			if (link.hash === location.hash) {
 				link.setAttribute('aria-current', 'true');
 			}
 			else {
@@ -67,7 +75,7 @@ export class ListView {
 
 	#trash(notes) {
 		return this.#group('trash:', [icon('trash'), `Trash (${notes.length})`],
-			[iconButton('erase', 'Empty the trash', this.#actions.emptyTrash, { 'data-writes': '' })],
+			[iconButton('erase', 'Empty the trash', () => this.#actions.emptyTrash(notes), { 'data-writes': '' })],
 			this.#folder(tree(notes), true), true);
 	}
 
@@ -76,13 +84,13 @@ export class ListView {
 		const notes = folder.notes.sort((a, b) => byText(a.title, b.title));
 		return el('ul', {},
 			...folders.map(([name, inner]) => el('li', {},
-				this.#group(`${trashed}:${inner.path}`, [icon('folder'), name], this.#folderButtons(inner.path, trashed), this.#folder(inner, trashed)))),
+				this.#group(`${trashed}:${inner.path}`, [icon('folder'), el('span', { textContent: name, title: name })], this.#folderButtons(inner, trashed), this.#folder(inner, trashed)))),
 			...notes.map((note) => el('li', {},
 				el('a', { href: `#${note.id}`, textContent: note.title, title: note.name, 'data-key': note.id }))));
 	}
 
-	#folderButtons(path, trashed) {
-		const button = (name, label, action) => iconButton(name, label, () => action(path), { 'data-writes': '', 'data-key': `${name}:${path}` });
+	#folderButtons({ path, all }, trashed) {
+		const button = (name, label, action) => iconButton(name, label, () => action(path, all), { 'data-writes': '', 'data-key': `${name}:${path}` });
 		return trashed
 			? [button('restore', `Restore folder ${path}`, this.#actions.restoreFolder),
 				button('erase', `Permanently delete folder ${path}`, this.#actions.removeFolder)]
@@ -91,10 +99,14 @@ export class ListView {
 	}
 
 	#group(key, title, buttons, content, closedAtFirst = false) {
-		const closed = this.#closed.has(key) !== closedAtFirst;
+		// A search opens all folders, without changing which of them are open afterwards.
+		const searching = Boolean(this.#search.value.trim());
+		const closed = !searching && this.#closed.has(key) !== closedAtFirst;
 		const details = el('details', { open: !closed }, el('summary', { 'data-key': key }, ...title), content);
 		details.addEventListener('toggle', () => {
-			this.#closed[details.open === closedAtFirst ? 'add' : 'delete'](key);
+			if (!searching) {
+				this.#closed[details.open === closedAtFirst ? 'add' : 'delete'](key);
+			}
 		});
 		return el('div', { className: 'group' }, details, el('span', { className: 'buttons' }, ...buttons));
 	}

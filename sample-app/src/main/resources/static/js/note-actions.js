@@ -1,42 +1,60 @@
 import { confirm, toast } from './dialogs.js';
+import { NAME } from './draft.js';
 
 export const newId = () => crypto.randomUUID?.() ?? Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** Waits for a request and returns its result. If the request fails, shows the error in a notification and returns null. */
-export async function attempt(promise) {
+/**
+ * Waits for a request and returns its result. If the request fails, shows the error in a notification and returns null.
+ * The optional text replaces the server's message if the request was refused because of another user's change.
+ */
+export async function attempt(promise, conflictText) {
 	try {
 		return await promise;
 	}
 	catch (error) {
-		toast(error.message);
+		toast((error.data?.revision && conflictText) || error.message);
 		return null;
 	}
 }
 
+/** Opens the note that a request has created, if the request has succeeded. */
+export function openCreated(created) {
+	if (created) {
+		location.hash = created.noteId;
+	}
+}
+
 /** Creates the handlers for user actions on the open note. */
-export function noteActions(connection, notebook, create) {
-	const ask = (op, data = {}) => attempt(connection.request(op, { noteId: notebook.note.id, ...data }));
+export function noteActions(connection, notebook, noteView, create) {
+	const ask = (op, data = {}) => attempt(connection.request(op, { noteId: notebook.id, ...data }));
 	return {
 		create,
-		rename: (name) => name.trim() && name !== notebook.note.name && ask('RENAME_NOTE', { name }),
+		newId,
 		copy: async () => {
-			const copied = await ask('CLONE_NOTE', { newId: newId() });
-			if (copied) {
-				location.hash = copied.noteId;
+			const noteId = notebook.id;
+			const drafts = [noteView().name, ...noteView().views].map(({ draft }) => draft);
+			await Promise.all(drafts.map((draft) => draft.save()));
+			if (drafts.some(({ state }) => state !== 'saved')) {
+				toast('The note was not copied because it has unsaved text.');
+				return;
 			}
+			openCreated(await ask('CLONE_NOTE', { noteId, newId: newId() }));
 		},
 		clearAll: () => ask('PARAGRAPH_CLEAR_ALL_OUTPUT'),
 		trash: () => ask('REMOVE_NOTE_TO_TRASH'),
 		restore: () => ask('RESTORE_NOTE'),
 		erase: async () => {
-			const { name } = notebook.note;
+			const { id: noteId, revision, note: { name } } = notebook;
 			if (await confirm('Delete permanently?', `The note “${name}” will be deleted. This cannot be undone.`, 'Delete')) {
-				await ask('DEL_NOTE');
+				await attempt(connection.request('DEL_NOTE', { noteId, revision }), `The note “${name}” was not deleted because someone has changed or restored it.`);
 			}
 		},
 		save: () => {
 			const { name, paragraphs } = notebook.note;
-			const content = { name, paragraphs: paragraphs.map(({ text, status, result }) => ({ text, status, result })) };
+			const content = { name, paragraphs: noteView().views.map(({ draft }) => {
+				const { status, result } = paragraphs.find(({ id }) => id === draft.id) ?? {};
+				return { text: draft.text, status, result };
+			}) };
 			const url = URL.createObjectURL(new Blob([JSON.stringify(content, null, 2)], { type: 'application/json' }));
 			const link = Object.assign(document.createElement('a'), { href: url, download: `${name.replaceAll('/', '-')}.json` });
 			link.click();
@@ -46,55 +64,62 @@ export function noteActions(connection, notebook, create) {
 }
 
 /** Creates the handlers for user actions on a paragraph of the open note. */
-export function paragraphActions(connection, notebook, noteView) {
-	const ask = (op, view, data = {}) => attempt(connection.request(op, { noteId: notebook.note.id, paragraphId: view.id, ...data }));
-	const place = (view) => notebook.note.paragraphs.findIndex(({ id }) => id === view.id);
-	const insert = async (index, text = '') => {
-		const paragraphId = newId();
-		noteView().focus(paragraphId);
-		await attempt(connection.request('INSERT_PARAGRAPH', { noteId: notebook.note.id, paragraphId, index, text }));
-	};
+export function paragraphActions(connection, notebook, drafts, noteView) {
+	const request = (op, { draft }, data = {}) => connection.request(op, { noteId: draft.noteId, paragraphId: draft.id, ...data });
+	const ask = (op, view, data) => attempt(request(op, view, data));
+	const place = (view) => noteView().views.indexOf(view);
+	const insertBelow = (view) => noteView().insert(place(view) + 1);
+	const discard = (draft) => noteView().discard(draft);
 	const move = (view, by) => {
-		const index = place(view) + by;
+		const index = noteView().storedIndex(place(view)) + by;
 		return index >= 0 && index < notebook.note.paragraphs.length && ask('MOVE_PARAGRAPH', view, { index });
 	};
 	const run = async (view) => {
 		await view.draft.save();
-		return view.draft.state === 'saved' && !view.runs && ask('RUN_PARAGRAPH', view);
+		if (view.draft.state !== 'saved' || !connection.canWrite) {
+			toast(`The paragraph was not run because ${connection.canWrite ? 'its text has not been saved' : 'the cluster is unavailable'}.`);
+			return false;
+		}
+		return view.runs || ask('RUN_PARAGRAPH', view);
 	};
 	return {
 		run,
 		runOrCancel: (view) => (view.runs ? ask('CANCEL_PARAGRAPH', view) : run(view)),
 		runAndGoOn: (view) => {
 			const next = noteView().views[place(view) + 1];
-			next ? next.text.focus() : insert(place(view) + 1);
+			next ? next.text.focus() : insertBelow(view);
 			return run(view);
 		},
 		up: (view) => move(view, -1),
 		down: (view) => move(view, 1),
-		insert,
-		insertBelow: (view) => insert(place(view) + 1),
+		insertBelow,
+		discard,
 		clear: (view) => ask('PARAGRAPH_CLEAR_OUTPUT', view),
 		remove: async (view) => {
-			if (!view.text.value.trim() || await confirm('Remove the paragraph?', 'The paragraph and its text will be deleted. This cannot be undone.', 'Remove')) {
-				view.draft.forget();
-				await ask('PARAGRAPH_REMOVE', view);
+			const { draft } = view;
+			await draft.save();
+			const { revision, text, conflict } = draft;
+			if ((text.trim() || conflict) && !await confirm('Remove the paragraph?', 'The paragraph and its text will be deleted. This cannot be undone.', 'Remove')) {
+				return;
+			}
+			const stored = draft.index === null && draft.conflict?.text !== null;
+			if (!stored || await attempt(request('PARAGRAPH_REMOVE', view, { revision }), 'The paragraph was not removed because someone has changed its text.')) {
+				discard(draft);
 			}
 		},
-		putBack: async (view) => {
-			const text = view.text.value;
+		putBack: async (draft) => {
 			if (notebook.note) {
-				noteView().drop(view);
-				await insert(notebook.note.paragraphs.length, text);
+				await draft.reinsert(noteView().storedIndex(noteView().views.findIndex((view) => view.draft === draft)));
+				return;
 			}
-			else {
-				const name = 'Restored paragraph';
-				const made = await attempt(connection.request('IMPORT_NOTE', { newId: newId(), note: { name, paragraphs: [{ text }] } }));
-				if (made) {
-					location.hash = made.noteId;
-				}
+			const unsaved = drafts.unsaved.filter(({ noteId }) => noteId === draft.noteId);
+			const name = unsaved.find(({ id }) => id === NAME)?.text.trim() || 'Restored note';
+			const paragraphs = noteView().views.map((view) => ({ text: view.draft.text }));
+			const created = await attempt(connection.request('IMPORT_NOTE', { newId: newId(), note: { name, paragraphs } }));
+			if (created) {
+				unsaved.forEach(discard);
 			}
+			openCreated(created);
 		},
-		letGo: (view) => noteView().drop(view),
 	};
 }

@@ -1,4 +1,5 @@
 const TRIES = 5;
+const ID = /^[\w-]{1,64}$/;
 
 /**
  * The page's copy of the note list and the open note. The server pushes incremental updates for each change. After a
@@ -11,56 +12,89 @@ export class Notebook extends EventTarget {
 	/** All notes without their paragraphs, keyed by note ID. */
 	list = new Map();
 
-	/** The open note as {id, name, trashed, paragraphs}, or null if no note is open or the note was deleted. */
+	/** Whether the list has been loaded. */
+	loaded = false;
+
+	/** The revision up to which the page has received the changes to all notes. */
+	listRevision = 0;
+
+	/** The ID of the open note, or null if no note is open. */
+	id = null;
+
+	/** The open note as {id, name, trashed, paragraphs}, or null unless the state is "open". */
 	note = null;
 
+	/** The state of the open note: "closed", "loading", "open" or "missing". */
+	state = 'closed';
+
+	/** The revision up to which the open note includes all changes. */
+	revision = 0;
+
 	#connection;
-	#openId = undefined;
-	#seen = 0;
 	#changes = { list: 0, note: 0 };
+	#refreshes = 0;
+
+	/** Whether a read has failed, and whether a read has returned a server's local data, since the last refresh. */
+	#failed = false;
+	#local = false;
 
 	constructor(connection) {
 		super();
 		this.#connection = connection;
 		connection.addEventListener('open', () => this.#refresh());
+		connection.addEventListener('cluster', () => {
+			if (!this.#refreshes && connection.cluster.connected && (this.#failed || (this.#local && connection.canWrite))) {
+				this.#refresh();
+			}
+		});
 		connection.addEventListener('change', (event) => this.#apply(event.detail.data));
 	}
 
-	/**
-	 * Opens the note with the given ID, or closes the open note if the ID is null. The previous note stays visible
-	 * until the new note has loaded.
-	 */
+	/** Opens the note with the given ID, or closes the open note if the ID is null. */
 	async open(id) {
-		this.#openId = id;
-		this.#seen = 0;
-		if (id) {
+		this.id = id;
+		this.revision = 0;
+		const state = id ? (ID.test(id) ? 'loading' : 'missing') : 'closed';
+		this.#show(null, state);
+		if (state === 'loading') {
 			await this.#readNote(id);
-		}
-		else {
-			this.#show(null);
 		}
 	}
 
 	async #refresh() {
-		const { notes } = await this.#readSettled('list', 'LIST_NOTES', {});
-		this.list = new Map(notes.map((note) => [note.id, note]));
-		this.dispatchEvent(new Event('list'));
-		if (this.#openId) {
-			await this.#readNote(this.#openId);
+		this.#refreshes++;
+		this.#failed = false;
+		this.#local = false;
+		try {
+			const { notes, revision } = await this.#readSettled('list', 'LIST_NOTES', {});
+			this.list = new Map(notes.map((note) => [note.id, note]));
+			this.listRevision = revision;
+			this.loaded = true;
+			this.dispatchEvent(new Event('list'));
 		}
+		catch {
+			this.#failed = true;
+		}
+		if (this.id && ID.test(this.id)) {
+			await this.#readNote(this.id);
+		}
+		this.#refreshes--;
 	}
 
 	async #readNote(id) {
 		try {
-			const { note } = await this.#readSettled('note', 'GET_NOTE', { noteId: id });
-			if (id === this.#openId) {
-				this.#seen = note.revision;
-				this.#show(note);
+			const { note, local } = await this.#readSettled('note', 'GET_NOTE', { noteId: id });
+			if (id === this.id && !(local && this.note && note.revision < this.revision)) {
+				this.revision = note.revision;
+				this.#show(note, 'open');
 			}
 		}
 		catch (error) {
-			if (id === this.#openId && error.data?.missing) {
-				this.#show(null);
+			if (!error.data?.missing || error.local) {
+				this.#failed = true;
+			}
+			else if (id === this.id) {
+				this.#show(null, 'missing');
 			}
 		}
 	}
@@ -85,13 +119,22 @@ export class Notebook extends EventTarget {
 	 */
 	async #read(op, data) {
 		try {
-			return await this.#connection.request(op, data);
+			if (this.#connection.canWrite || !this.#connection.cluster.connected) {
+				return await this.#connection.request(op, data);
+			}
 		}
 		catch (error) {
 			if (error.data?.missing) {
 				throw error;
 			}
-			return this.#connection.request(op, { ...data, consistency: 'LOCAL' });
+		}
+		this.#local = true;
+		try {
+			return { ...await this.#connection.request(op, { ...data, consistency: 'LOCAL' }), local: true };
+		}
+		catch (error) {
+			// The server may only be behind, so a note that it lacks can still exist.
+			throw Object.assign(error, { local: true });
 		}
 	}
 
@@ -99,11 +142,11 @@ export class Notebook extends EventTarget {
 		if (!noteId) {
 			return;
 		}
+		this.listRevision = Math.max(this.listRevision, revision);
 		this.#applyToList(noteId, note);
-		if (noteId === this.#openId && revision > this.#seen) {
-			this.#seen = revision;
+		if (noteId === this.id && revision > this.revision) {
 			this.#changes.note++;
-			this.#applyToOpen(note);
+			this.#applyToOpen(note, revision);
 		}
 	}
 
@@ -126,23 +169,26 @@ export class Notebook extends EventTarget {
 		this.dispatchEvent(new Event('list'));
 	}
 
-	#applyToOpen(note) {
+	#applyToOpen(note, revision) {
 		if (!note?.partial) {
-			this.#show(note);
+			this.revision = revision;
+			this.#show(note, note ? 'open' : 'missing');
 			return;
 		}
 		const present = this.note?.id === note.id ? this.note.paragraphs : [];
 		const known = new Map(present.map((paragraph) => [paragraph.id, paragraph]));
 		note.paragraphs.forEach((paragraph) => known.set(paragraph.id, paragraph));
 		if (note.order.every((id) => known.has(id))) {
-			this.#show({ ...note, paragraphs: note.order.map((id) => known.get(id)) });
+			this.revision = revision;
+			this.#show({ ...note, paragraphs: note.order.map((id) => known.get(id)) }, 'open');
 		}
 		else {
 			this.#readNote(note.id);
 		}
 	}
 
-	#show(note) {
+	#show(note, state) {
+		this.state = state;
 		this.note = note;
 		this.dispatchEvent(new Event('note'));
 	}

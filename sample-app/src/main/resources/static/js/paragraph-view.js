@@ -1,5 +1,5 @@
 import { el, icon, iconButton } from './dom.js';
-import { Draft } from './draft.js';
+import { DraftView } from './draft-view.js';
 
 const STATES = {
 	READY: '', PENDING: 'Waiting for an interpreter', RUNNING: 'Running', FINISHED: 'Finished', ERROR: 'Failed', ABORT: 'Canceled',
@@ -9,30 +9,28 @@ const STATES = {
 export class ParagraphView {
 
 	#actions;
+	#editor;
 	#status = 'READY';
 
-	constructor(connection, noteId, paragraph, actions) {
-		this.id = paragraph.id;
+	constructor(draft, actions) {
 		this.#actions = actions;
-		this.draft = new Draft(connection, noteId, paragraph);
-		this.text = el('textarea', { className: 'code', rows: 1, spellcheck: false, autocapitalize: 'off', value: this.draft.text,
+		this.draft = draft;
+		this.text = el('textarea', { className: 'code', rows: 1, spellcheck: false, autocapitalize: 'off',
 			placeholder: 'Enter Java code, or start with %python for Python', 'aria-label': 'Paragraph text',
-			oninput: () => this.#typed(), onblur: () => this.draft.save(), onkeydown: (event) => this.#key(event) });
+			onkeydown: (event) => this.#key(event) });
 		this.run = iconButton('run', 'Run (Ctrl+Enter)', () => actions.runOrCancel(this), { 'data-writes': '', className: 'icon-button run' });
 		this.state = el('span', { className: 'state', role: 'status' });
 		this.result = el('pre', { className: 'result', hidden: true, tabIndex: 0, 'aria-label': 'Output' });
-		this.conflict = el('div', { className: 'conflict', hidden: true, role: 'alert' });
+		this.#editor = new DraftView(draft, this.text, actions);
 		const button = (name, label, action) => iconButton(name, label, () => action(this), { 'data-writes': '' });
 		this.element = el('section', { className: 'paragraph' },
 			this.run,
-			el('div', { className: 'body' }, this.text, this.conflict, this.result, this.state),
+			el('div', { className: 'body' }, this.text, this.#editor.notice, this.result, this.state),
 			el('div', { className: 'buttons' },
 				button('up', 'Move up (Alt+Up)', actions.up), button('down', 'Move down (Alt+Down)', actions.down),
 				button('plus', 'Add a paragraph below (Alt+Enter)', actions.insertBelow),
 				button('clear', 'Clear the output', actions.clear), button('trash', 'Remove the paragraph', actions.remove)));
-		this.draft.addEventListener('text', () => this.#showText());
-		this.draft.addEventListener('state', () => this.#showState());
-		this.update(paragraph);
+		this.#showState();
 	}
 
 	/** Updates the view with a version of the paragraph that was received from the server. */
@@ -73,11 +71,6 @@ export class ParagraphView {
 		}
 	}
 
-	#typed() {
-		this.fit();
-		this.draft.type(this.text.value);
-	}
-
 	#key(event) {
 		const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
 		const action = (key === 'Enter' && (ctrlKey || metaKey)) ? this.#actions.run
@@ -85,55 +78,30 @@ export class ParagraphView {
 				: (key === 'Enter' && altKey) ? this.#actions.insertBelow
 					: (key === 'ArrowUp' && altKey) ? this.#actions.up
 						: (key === 'ArrowDown' && altKey) ? this.#actions.down : null;
-		if (action) {
+		if (action && !this.text.readOnly) {
 			event.preventDefault();
 			action(this);
 		}
 	}
 
-	/**
-	 * Replaces the editor's content with the draft's text, for example after another user's edit. The cursor keeps its
-	 * position relative to the surrounding text.
-	 */
-	#showText() {
-		const { value, selectionStart, selectionEnd } = this.text;
-		const next = this.draft.text;
-		let same = 0;
-		while (same < value.length && value[same] === next[same]) {
-			same++;
-		}
-		const moved = (position) => (position <= same ? position : Math.max(same, position + next.length - value.length));
-		this.text.value = next;
-		if (document.activeElement === this.text) {
-			this.text.setSelectionRange(moved(selectionStart), moved(selectionEnd));
-		}
+	/** Displays the current text and state of the draft. */
+	show() {
+		this.#editor.show();
 		this.fit();
+		this.#showState();
+	}
+
+	/** Allows or prevents changes. A run in progress can always be canceled. */
+	setEditable(editable) {
+		this.text.readOnly = !editable;
+		this.run.hidden = !editable && !this.runs;
+		this.element.classList.toggle('locked', !editable);
 	}
 
 	#showState() {
-		const { state, problem, conflict } = this.draft;
+		const { state } = this.draft;
 		this.element.dataset.draft = state;
-		this.state.textContent = state === 'unsaved' ? (problem ? `Not saved: ${problem}` : 'Not saved yet') : STATES[this.#status];
-		this.state.classList.toggle('problem', Boolean(problem));
-		if (conflict !== this.shownConflict) {
-			this.shownConflict = conflict;
-			this.conflict.hidden = !conflict;
-			this.conflict.replaceChildren(...(conflict ? this.#conflictParts(conflict) : []));
-		}
-	}
-
-	#conflictParts({ text }) {
-		const choose = (label, action, className = '') => el('button', { type: 'button', className, textContent: label, onclick: action, 'data-writes': '' });
-		if (text === null) {
-			return [el('p', { textContent: 'Someone else deleted this paragraph while you were editing it.' }),
-				el('menu', {}, choose('Restore with my text', () => this.#actions.putBack(this), 'primary'),
-					choose('Discard my text', () => this.#actions.letGo(this)))];
-		}
-		return [el('p', { textContent: 'Your text above has not been saved because someone else changed this paragraph first. This is their version:' }),
-			el('pre', { className: 'theirs', textContent: text }),
-			el('menu', {}, choose('Keep mine', () => this.draft.resolve(this.text.value), 'primary'),
-				choose('Use theirs', () => this.draft.resolve(text)),
-				choose('Keep both', () => this.draft.resolve(`${text}\n${this.text.value}`)))];
+		this.state.textContent = state === 'saved' ? STATES[this.#status] : 'Not saved yet';
 	}
 
 }

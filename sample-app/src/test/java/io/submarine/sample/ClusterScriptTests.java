@@ -125,6 +125,19 @@ class ClusterScriptTests {
 	}
 
 	@Test
+	void linksContainAPrivateTokenThatIsOnNoCommandLine() throws Exception {
+		build("one");
+		start();
+		Path file = this.app.resolve(".cluster/authorization");
+		assertThat(file).content().matches("Authorization: Bearer [0-9a-f]{48}\n");
+		assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+		String token = Files.readString(file).replace("Authorization: Bearer ", "").strip();
+		assertThat(run(0, "logs", "interp")).doesNotContain(token);
+		run("start", "1");
+		assertThat(run(0, "status")).contains("http://127.0.0.1:8081/?token=" + token);
+	}
+
+	@Test
 	void databaseSurvivesStopAndIsDeletedOnlyOnRequest() throws Exception {
 		build("one");
 		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));

@@ -47,6 +47,7 @@ class DocumentedCommandsTests {
 					if (program.equals("curl")) {
 						run(command.replaceAll("http://[^/]+/", server.uri("/").toString())
 							.replaceAll(" &$", "")
+							.replace("-H @sample-app/.cluster/authorization ", "")
 							.replace("/var/backups", folder.toString()));
 					}
 					else if (SHELL.contains(program)) {

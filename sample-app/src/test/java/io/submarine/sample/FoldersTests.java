@@ -3,6 +3,8 @@ package io.submarine.sample;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.submarine.sample.note.Folders;
 import io.submarine.sample.note.Note;
@@ -10,7 +12,9 @@ import io.submarine.sample.note.NoteDraft;
 import io.submarine.sample.note.NoteDraft.ParagraphDraft;
 import io.submarine.sample.note.NoteSummary;
 import io.submarine.sample.note.Notes;
+import io.submarine.sample.note.Selection;
 import io.submarine.sample.web.BadRequestException;
+import io.submarine.sample.web.ConflictException;
 import io.submarine.sample.web.NotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,11 +59,11 @@ class FoldersTests {
 	@Test
 	void trashedFolderCanBeRestoredOrDeleted() {
 		create("/a", "/sub/b");
-		assertThat(this.folders.moveToTrash(this.root)).isEqualTo(2);
+		assertThat(this.folders.moveToTrash(this.root, Selection.ALL)).isEqualTo(2);
 		assertThat(names(true)).containsExactlyInAnyOrder("/a", "/sub/b");
-		assertThat(this.folders.restore(this.root + "/sub")).isEqualTo(1);
+		assertThat(this.folders.restore(this.root + "/sub", Selection.ALL)).isEqualTo(1);
 		assertThat(names(true)).containsExactly("/a");
-		assertThat(this.folders.delete(this.root)).isEqualTo(1);
+		assertThat(this.folders.delete(this.root, Selection.ALL)).isEqualTo(1);
 		assertThat(names(true)).isEmpty();
 		assertThat(names(false)).containsExactly("/sub/b");
 	}
@@ -69,10 +73,42 @@ class FoldersTests {
 		create("/kept", "/gone");
 		String gone = find("/gone").id();
 		this.notes.moveToTrash(gone);
-		assertThat(this.folders.emptyTrash()).isPositive();
+		assertThat(this.folders.emptyTrash(Selection.ALL)).isPositive();
 		assertThat(names(true)).isEmpty();
 		assertThat(names(false)).containsExactly("/kept");
 		assertThatExceptionOfType(NotFoundException.class).isThrownBy(() -> this.notes.restore(gone));
+	}
+
+	@Test
+	void operationsAffectOnlyTheSelectedNotes() {
+		create("/a", "/b", "/c");
+		assertThat(this.folders.moveToTrash(this.root, select("/a", "/b"))).isEqualTo(2);
+		assertThat(this.folders.emptyTrash(select("/a"))).isOne();
+		assertThat(names(true)).containsExactly("/b");
+		assertThat(names(false)).containsExactly("/c");
+	}
+
+	@Test
+	void nothingIsDeletedIfASelectedNoteWasEditedOrRestored() {
+		create("/a", "/b");
+		this.folders.moveToTrash(this.root, Selection.ALL);
+		Selection beforeEdit = select("/a", "/b");
+		Note edited = this.notes.get(find("/b").id());
+		this.notes.paragraphs().edit(edited.id(), edited.paragraphs().get(0).id(), "new", edited.revision());
+		assertThatExceptionOfType(ConflictException.class).isThrownBy(() -> this.folders.emptyTrash(beforeEdit));
+		Selection beforeRestore = select("/a", "/b");
+		this.notes.restore(edited.id());
+		assertThatExceptionOfType(ConflictException.class)
+			.isThrownBy(() -> this.folders.delete(this.root, beforeRestore));
+		assertThat(all()).hasSize(2);
+	}
+
+	@Test
+	void noteWithTheLongestNameCanBeCopied() {
+		String name = "/" + "n".repeat(199 - this.root.length());
+		create(name);
+		this.notes.create(this.notes.copyOf(find(name).id(), null));
+		assertThat(names(false)).containsExactlyInAnyOrder(name, name.substring(0, name.length() - 7) + " (copy)");
 	}
 
 	@Test
@@ -95,10 +131,10 @@ class FoldersTests {
 		assertThat(this.folders.rename(this.root, this.root + "/new")).isEqualTo(129);
 		assertThat(names(false)).hasSize(129)
 			.allMatch((name) -> name.startsWith("/new/") && !name.startsWith("/new/new"));
-		assertThat(this.folders.moveToTrash(this.root)).isEqualTo(129);
-		assertThat(this.folders.restore(this.root)).isEqualTo(129);
-		assertThat(this.folders.moveToTrash(this.root)).isEqualTo(129);
-		assertThat(this.folders.delete(this.root)).isEqualTo(129);
+		assertThat(this.folders.moveToTrash(this.root, Selection.ALL)).isEqualTo(129);
+		assertThat(this.folders.restore(this.root, Selection.ALL)).isEqualTo(129);
+		assertThat(this.folders.moveToTrash(this.root, Selection.ALL)).isEqualTo(129);
+		assertThat(this.folders.delete(this.root, Selection.ALL)).isEqualTo(129);
 		assertThat(names(true)).isEmpty();
 	}
 
@@ -128,6 +164,11 @@ class FoldersTests {
 		for (String name : names) {
 			this.notes.create(new NoteDraft(this.root + name, null, null));
 		}
+	}
+
+	private Selection select(String... names) {
+		return new Selection(Stream.of(names).map((name) -> find(name).id()).collect(Collectors.toSet()),
+				this.notes.list().revision());
 	}
 
 	private NoteSummary find(String name) {

@@ -45,7 +45,7 @@ class NoteEventsTests {
 			String id = created.noteId();
 			changes.add(created);
 			told.add(NoteEvent.of(NoteEventType.NEW_NOTE, id));
-			changes.add(this.notes.rename(id, this.folder + "/b"));
+			changes.add(this.notes.rename(id, this.folder + "/b", null));
 			told.add(NoteEvent.of(NoteEventType.RENAME_NOTE, id));
 			changes.add(this.notes.paragraphs().insert(id, "p", 0, "1"));
 			told.add(NoteEvent.ofParagraph(NoteEventType.INSERT_PARAGRAPH, id, "p"));

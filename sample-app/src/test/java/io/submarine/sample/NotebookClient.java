@@ -27,12 +27,12 @@ final class NotebookClient implements AutoCloseable {
 
 	private final WebSocket socket;
 
-	private NotebookClient(SampleServer server, String origin) {
+	private NotebookClient(SampleServer server, String origin, String query) {
 		URI uri = server.uri("/ws");
 		this.socket = server.client()
 			.newWebSocketBuilder()
 			.header("Origin", origin.isEmpty() ? "http://" + uri.getAuthority() : origin)
-			.buildAsync(URI.create("ws://" + uri.getAuthority() + "/ws"), new Receiver())
+			.buildAsync(URI.create("ws://" + uri.getAuthority() + "/ws" + query), new Receiver())
 			.join();
 		// The server registers a connection after the handshake but before it handles the
 		// first message, so a response proves that this client is registered.
@@ -40,7 +40,11 @@ final class NotebookClient implements AutoCloseable {
 	}
 
 	static NotebookClient connect(SampleServer server) {
-		return new NotebookClient(server, "");
+		return new NotebookClient(server, "", "");
+	}
+
+	static NotebookClient logIn(SampleServer server, String token) {
+		return new NotebookClient(server, "", "?token=" + token);
 	}
 
 	/**
@@ -51,7 +55,7 @@ final class NotebookClient implements AutoCloseable {
 	 * @throws java.util.concurrent.CompletionException if it is refused
 	 */
 	static NotebookClient connect(SampleServer server, String origin) {
-		return new NotebookClient(server, origin);
+		return new NotebookClient(server, origin, "");
 	}
 
 	/** Sends a request, asserts that it succeeds, and returns the response data. */

@@ -93,6 +93,27 @@ class NotebookServerTests {
 	}
 
 	@Test
+	void renameThatReplacesAnOutdatedNameIsRejectedWithBothNames() {
+		try (NotebookClient browser = NotebookClient.connect(this.server)) {
+			String rename = "{\"noteId\":\"%s\",\"previous\":\"%s/a\",\"name\":\"%2$s/NEW\"}"
+				.formatted(create(browser, "a").get("noteId").asString(), this.folder);
+			browser.ask("RENAME_NOTE", rename.replace("NEW", "b"));
+			browser.ask("RENAME_NOTE", rename.replace("NEW", "b"));
+			JsonNode refused = browser.refused("RENAME_NOTE", rename.replace("NEW", "c"));
+			assertThat(refused.get("theirs").asString()).isEqualTo(this.folder + "/b");
+			assertThat(refused.get("yours").asString()).isEqualTo(this.folder + "/c");
+		}
+	}
+
+	@Test
+	void importFarBeyondTheLimitsIsRefusedWithItsMessageId() {
+		try (NotebookClient browser = NotebookClient.connect(this.server)) {
+			String note = "{\"note\":{\"name\":\"n\",\"paragraphs\":[" + "{},".repeat(500_000) + "{}]}}";
+			assertThat(browser.refused("IMPORT_NOTE", note).get("message").asString()).contains("limit of 100000");
+		}
+	}
+
+	@Test
 	void retriedCreateRequestWithTheSameIdReturnsTheSameNote() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			String data = "{\"newId\":\"%s\",\"name\":\"%s\"}".formatted(this.folder, this.folder);

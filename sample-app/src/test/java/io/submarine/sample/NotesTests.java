@@ -119,11 +119,30 @@ class NotesTests {
 		String path = "/api/notes/" + id(note);
 		JsonNode tooLong = problem(
 				this.server.put(path, "{\"paragraphs\":[{\"text\":\"%s\"}]}".formatted("x".repeat(70_000))), 413);
-		assertThat(tooLong.get("detail").asString()).contains("65536", "submarine.cluster.metadata.max-value-size");
+		assertThat(tooLong.get("detail").asString())
+			.contains("The paragraph is too large", "65536", "submarine.cluster.metadata.max-value-size")
+			.doesNotContain("operation");
 		String many = "{\"paragraphs\":[" + "{\"text\":\"\"},".repeat(100) + "{\"text\":\"\"}]}";
 		assertThat(problem(this.server.put(path, many), 413).get("detail").asString()).contains("101 paragraphs",
 				"limit of 100");
 		assertThat(json(this.server.get(path))).isEqualTo(note);
+	}
+
+	@Test
+	void inputFarBeyondALimitIsRefusedWithThatLimit() {
+		String note = "{\"name\":\"n\",\"paragraphs\":[" + "{},".repeat(999_999) + "{}]}";
+		assertThat(problem(this.server.post("/api/notes", note), 413).get("detail").asString())
+			.contains("1000000 paragraphs", "limit of 100");
+		String transaction = "{\"compare\":[" + "{},".repeat(49_999) + "{}]}";
+		assertThat(problem(this.server.post("/api/transactions", transaction), 413).get("detail").asString())
+			.contains("50000 conditions", "limit of 1000");
+		String event = "\"" + "e".repeat(1_100_000) + "\"";
+		assertThat(problem(this.server.post("/api/events/test", event), 413).get("detail").asString())
+			.contains("limit of 1048576");
+		String group = "{\"groupId\":" + event + "}";
+		assertThat(problem(this.server.post("/api/interpreters", group), 400).get("detail").asString())
+			.hasSizeLessThan(1100)
+			.contains("1 to 64");
 	}
 
 	@ParameterizedTest
@@ -132,8 +151,9 @@ class NotesTests {
 			"{\"name\":\"n\",\"paragraphs\":{}}", "{\"name\":\"n\",\"paragraphs\":[null]}",
 			"{\"name\":\"n\",\"paragraphs\":[{\"status\":\"MAYBE\"}]}" })
 	void malformedNoteIsRejected(String body) {
-		assertThat(problem(this.server.post("/api/notes", body), 400).get("outcome").asString())
-			.isEqualTo("NOT_APPLIED");
+		JsonNode problem = problem(this.server.post("/api/notes", body), 400);
+		assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
+		assertThat(problem.get("detail").asString()).doesNotContain("io.submarine", "java.");
 	}
 
 	@Test

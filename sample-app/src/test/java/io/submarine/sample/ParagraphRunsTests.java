@@ -63,6 +63,23 @@ class ParagraphRunsTests {
 		assertThat(second.get("text").asString()).isEqualTo("answer");
 	}
 
+	/**
+	 * A run needs a few more bytes than its paragraph, so some of these paragraphs can be
+	 * stored but not run, or run without room for their output.
+	 */
+	@Test
+	void paragraphNearTheSizeLimitDoesNotBlockTheInterpreter() {
+		for (int length = 65_280; length <= 65_440; length += 20) {
+			Note note = create("\"o\".repeat(1000) //" + "x".repeat(length - 19));
+			int status = server.post(note.path(0), "").statusCode();
+			assertThat(status).isIn(202, 413);
+			JsonNode paragraph = note.await(0, (one) -> isOver(one));
+			if (status == 202) {
+				assertThat(paragraph.get("result").asString()).contains("too large");
+			}
+		}
+	}
+
 	@Test
 	void compileErrorIsStoredAsTheParagraphResult() {
 		Note note = create("int wrong = \"text\";");

@@ -3,11 +3,14 @@ package io.submarine.sample;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.note.EditConflictException;
 import io.submarine.sample.note.Note;
 import io.submarine.sample.note.NoteDraft;
@@ -16,6 +19,7 @@ import io.submarine.sample.note.Notes;
 import io.submarine.sample.note.Paragraph;
 import io.submarine.sample.note.ParagraphStatus;
 import io.submarine.sample.note.Paragraphs;
+import io.submarine.sample.note.RunStep;
 import io.submarine.sample.web.NotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -86,6 +90,19 @@ class ParagraphsTests {
 			.isEqualTo(before.paragraphs().stream().map(Paragraph::revision).toList());
 		this.paragraphs.edit(id, first.id(), "edited", first.revision());
 		assertThat(texts(before)).containsExactly("edited", "2");
+	}
+
+	@Test
+	void clearingOutputKeepsTheStatusOfARunInProgress() {
+		Note note = create("endless");
+		String id = note.paragraphs().get(0).id();
+		this.notes.runSteps()
+			.take(note.id(), id, (paragraph) -> Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT,
+					ParagraphStatus.RUNNING, "output", Transaction.create())));
+		this.paragraphs.clearOutput(note.id(), id);
+		this.paragraphs.clearAllOutput(note.id());
+		assertThat(read(note).paragraphs().get(0).status()).isEqualTo(ParagraphStatus.RUNNING);
+		assertThat(read(note).paragraphs().get(0).result()).isNull();
 	}
 
 	@Test

@@ -49,7 +49,8 @@ public final class SampleServer implements AutoCloseable {
 	}
 
 	/**
-	 * Starts the sample.
+	 * Starts the sample. The login is disabled unless the properties set
+	 * {@code sample.login}.
 	 * @param properties more properties, as on the command line
 	 * @return the running sample
 	 */
@@ -69,6 +70,9 @@ public final class SampleServer implements AutoCloseable {
 			List<String> arguments = new ArrayList<>();
 			arguments.add("--server.port=0");
 			arguments.add("--submarine.cluster.data-dir=" + directory);
+			if (Stream.of(properties).noneMatch((property) -> property.startsWith("sample.login="))) {
+				arguments.add("--sample.login=none");
+			}
 			for (String property : properties) {
 				arguments.add("--" + property);
 			}

@@ -1,7 +1,7 @@
 /**
- * Access control for the {@code secured} Spring profile, which authenticates readers,
- * writers and operators with HTTP Basic. Without this profile, the sample has no
- * authentication and should be used only on the local machine.
+ * Access control. By default, callers log in with a token, unless {@code sample.login} is
+ * {@code none}. The Spring profile {@code secured} replaces the token with HTTP Basic
+ * authentication for readers, writers and operators.
  */
 @NullMarked
 package io.submarine.sample.access;

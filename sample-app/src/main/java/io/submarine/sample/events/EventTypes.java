@@ -11,7 +11,9 @@ import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import io.submarine.sample.SampleApplication;
 import io.submarine.sample.web.BadRequestException;
+import io.submarine.sample.web.JsonBody;
 import io.submarine.sample.web.RawJson;
+import io.submarine.sample.web.TooLargeException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,6 +31,12 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @Component
 class EventTypes {
+
+	/**
+	 * The maximum length of an event's JSON. The library checks its own limit only after
+	 * the event has been bound to objects, which could fill the heap.
+	 */
+	private static final int MAX_LENGTH = 1024 * 1024;
 
 	private final JsonMapper mapper;
 
@@ -70,6 +78,10 @@ class EventTypes {
 			throw new BadRequestException("The event type '%s' is not registered. The registered types are %s."
 				.formatted(type, known.keySet()), null);
 		}
+		if (body.text().length() > MAX_LENGTH) {
+			throw new TooLargeException("The event is %s characters long, which exceeds the limit of %s"
+				.formatted(body.text().length(), MAX_LENGTH));
+		}
 		try {
 			Function<RawJson, Object> demo = DemoEvents.BY_TYPE.get(type);
 			@Nullable Object event = (demo != null) ? demo.apply(this.mapper.readValue(body.text(), RawJson.class))
@@ -81,8 +93,9 @@ class EventTypes {
 			return event;
 		}
 		catch (JacksonException ex) {
-			throw new BadRequestException("The request body is not a valid event of type '%s'. Cause: %s"
-				.formatted(type, ex.getOriginalMessage()), ex);
+			throw new BadRequestException(
+					"The request body is not a valid event of type '%s'. %s".formatted(type, JsonBody.describe(ex)),
+					ex);
 		}
 	}
 

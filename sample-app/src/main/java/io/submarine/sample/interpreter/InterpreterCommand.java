@@ -36,7 +36,7 @@ class InterpreterCommand {
 	 * because every user of the machine can read command-line arguments.
 	 */
 	private static final List<String> SHARED = List.of("submarine.cluster.security.", "submarine.cluster.environment",
-			"sample.access.", "spring.ssl.", "spring.datasource.");
+			"sample.access.", "sample.login", "sample.token", "spring.ssl.", "spring.datasource.");
 
 	private static final String JSON = "SPRING_APPLICATION_JSON";
 

@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.sample.interpreter.runner.CodeRunner;
 import io.submarine.sample.note.ParagraphStatus;
@@ -153,16 +151,7 @@ final class RunExecution {
 		String limit = (why == End.BY_LIMIT) ? ("The run was stopped because it exceeded the maximum duration of %s s "
 				+ "(sample.interpreter.run-limit)\n")
 			.formatted(this.settings.runLimit().toSeconds()) : "";
-		try {
-			this.runs.end(this.run, status, this.output.text() + limit);
-		}
-		catch (NotAppliedException ex) {
-			if (ex.reason() != Reason.LIMIT_EXCEEDED && ex.reason() != Reason.STORE_FULL) {
-				throw ex;
-			}
-			this.runs.end(this.run, status,
-					"The output of this run could not be stored. Cause: %s\n".formatted(ex.getMessage()));
-		}
+		this.runs.end(this.run, status, this.output.text() + limit);
 	}
 
 	/**

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.workbench.NoteEventType;
@@ -91,11 +93,18 @@ final class Runs {
 	 */
 	Optional<MetadataEntry<Run>> claim(MetadataEntry<Run> run, String by) {
 		String groupId = run.value().groupId();
-		step(run,
-				(paragraph, when) -> hasInterpreter(groupId)
-						? Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.RUNNING, null,
-								when.and(CLIENTS + groupId).isPresent().thenPut(run.key(), run.value().taken(by))))
-						: Optional.empty());
+		try {
+			step(run, (paragraph, when) -> hasInterpreter(groupId)
+					? Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.RUNNING, null,
+							when.and(CLIENTS + groupId).isPresent().thenPut(run.key(), run.value().taken(by))))
+					: Optional.empty());
+		}
+		catch (NotAppliedException ex) {
+			if (ex.reason() != Reason.LIMIT_EXCEEDED) {
+				throw ex;
+			}
+			end(run, ParagraphStatus.ERROR, "The paragraph is too large to run.\n");
+		}
 		return find(run.value().noteId(), run.value().paragraphId())
 			.filter((found) -> by.equals(found.value().takenBy()));
 	}
@@ -123,7 +132,7 @@ final class Runs {
 	 * Does nothing if the entry has changed or has been deleted since it was read.
 	 */
 	void end(MetadataEntry<Run> run, ParagraphStatus status, @Nullable String result) {
-		step(run, (paragraph, when) -> Optional
+		lastStep(run, (paragraph, when) -> Optional
 			.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, status, result, when.thenDelete(run.key()))));
 	}
 
@@ -136,7 +145,7 @@ final class Runs {
 	 */
 	void endLost(MetadataEntry<Run> run, boolean replaced) {
 		String groupId = run.value().groupId();
-		step(run, (paragraph, when) -> {
+		lastStep(run, (paragraph, when) -> {
 			if (!replaced && hasInterpreter(groupId)) {
 				return Optional.empty();
 			}
@@ -148,6 +157,35 @@ final class Runs {
 						.formatted(groupId),
 					ended));
 		});
+	}
+
+	/**
+	 * Ends a run even if its output does not fit into the paragraph. Otherwise, the
+	 * interpreter would retry forever, and never start the next run.
+	 */
+	private void lastStep(MetadataEntry<Run> run, Step step) {
+		if (!tryStep(run, step) && !tryStep(run, withResult(step,
+				"The output could not be stored because the paragraph is too large or the store is full.\n"))) {
+			step(run, withResult(step, null));
+		}
+	}
+
+	private boolean tryStep(MetadataEntry<Run> run, Step step) {
+		try {
+			step(run, step);
+			return true;
+		}
+		catch (NotAppliedException ex) {
+			if (ex.reason() != Reason.LIMIT_EXCEEDED && ex.reason() != Reason.STORE_FULL) {
+				throw ex;
+			}
+			return false;
+		}
+	}
+
+	private static Step withResult(Step step, @Nullable String result) {
+		return (paragraph, when) -> step.of(paragraph, when)
+			.map((next) -> new RunStep(next.type(), next.status(), result, next.with()));
 	}
 
 	private boolean step(MetadataEntry<Run> run, Step step) {

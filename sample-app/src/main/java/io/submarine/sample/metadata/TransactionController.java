@@ -23,8 +23,14 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class TransactionController {
 
+	/**
+	 * Protects the heap while the body is bound. The library's own limit is lower.
+	 */
+	private static final int MAX_STEPS = 1000;
+
 	@PostMapping("/api/transactions")
 	CompletableFuture<ResultJson> commit(RawJson body, Cluster cluster) {
+		JsonBody.checkArrays(body, MAX_STEPS, "conditions or operations in one list");
 		TransactionRequest request = JsonBody.read(body, TransactionRequest.class);
 		return cluster.metadata()
 			.async()

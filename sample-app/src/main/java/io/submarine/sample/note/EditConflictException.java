@@ -5,8 +5,8 @@ import java.util.Map;
 import io.submarine.sample.web.ConflictException;
 
 /**
- * Thrown when a change to a paragraph is rejected because someone else has edited the
- * paragraph's text since the caller read it.
+ * Thrown when a change to a paragraph or to the name of a note is rejected because
+ * someone else has edited that text since the caller read it.
  */
 public final class EditConflictException extends ConflictException {
 
@@ -21,15 +21,14 @@ public final class EditConflictException extends ConflictException {
 	/**
 	 * Creates an exception that carries both texts, so that the user can choose between
 	 * them.
-	 * @param paragraphId the paragraph ID
+	 * @param what a description of the text, such as "the name"
 	 * @param yours the text that was rejected
 	 * @param theirs the text that is currently stored
 	 * @param revision the revision of the stored text. An edit that passes this revision
 	 * can overwrite the stored text
 	 */
-	EditConflictException(String paragraphId, String yours, String theirs, long revision) {
-		super("Your change was not saved because someone else edited paragraph '%s' at revision %s"
-			.formatted(paragraphId, revision));
+	EditConflictException(String what, String yours, String theirs, long revision) {
+		super("Your change was not saved because someone else edited %s at revision %s".formatted(what, revision));
 		this.yours = yours;
 		this.theirs = theirs;
 		this.revision = revision;

@@ -15,6 +15,7 @@ import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
+import io.submarine.sample.web.ConflictException;
 import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
@@ -63,63 +64,78 @@ public final class Folders {
 		String to = NoteNames.check(name);
 		Predicate<NoteHead> which = NoteNames.isIn(from, to) ? (head) -> !NoteNames.isIn(to, head.name())
 				: (head) -> true;
-		return change(from, to, NoteEventType.FOLDER_RENAME, which,
+		return change(from, to, NoteEventType.FOLDER_RENAME, Selection.ALL, which,
 				(head) -> head.withName(NoteNames.check(to + head.name().substring(from.length()))));
 	}
 
 	/**
 	 * Moves all notes in a folder to the trash.
 	 * @param folder the folder name
+	 * @param selection the notes to which the operation is restricted
 	 * @return the number of notes moved
 	 */
-	public int moveToTrash(String folder) {
+	public int moveToTrash(String folder, Selection selection) {
 		String name = NoteNames.check(folder);
-		return change(name, name, NoteEventType.MOVE_FOLDER_TO_TRASH, (head) -> !head.trashed(),
+		return change(name, name, NoteEventType.MOVE_FOLDER_TO_TRASH, selection, (head) -> !head.trashed(),
 				(head) -> head.withTrashed(true));
 	}
 
 	/**
 	 * Restores all of a folder's notes from the trash.
 	 * @param folder the folder name
+	 * @param selection the notes to which the operation is restricted
 	 * @return the number of notes restored
 	 */
-	public int restore(String folder) {
+	public int restore(String folder, Selection selection) {
 		String name = NoteNames.check(folder);
-		return change(name, name, NoteEventType.RESTORE_FOLDER, NoteHead::trashed, (head) -> head.withTrashed(false));
+		return change(name, name, NoteEventType.RESTORE_FOLDER, selection, NoteHead::trashed,
+				(head) -> head.withTrashed(false));
 	}
 
 	/**
 	 * Permanently deletes those notes of a folder that are in the trash. Each note is
 	 * deleted in a separate transaction.
 	 * @param folder the folder name
+	 * @param selection the notes to which the operation is restricted
 	 * @return the number of notes deleted
+	 * @throws ConflictException if a selected note has changed after the selection's
+	 * revision
 	 */
-	public int delete(String folder) {
+	public int delete(String folder, Selection selection) {
 		String checked = NoteNames.check(folder);
-		return deleteAll(require(checked, NoteHead::trashed), NoteEventType.REMOVE_FOLDER, checked);
+		Predicate<NoteHead> inFolder = (head) -> NoteNames.isIn(checked, head.name());
+		if (selection.noteIds() == null) {
+			var unused = require(checked, NoteHead::trashed);
+		}
+		return deleteAll(inFolder, selection, NoteEventType.REMOVE_FOLDER, checked);
 	}
 
 	/**
 	 * Permanently deletes all notes in the trash. Each note is deleted in a separate
 	 * transaction, and a note that is restored in the meantime is not deleted.
+	 * @param selection the notes to which the operation is restricted
 	 * @return the number of notes deleted
+	 * @throws ConflictException if a selected note has changed after the selection's
+	 * revision
 	 */
-	public int emptyTrash() {
-		return deleteAll(this.repository.heads(NoteHead::trashed), NoteEventType.EMPTY_TRASH, null);
+	public int emptyTrash(Selection selection) {
+		return deleteAll((head) -> true, selection, NoteEventType.EMPTY_TRASH, null);
 	}
 
 	/**
-	 * Works like {@link #emptyTrash()}, but deletes only the notes that were moved to the
+	 * Works like {@link #emptyTrash}, but deletes only the notes that were moved to the
 	 * trash before the given time.
 	 */
 	int deleteTrashedBefore(Instant limit) {
-		return deleteAll(this.repository.heads((head) -> head.trashedAt() != null && head.trashedAt().isBefore(limit)),
+		return deleteAll((head) -> head.trashedAt() != null && head.trashedAt().isBefore(limit), Selection.ALL,
 				NoteEventType.EMPTY_TRASH, null);
 	}
 
-	private int change(String folder, String folderAfter, NoteEventType type, Predicate<NoteHead> which,
-			UnaryOperator<NoteHead> change) {
-		List<MetadataEntry<NoteHead>> found = require(folder, which);
+	private int change(String folder, String folderAfter, NoteEventType type, Selection selection,
+			Predicate<NoteHead> which, UnaryOperator<NoteHead> change) {
+		List<MetadataEntry<NoteHead>> found = require(folder, which).stream()
+			.filter((head) -> selection.includes(head.key()))
+			.toList();
 		// Validate the change for every note before writing anything, so that one
 		// invalid name does not leave the folder partially changed.
 		for (MetadataEntry<NoteHead> head : found) {
@@ -152,16 +168,39 @@ public final class Folders {
 			.map((done) -> heads.size());
 	}
 
-	private int deleteAll(List<MetadataEntry<NoteHead>> found, NoteEventType type, @Nullable String folder) {
+	private int deleteAll(Predicate<NoteHead> which, Selection selection, NoteEventType type, @Nullable String folder) {
+		Long seen = selection.revision();
+		List<MetadataEntry<NoteHead>> found = new ArrayList<>();
+		for (MetadataEntry<NoteHead> head : this.repository.heads((any) -> true)) {
+			boolean deletable = head.value().trashed() && which.test(head.value());
+			if (selection.includes(head.key()) && (deletable || selection.noteIds() != null)) {
+				String noteId = NoteKeys.lastSegment(head.key());
+				if (!deletable || (seen != null && hasChanged(noteId, seen))) {
+					throw new ConflictException(
+							"Nothing was deleted because someone has changed or restored the note '%s'"
+								.formatted(head.value().name()));
+				}
+				found.add(head);
+			}
+		}
 		return applyInBatches(found, found.size(), "deleted", (head) -> {
 			try {
-				return this.notes.deleteIfUnchanged(head, type, folder).isPresent() ? 1 : 0;
+				return this.notes.deleteIfUnchanged(head, seen, type, folder).isPresent() ? 1 : 0;
 			}
 			catch (NotFoundException ex) {
 				// The note has already been deleted by someone else.
 				return 0;
 			}
 		});
+	}
+
+	private boolean hasChanged(String noteId, long revision) {
+		try {
+			return this.repository.require(noteId).revision() > revision;
+		}
+		catch (NotFoundException ex) {
+			return false;
+		}
 	}
 
 	/**

@@ -41,7 +41,7 @@ class NoteController {
 
 	@PostMapping
 	Callable<ResponseEntity<Note>> create(RawJson body, Cluster cluster) {
-		NoteDraft draft = JsonBody.read(body, NoteDraft.class);
+		NoteDraft draft = draft(body);
 		return () -> {
 			Notes notes = new Notes(cluster.metadata());
 			Note note = notes.get(notes.create(draft));
@@ -58,7 +58,7 @@ class NoteController {
 	@PutMapping("/{id}")
 	Callable<ResponseEntity<Note>> replace(RawJson body, @PathVariable("id") String id, Cluster cluster,
 			@RequestHeader HttpHeaders headers) {
-		NoteDraft draft = JsonBody.read(body, NoteDraft.class);
+		NoteDraft draft = draft(body);
 		EntityTags.reject(headers, HttpHeaders.IF_NONE_MATCH);
 		EntityTags expected = EntityTags.of(headers, HttpHeaders.IF_MATCH);
 		return () -> {
@@ -82,6 +82,11 @@ class NoteController {
 			}
 			return ResponseEntity.noContent().build();
 		};
+	}
+
+	private static NoteDraft draft(RawJson body) {
+		JsonBody.checkArrays(body, NoteWrites.MAX_PARAGRAPHS, "paragraphs");
+		return JsonBody.read(body, NoteDraft.class);
 	}
 
 	private static ResponseEntity<Note> answer(Note note) {

@@ -42,6 +42,16 @@ final class NoteNames {
 		return clean.toString();
 	}
 
+	/**
+	 * Returns the name for a copy of a note. A long name is shortened to make room for
+	 * the suffix.
+	 */
+	static String ofCopy(String name) {
+		String suffix = " (copy)";
+		int end = Math.min(name.length(), MAX_LENGTH - suffix.length());
+		return name.substring(0, Character.isHighSurrogate(name.charAt(end - 1)) ? end - 1 : end) + suffix;
+	}
+
 	static boolean isIn(String folder, String name) {
 		return name.startsWith(folder + "/");
 	}

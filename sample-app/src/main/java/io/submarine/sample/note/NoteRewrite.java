@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 record NoteRewrite(List<String> order, Map<String, StoredParagraph> puts, Set<String> deletes) {
 
 	static NoteRewrite of(@Nullable StoredNote present, List<ParagraphDraft> drafts) {
+		NoteWrites.checkCount(drafts);
 		Map<String, MetadataEntry<StoredParagraph>> stored = (present != null) ? present.paragraphs() : Map.of();
 		List<String> order = new ArrayList<>();
 		Map<String, StoredParagraph> puts = new LinkedHashMap<>();
@@ -44,7 +45,7 @@ record NoteRewrite(List<String> order, Map<String, StoredParagraph> puts, Set<St
 		}
 		Set<String> deletes = new TreeSet<>(stored.keySet());
 		order.forEach(deletes::remove);
-		return new NoteRewrite(NoteWrites.checkCount(order), puts, deletes);
+		return new NoteRewrite(order, puts, deletes);
 	}
 
 	Transaction addTo(Transaction transaction, String noteId) {

@@ -2,7 +2,7 @@ package io.submarine.sample.note;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
@@ -23,7 +23,9 @@ final class NoteWrites {
 	 * The maximum number of paragraphs in a note. A whole note must fit into one
 	 * transaction, and the library limits the size of transactions.
 	 */
-	private static final int MAX_PARAGRAPHS = 100;
+	static final int MAX_PARAGRAPHS = 100;
+
+	private static final String VALUE_LIMIT = "submarine.cluster.metadata.max-value-size";
 
 	private final ClusterMetadataOperations metadata;
 
@@ -47,16 +49,28 @@ final class NoteWrites {
 		catch (ConditionFailedException ex) {
 			return Optional.empty();
 		}
+		catch (NotAppliedException ex) {
+			// The library's message refers to keys and operations, which the user of a
+			// notebook does not know.
+			if (ex.reason() == Reason.LIMIT_EXCEEDED && String.valueOf(ex.getMessage()).contains(VALUE_LIMIT)) {
+				throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+						("The paragraph is too large. Split it, or clear its output. By default, the text and the "
+								+ "output of a paragraph are limited to 65536 bytes together (%s).")
+							.formatted(VALUE_LIMIT),
+						ex);
+			}
+			throw ex;
+		}
 	}
 
 	/**
 	 * Applies a change to a note's head, retrying on conflicts. Nothing is written if the
 	 * change leaves the head as it is.
 	 */
-	NoteChange changeHead(String noteId, NoteEventType type, UnaryOperator<NoteHead> change) {
+	NoteChange changeHead(String noteId, NoteEventType type, Function<MetadataEntry<NoteHead>, NoteHead> change) {
 		return Attempts.retry("changing note '%s'".formatted(noteId), () -> {
 			MetadataEntry<NoteHead> head = this.repository.requireHead(noteId);
-			NoteHead next = change.apply(head.value());
+			NoteHead next = change.apply(head);
 			if (next.equals(head.value())) {
 				return Optional.of(new NoteChange(noteId, head.modRevision()));
 			}
@@ -84,7 +98,7 @@ final class NoteWrites {
 		return transaction;
 	}
 
-	static List<String> checkCount(List<String> paragraphs) {
+	static void checkCount(List<?> paragraphs) {
 		if (paragraphs.size() > MAX_PARAGRAPHS) {
 			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
 					("The note would have %s paragraphs, which exceeds the limit of %s. Move some of the "
@@ -92,7 +106,6 @@ final class NoteWrites {
 						.formatted(paragraphs.size(), MAX_PARAGRAPHS),
 					null);
 		}
-		return paragraphs;
 	}
 
 }

@@ -183,7 +183,7 @@ public final class Notes {
 			.stream()
 			.map((one) -> new ParagraphDraft(null, one.text(), one.status(), one.result()))
 			.toList();
-		return new NoteDraft((name != null) ? name : note.name() + " (copy)", false, drafts);
+		return new NoteDraft((name != null) ? name : NoteNames.ofCopy(note.name()), false, drafts);
 	}
 
 	/**
@@ -217,11 +217,20 @@ public final class Notes {
 	 * Renames a note. The folders in the new name do not have to exist yet.
 	 * @param noteId the note ID
 	 * @param name the new name
+	 * @param previous the name that the caller wants to replace, or {@code null} to
+	 * rename the note unconditionally
 	 * @return the change
+	 * @throws EditConflictException if the note has neither the previous nor the new name
 	 */
-	public NoteChange rename(String noteId, @Nullable String name) {
+	public NoteChange rename(String noteId, @Nullable String name, @Nullable String previous) {
 		String clean = NoteNames.check(name);
-		return this.writes.changeHead(noteId, NoteEventType.RENAME_NOTE, (head) -> head.withName(clean));
+		return this.writes.changeHead(noteId, NoteEventType.RENAME_NOTE, (head) -> {
+			String present = head.value().name();
+			if (previous != null && !present.equals(previous) && !present.equals(clean)) {
+				throw new EditConflictException("the name of the note", clean, present, head.modRevision());
+			}
+			return head.value().withName(clean);
+		});
 	}
 
 	/**
@@ -230,7 +239,8 @@ public final class Notes {
 	 * @return the change
 	 */
 	public NoteChange moveToTrash(String noteId) {
-		return this.writes.changeHead(noteId, NoteEventType.REMOVE_NOTE_TO_TRASH, (head) -> head.withTrashed(true));
+		return this.writes.changeHead(noteId, NoteEventType.REMOVE_NOTE_TO_TRASH,
+				(head) -> head.value().withTrashed(true));
 	}
 
 	/**
@@ -239,7 +249,7 @@ public final class Notes {
 	 * @return the change
 	 */
 	public NoteChange restore(String noteId) {
-		return this.writes.changeHead(noteId, NoteEventType.RESTORE_NOTE, (head) -> head.withTrashed(false));
+		return this.writes.changeHead(noteId, NoteEventType.RESTORE_NOTE, (head) -> head.value().withTrashed(false));
 	}
 
 	/**
@@ -262,14 +272,16 @@ public final class Notes {
 
 	/**
 	 * Deletes a note, unless its head has changed since it was read, for example because
-	 * the note was restored from the trash. The result is empty if the note was not
-	 * deleted.
+	 * the note was restored from the trash, or a paragraph has changed after the given
+	 * revision. The result is empty if the note was not deleted.
 	 */
-	Optional<NoteChange> deleteIfUnchanged(MetadataEntry<NoteHead> head, NoteEventType type, @Nullable String folder) {
+	Optional<NoteChange> deleteIfUnchanged(MetadataEntry<NoteHead> head, @Nullable Long seenRevision,
+			NoteEventType type, @Nullable String folder) {
 		String noteId = NoteKeys.lastSegment(head.key());
 		StoredNote stored = this.repository.require(noteId);
-		return (stored.head().modRevision() == head.modRevision())
-				? this.writes.commit(deleting(stored, NoteWrites.whenUnchanged(head)),
+		boolean seen = seenRevision == null || stored.revision() <= seenRevision;
+		return (seen && stored.head().modRevision() == head.modRevision())
+				? this.writes.commit(deleting(stored, NoteWrites.whenUnchanged(stored)),
 						new NoteEvent(type, List.of(noteId), null, folder))
 				: Optional.empty();
 	}

@@ -161,18 +161,29 @@ public final class Paragraphs {
 	}
 
 	private static boolean isCleared(MetadataEntry<StoredParagraph> entry) {
-		return entry.value().result() == null && entry.value().status() == ParagraphStatus.READY;
+		return entry.value().result() == null && entry.value().status() == clearedStatus(entry);
 	}
 
 	private static Transaction clearing(Transaction transaction, MetadataEntry<StoredParagraph> entry) {
-		return transaction.thenPut(entry.key(), StoredParagraph.withResult(entry, ParagraphStatus.READY, null));
+		return transaction.thenPut(entry.key(), StoredParagraph.withResult(entry, clearedStatus(entry), null));
+	}
+
+	/**
+	 * Clearing the output does not end a run, so the paragraph keeps the status of a run
+	 * that is waiting or in progress.
+	 */
+	private static ParagraphStatus clearedStatus(MetadataEntry<StoredParagraph> entry) {
+		ParagraphStatus status = entry.value().status();
+		return (status == ParagraphStatus.PENDING || status == ParagraphStatus.RUNNING) ? status
+				: ParagraphStatus.READY;
 	}
 
 	private static void checkSeen(MetadataEntry<StoredParagraph> entry, String paragraphId, String text,
 			long seenRevision) {
 		long revision = StoredParagraph.textRevision(entry);
 		if (seenRevision < revision) {
-			throw new EditConflictException(paragraphId, text, entry.value().text(), revision);
+			throw new EditConflictException("paragraph '%s'".formatted(paragraphId), text, entry.value().text(),
+					revision);
 		}
 	}
 

@@ -2,6 +2,7 @@ package io.submarine.sample.notebook;
 
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.sample.note.Folders;
+import io.submarine.sample.note.Selection;
 
 /**
  * Serializes folder operations across the cluster with a distributed lock. Changing a
@@ -25,23 +26,23 @@ class FolderChanges {
 	}
 
 	@ClusterLocked(name = LOCK)
-	int moveToTrash(String folder) {
-		return this.folders.moveToTrash(folder);
+	int moveToTrash(String folder, Selection selection) {
+		return this.folders.moveToTrash(folder, selection);
 	}
 
 	@ClusterLocked(name = LOCK)
-	int restore(String folder) {
-		return this.folders.restore(folder);
+	int restore(String folder, Selection selection) {
+		return this.folders.restore(folder, selection);
 	}
 
 	@ClusterLocked(name = LOCK)
-	int delete(String folder) {
-		return this.folders.delete(folder);
+	int delete(String folder, Selection selection) {
+		return this.folders.delete(folder, selection);
 	}
 
 	@ClusterLocked(name = LOCK)
-	int emptyTrash() {
-		return this.folders.emptyTrash();
+	int emptyTrash(Selection selection) {
+		return this.folders.emptyTrash(selection);
 	}
 
 }

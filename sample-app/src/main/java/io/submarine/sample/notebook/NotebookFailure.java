@@ -8,6 +8,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.sample.web.BadRequestException;
 import io.submarine.sample.web.ConflictException;
 import io.submarine.sample.web.NotFoundException;
+import io.submarine.sample.web.TooLargeException;
 import io.submarine.sample.web.UnavailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ final class NotebookFailure {
 	static Map<String, Object> data(RuntimeException ex) {
 		boolean foreseen = ex instanceof ClusterException || ex instanceof BadRequestException
 				|| ex instanceof ConflictException || ex instanceof NotFoundException
-				|| ex instanceof UnavailableException;
+				|| ex instanceof UnavailableException || ex instanceof TooLargeException;
 		if (!foreseen) {
 			log.error("A WebSocket request from a browser failed unexpectedly", ex);
 		}

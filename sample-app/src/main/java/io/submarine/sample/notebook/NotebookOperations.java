@@ -56,7 +56,8 @@ final class NotebookOperations {
 				NotebookRequest.require("note", request.note()), NoteEventType.IMPORT_NOTE));
 		change(NoteEventType.NOTE_UPDATE, (request) -> this.notes.replace(request.requireNote(),
 				NotebookRequest.require("note", request.note()), expected(request)));
-		change(NoteEventType.RENAME_NOTE, (request) -> this.notes.rename(request.requireNote(), request.name()));
+		change(NoteEventType.RENAME_NOTE,
+				(request) -> this.notes.rename(request.requireNote(), request.name(), request.previous()));
 		change(NoteEventType.REMOVE_NOTE_TO_TRASH, (request) -> this.notes.moveToTrash(request.requireNote()));
 		change(NoteEventType.RESTORE_NOTE, (request) -> this.notes.restore(request.requireNote()));
 		change(NoteEventType.DEL_NOTE, (request) -> this.notes.delete(request.requireNote(), expected(request)));
@@ -64,14 +65,15 @@ final class NotebookOperations {
 
 	private static @Nullable LongPredicate expected(NotebookRequest request) {
 		Long revision = request.revision();
-		return (revision != null) ? (present) -> present == revision : null;
+		return (revision != null) ? (present) -> present <= revision : null;
 	}
 
 	private void addFolders(FolderChanges folders) {
-		many(NoteEventType.EMPTY_TRASH, (request) -> folders.emptyTrash());
-		many(NoteEventType.REMOVE_FOLDER, (request) -> folders.delete(request.requireFolder()));
-		many(NoteEventType.MOVE_FOLDER_TO_TRASH, (request) -> folders.moveToTrash(request.requireFolder()));
-		many(NoteEventType.RESTORE_FOLDER, (request) -> folders.restore(request.requireFolder()));
+		many(NoteEventType.EMPTY_TRASH, (request) -> folders.emptyTrash(request.selection()));
+		many(NoteEventType.REMOVE_FOLDER, (request) -> folders.delete(request.requireFolder(), request.selection()));
+		many(NoteEventType.MOVE_FOLDER_TO_TRASH,
+				(request) -> folders.moveToTrash(request.requireFolder(), request.selection()));
+		many(NoteEventType.RESTORE_FOLDER, (request) -> folders.restore(request.requireFolder(), request.selection()));
 		many(NoteEventType.FOLDER_RENAME,
 				(request) -> folders.rename(request.requireFolder(), NotebookRequest.require("name", request.name())));
 	}

@@ -1,10 +1,12 @@
 package io.submarine.sample.notebook;
 
+import java.util.Set;
 import java.util.UUID;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.submarine.sample.note.NoteDraft;
+import io.submarine.sample.note.Selection;
 import io.submarine.sample.web.BadRequestException;
 import io.submarine.sample.web.Consistency;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +28,20 @@ import org.jspecify.annotations.Nullable;
  * wants to change
  * @param note the note to import, or the new state of an existing note
  * @param consistency the read consistency, which defaults to {@code LINEARIZABLE}
+ * @param previous the name that a rename replaces. If the note has another name, the
+ * rename is refused
+ * @param noteIds the notes to which an operation on a folder or on the trash is
+ * restricted
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record NotebookRequest(@JsonAlias("id") @Nullable String noteId, @Nullable String newId, @Nullable String paragraphId,
 		@Nullable String name, @Nullable String folder, @Nullable String text, @Nullable Integer index,
-		@Nullable Long revision, @Nullable NoteDraft note, @Nullable Consistency consistency) {
+		@Nullable Long revision, @Nullable NoteDraft note, @Nullable Consistency consistency, @Nullable String previous,
+		@Nullable Set<String> noteIds) {
+
+	Selection selection() {
+		return new Selection(this.noteIds, this.revision);
+	}
 
 	String requireNote() {
 		return require("noteId", this.noteId);

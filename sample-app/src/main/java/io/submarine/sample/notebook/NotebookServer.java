@@ -6,13 +6,18 @@ import java.util.Objects;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterView;
+import io.submarine.sample.access.TokenUser;
 import io.submarine.sample.cluster.Clusters;
 import io.submarine.sample.cluster.DatabaseAddress;
 import io.submarine.sample.interpreter.ParagraphRuns;
 import io.submarine.sample.web.BadRequestException;
+import io.submarine.sample.web.JsonBody;
 import io.submarine.sample.web.PageAddresses;
+import io.submarine.sample.web.TooLargeException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,6 +36,8 @@ import org.springframework.web.socket.handler.AbstractWebSocketHandler;
 class NotebookServer extends AbstractWebSocketHandler {
 
 	private static final String ERROR = "ERROR";
+
+	private static final int MAX_TOKENS = 100_000;
 
 	private final Browsers browsers;
 
@@ -64,19 +71,45 @@ class NotebookServer extends AbstractWebSocketHandler {
 		JsonNode msgId = null;
 		NotebookMessage answer;
 		try {
+			Outline outline = outline(message);
+			msgId = outline.msgId();
+			if (outline.tokens() > MAX_TOKENS) {
+				throw new TooLargeException("The message contains %s JSON tokens, which exceeds the limit of %s"
+					.formatted(outline.tokens(), MAX_TOKENS));
+			}
 			JsonNode json = this.mapper.readTree(message);
 			msgId = json.get("msgId");
 			String op = json.path("op").asString("");
 			answer = new NotebookMessage(op, answer(browser, op, json.get("data")), msgId);
 		}
 		catch (JacksonException ex) {
-			answer = error(new BadRequestException(
-					"The WebSocket message could not be parsed. Cause: " + ex.getOriginalMessage(), ex), msgId);
+			answer = error(
+					new BadRequestException("The WebSocket message could not be parsed. " + JsonBody.describe(ex), ex),
+					msgId);
 		}
 		catch (RuntimeException ex) {
 			answer = error(ex, msgId);
 		}
 		browser.send(this.mapper.writeValueAsString(answer));
+	}
+
+	/**
+	 * Counts the tokens of a message without building its tree, which could fill the
+	 * heap. The ID is needed to tell the browser which request was refused.
+	 */
+	private Outline outline(String message) {
+		JsonNode msgId = null;
+		int tokens = 0;
+		try (JsonParser parser = this.mapper.createParser(message)) {
+			for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+				tokens++;
+				if (token == JsonToken.VALUE_STRING && "msgId".equals(parser.currentName())
+						&& parser.streamReadContext().getNestingDepth() == 1) {
+					msgId = this.mapper.getNodeFactory().stringNode(parser.getString());
+				}
+			}
+		}
+		return new Outline(msgId, tokens);
 	}
 
 	private Object answer(Browser browser, String op, @Nullable JsonNode data) {
@@ -102,6 +135,10 @@ class NotebookServer extends AbstractWebSocketHandler {
 		data.put("leader", (view.leader() != null) ? view.leader().toString() : null);
 		data.put("stalenessMillis", view.staleness().toMillis());
 		data.put("pages", this.pages.seenFrom(host(browser.session())));
+		if (browser.session().getPrincipal() instanceof TokenUser user) {
+			// The browser does not send its cookie to servers on other hosts.
+			data.put("token", user.token());
+		}
 		return data;
 	}
 
@@ -154,6 +191,10 @@ class NotebookServer extends AbstractWebSocketHandler {
 	@Override
 	public boolean supportsPartialMessages() {
 		return true;
+	}
+
+	private record Outline(@Nullable JsonNode msgId, int tokens) {
+
 	}
 
 }

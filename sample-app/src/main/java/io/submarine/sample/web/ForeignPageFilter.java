@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -32,6 +33,7 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
  * HTTP clients do not send it.
  */
 @Component
+@Order(2)
 class ForeignPageFilter extends OncePerRequestFilter {
 
 	private static final Logger log = LoggerFactory.getLogger(ForeignPageFilter.class);

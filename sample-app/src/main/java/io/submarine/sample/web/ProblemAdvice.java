@@ -61,7 +61,7 @@ class ProblemAdvice extends ResponseEntityExceptionHandler {
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Object> bodyTooLarge(BodyTooLargeException ex, WebRequest request) {
+	ResponseEntity<Object> tooLarge(TooLargeException ex, WebRequest request) {
 		return answer(problem(HttpStatus.CONTENT_TOO_LARGE, ex), false, new HttpHeaders(), request);
 	}
 

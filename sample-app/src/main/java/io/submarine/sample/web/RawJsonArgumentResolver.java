@@ -1,7 +1,11 @@
 package io.submarine.sample.web;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,14 @@ final class RawJsonArgumentResolver implements HandlerMethodArgumentResolver {
 	 */
 	static final int MAX_BYTES = 16 * 1024 * 1024;
 
+	private static final int SMALL_BYTES = 2 * 1024 * 1024;
+
+	/**
+	 * Admits one large body at a time. Decoding needs several times the size of a body,
+	 * so a few concurrent requests could otherwise fill the heap.
+	 */
+	private final Semaphore large = new Semaphore(1, true);
+
 	@Override
 	public boolean supportsParameter(MethodParameter parameter) {
 		return parameter.getParameterType() == RawJson.class;
@@ -35,20 +47,39 @@ final class RawJsonArgumentResolver implements HandlerMethodArgumentResolver {
 
 	@Override
 	public RawJson resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer container,
-			NativeWebRequest webRequest, @Nullable WebDataBinderFactory binderFactory) throws IOException {
+			NativeWebRequest webRequest, @Nullable WebDataBinderFactory binderFactory)
+			throws IOException, InterruptedException {
 		HttpServletRequest request = webRequest.getNativeRequest(HttpServletRequest.class);
 		if (request == null) {
 			throw new IllegalStateException("Reading the request body requires a servlet request");
 		}
-		if (request.getContentLengthLong() > MAX_BYTES) {
-			throw new BodyTooLargeException(MAX_BYTES);
-		}
+		checkSize(request.getContentLengthLong());
 		InputStream body = request.getInputStream();
-		byte[] bytes = body.readNBytes(MAX_BYTES + 1);
-		if (bytes.length > MAX_BYTES) {
-			throw new BodyTooLargeException(MAX_BYTES);
+		byte[] start = body.readNBytes(SMALL_BYTES);
+		return (start.length < SMALL_BYTES) ? RawJson.parse(start)
+				: readLarge(new SequenceInputStream(new ByteArrayInputStream(start), body));
+	}
+
+	private RawJson readLarge(InputStream body) throws IOException, InterruptedException {
+		if (!this.large.tryAcquire(1, TimeUnit.SECONDS)) {
+			throw new UnavailableException(("The server is reading another request body of at least %s bytes, "
+					+ "and reads only one such body at a time. Try again.")
+				.formatted(SMALL_BYTES));
 		}
-		return RawJson.parse(bytes);
+		try {
+			byte[] bytes = body.readNBytes(MAX_BYTES + 1);
+			checkSize(bytes.length);
+			return RawJson.parse(bytes);
+		}
+		finally {
+			this.large.release();
+		}
+	}
+
+	private static void checkSize(long bytes) {
+		if (bytes > MAX_BYTES) {
+			throw new TooLargeException("The request body exceeds the limit of %s bytes".formatted(MAX_BYTES));
+		}
 	}
 
 }

@@ -1,8 +1,13 @@
 package io.submarine.cluster.integration.browser;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.LongFormOnly;
@@ -20,9 +25,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Opens the same note in two windows that are connected to different servers. All tests
@@ -34,9 +41,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NotebookPageTests {
 
-	private static final SampleServers servers = new SampleServers();
+	private static final SampleServers servers = new SampleServers("sample.login=token");
+
+	private static final String SECOND = ".paragraph:nth-child(2)";
 
 	private static Chromium chromium;
+
+	private String name;
 
 	private NotebookWindow left;
 
@@ -48,11 +59,36 @@ class NotebookPageTests {
 		chromium = new Chromium();
 		// Request the interpreter now, so that it starts while the first tests are
 		// running.
-		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html");
+		// This is the only login, so all other servers have to accept this server's
+		// token.
+		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html?token=" + awaitToken());
 		cluster.find("#start").click();
 		cluster.find("dialog .primary").click();
 		assertThat(cluster.find("#interpreters b").getText()).isEqualTo("interpreter-1");
 		cluster.close();
+	}
+
+	/** Waits until the log of a server contains a token that the server accepts. */
+	private static String loggedToken(int server) {
+		return await().atMost(Duration.ofMinutes(1))
+			.until(() -> Pattern.compile("\\?token=(\\w+)")
+				.matcher(Files.readString(servers.log(server)))
+				.results()
+				.map((found) -> found.group(1))
+				.reduce((earlier, later) -> later)
+				.filter((token) -> accepts(server, token)), Optional::isPresent)
+			.orElseThrow();
+	}
+
+	private static boolean accepts(int server, String token) {
+		return servers.send(server, "GET", "/?token=" + token, "").status() == 200;
+	}
+
+	private static String awaitToken() {
+		String token = loggedToken(0);
+		await().atMost(Duration.ofMinutes(1))
+			.until(() -> IntStream.range(0, 3).allMatch((server) -> accepts(server, token)));
+		return token;
 	}
 
 	@AfterAll
@@ -65,12 +101,12 @@ class NotebookPageTests {
 
 	@BeforeEach
 	void openNoteInTwoWindows(TestInfo test) {
-		String name = "Tests/" + test.getTestMethod().orElseThrow().getName();
+		this.name = "Tests/" + test.getTestMethod().orElseThrow().getName();
 		int[] alive = IntStream.range(0, 3).filter((server) -> servers.process(server).isAlive()).toArray();
 		this.left = new NotebookWindow(chromium, page(alive[0]));
 		this.right = new NotebookWindow(chromium, page(alive[1]));
-		this.left.create(name);
-		this.right.open(name);
+		this.left.create(this.name);
+		this.right.open(this.name);
 	}
 
 	@RegisterExtension
@@ -102,8 +138,129 @@ class NotebookPageTests {
 	@Test
 	void noteTrashedInOneWindowCanBeRestoredInTheOther() {
 		this.left.press("Move the note to the trash");
+		this.right.awaitTextIn("#trashed", "This note is in the trash");
+		assertThat(this.right.find("textarea").getDomProperty("readOnly")).isEqualTo("true");
+		this.right.takeScreenshot("trashed");
 		this.right.press("Restore the note");
 		this.left.find("[aria-label='Move the note to the trash']");
+	}
+
+	@Test
+	void nameIsNeverOverwrittenOrShownAsSavedWhenItIsNot() {
+		this.left.find("#title").click();
+		this.right.find("#title").sendKeys(" B" + Keys.ENTER);
+		this.left.awaitValue("#title", this.name + " B");
+		this.left.keys(Keys.END, " A");
+		this.right.find("#title").sendKeys(Keys.END + "2" + Keys.ENTER);
+		this.right.find("#title[data-draft=saved]");
+		this.left.keys(Keys.ENTER);
+		this.left.awaitTextIn(".conflict .theirs", this.name + " B2");
+		this.left.takeScreenshot("name-conflict");
+		this.left.find(".conflict .primary").click();
+		this.right.awaitValue("#title", this.name + " B A");
+
+		this.left.find("#title").sendKeys(Keys.END + "//" + Keys.ENTER);
+		this.left.awaitTextIn(".conflict", "empty segment");
+		assertThat(this.left.warnsBeforeClosing()).isTrue();
+		this.left.find(".conflict button").click();
+		this.left.awaitValue("#title", this.name + " B A");
+		assertThat(this.left.warnsBeforeClosing()).isFalse();
+	}
+
+	@Test
+	void typedTextReachesTheRightParagraphAndOutlivesItsDeletion() {
+		// The script types a character just before the other window's edit arrives, and
+		// deletes it just afterwards.
+		this.left.script("""
+				const field = document.querySelector('textarea');
+				const type = (text) => { field.value = text; field.dispatchEvent(new Event('input')); };
+				const parse = JSON.parse;
+				JSON.parse = (text) => {
+					if (text.includes('COMMIT_PARAGRAPH')) {
+						JSON.parse = parse;
+						type('x');
+						setTimeout(() => type(''));
+					}
+					return parse(text);
+				};""");
+		this.right.type("1");
+		this.left.awaitText("1");
+
+		this.left.find("textarea").click();
+		this.left.typeInNextParagraph("second");
+		this.right.awaitValue(SECOND + " textarea", "second");
+		this.right.awaitText("1");
+
+		this.left.script("const field = document.querySelector('%s textarea');".formatted(SECOND)
+				+ "field.value = 'x'.repeat(70000); field.dispatchEvent(new Event('input'));");
+		this.left.awaitTextIn(".conflict", "The paragraph is too large");
+		this.right.find(SECOND + " textarea").click();
+		this.right.find(SECOND + " [aria-label='Remove the paragraph']").click();
+		this.right.find("dialog .primary").click();
+		this.left.awaitTextIn(".conflict", "was deleted");
+		this.left.find(SECOND + " textarea").sendKeys(Keys.chord(Keys.CONTROL, "a") + "mine");
+		this.left.create(this.name + " 2");
+		assertThat(this.left.warnsBeforeClosing()).isTrue();
+		this.left.reload();
+		this.left.awaitTextIn("#unsaved", this.name);
+		this.left.find("#unsaved a").click();
+		this.left.awaitTextIn(".conflict", "was deleted");
+		this.left.find(".conflict .primary").click();
+		this.right.awaitValue(SECOND + " textarea", "mine");
+	}
+
+	@Test
+	void deletionAffectsOnlyWhatTheUserHasSeen() {
+		this.left.type("old");
+		this.right.awaitText("old");
+		this.left.press("Remove the paragraph");
+		this.left.find("dialog");
+		this.right.type(" and new");
+		this.left.awaitText("old and new");
+		this.left.find("dialog .primary").click();
+		this.left.awaitTextIn(".toast", "was not removed");
+		this.right.awaitText("old and new");
+
+		List.of("Old/shown", "Old/hidden", "Old/kept").forEach(this.left::create);
+		this.left.find("#search").sendKeys("Old/shown");
+		this.left.press("Move folder Old to the trash");
+		this.right.open("Old/hidden");
+		this.right.press("Move the note to the trash");
+		this.right.awaitTextIn("#list", "Trash (2)");
+		this.left.awaitTextIn("#list", "Trash (1)");
+		this.left.find("#list a[title='Old/shown']");
+		this.left.press("Empty the trash");
+		this.left.awaitTextIn("dialog", "1 note will be deleted");
+		this.left.find("dialog .primary").click();
+		this.right.awaitTextIn("#list", "Trash (1)");
+		this.right.find("#trashed");
+		this.right.open("Old/kept");
+	}
+
+	@Test
+	void mistakesAreExplained(@TempDir Path folder) throws IOException {
+		this.left.script("document.getElementById('skip').click()");
+		assertThat(this.left.script("return document.activeElement.id + location.hash.length")).isEqualTo("note37");
+
+		this.left.importFile(Files.writeString(folder.resolve("list.json"), "[]"));
+		this.left.awaitTextIn(".toasts", "“list.json” could not be imported");
+		this.left.importFile(Files.writeString(folder.resolve("package.json"), "{\"name\":\"package\"}"));
+		this.left.awaitTextIn(".toasts", "“package.json” could not be imported");
+
+		this.left.find("#new-note").click();
+		this.left.find("dialog input").sendKeys(" " + Keys.ENTER);
+		this.left.awaitTextIn("dialog .problem", "Enter a name");
+		this.left.keys("F".repeat(100) + "/" + Keys.ENTER);
+		this.left.awaitTextIn("dialog .problem", "empty segment");
+		this.left.keys("note" + Keys.ENTER);
+		this.left.awaitValue("#title", "F".repeat(100) + "/note");
+		assertThat(this.left.script("const { scrollWidth, clientWidth } = document.getElementById('notes');"
+				+ "return scrollWidth <= clientWidth"))
+			.isEqualTo(true);
+		this.left.takeScreenshot("mistakes");
+
+		this.left.script("location.hash = 'gone'");
+		this.left.awaitTextIn("#note", "This note does not exist");
 	}
 
 	/** Chromium opens at most six HTTP connections to one address. */
@@ -151,16 +308,34 @@ class NotebookPageTests {
 	}
 
 	@Test
+	@Order(Integer.MAX_VALUE - 2)
+	void runCanBeCanceledAfterItsOutputWasCleared() {
+		this.left.type("System.out.println(\"begun\"); Thread.sleep(600_000);");
+		this.left.press("Run (Ctrl+Enter)");
+		this.left.awaitTextIn(".result", "begun");
+		this.left.press("Clear the output");
+		this.left.awaitGone(".result:not([hidden])");
+		this.left.press("Cancel");
+		this.right.find(".paragraph[data-status=ABORT]");
+	}
+
+	@Test
 	@Order(Integer.MAX_VALUE - 1)
 	void windowWhoseServerDiesConnectsToAnother() {
 		this.left.type("In the middle");
+		this.left.find("#title").sendKeys(" with a");
 		servers.process(0).kill();
+		await().atMost(Duration.ofMinutes(1)).until(() -> !this.left.server().endsWith(":" + servers.httpPort(0)));
+		this.left.keys(" long name");
 		this.left.type(" of a sentence");
+		this.right.awaitValue("#title", this.name + " with a long name");
 		this.right.awaitText("In the middle of a sentence");
 		this.left.awaitStatus("AVAILABLE");
-		assertThat(this.left.server()).isIn(servers.address(1), servers.address(2));
+		assertThat(this.left.server()).isIn("127.0.0.1:" + servers.httpPort(1), "127.0.0.1:" + servers.httpPort(2));
 		this.right.type(".");
 		this.left.awaitText("In the middle of a sentence.");
+		this.left.find(".bar nav a[href$='/cluster.html']").click();
+		this.left.find("#interpreters");
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
 		cluster.awaitTextIn("[aria-label=Servers] [data-key='%s']".formatted(servers.address(0)), "Unreachable");
 		cluster.awaitTextIn(".verdict",
@@ -177,20 +352,32 @@ class NotebookPageTests {
 	@Order(Integer.MAX_VALUE)
 	void pageShowsQuorumLossAndSavesPendingTextWhenTheQuorumReturns() {
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
+		this.right.create(this.name + " 2");
+		this.left.find("#list a[title='%s 2']".formatted(this.name));
 		IntStream.of(0, 2).forEach((server) -> servers.process(server).kill());
 		this.right.awaitStatus("READ_ONLY");
 		this.left.awaitStatus("READ_ONLY");
 		assertThat(this.left.isEnabled("#new-note")).isFalse();
-		this.left.type("kept");
+		this.left.type("ke");
+		this.left.open(this.name + " 2");
+		this.left.open(this.name);
+		this.left.type("pt");
 		this.left.takeScreenshot("read-only");
 		cluster.reload();
 		cluster.awaitTextIn(".verdict", "No quorum");
 		cluster.awaitTextIn("[aria-label=Members]", ":" + servers.httpPort(1));
 		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
 		cluster.takeScreenshot("no-quorum");
+		// After a restart without a quorum, the server has not applied its log, so this
+		// window cannot load the notes until the quorum returns.
+		servers.process(1).kill();
+		servers.restartWithoutQuorum(1);
+		this.right.load(page(1) + "?token=" + loggedToken(1));
+		this.right.find("#status[data-status]:not([data-status=CONNECTING])");
 		servers.restart(2);
 		cluster.awaitTextIn(".verdict", "Degraded");
 		cluster.close();
+		this.right.open(this.name);
 		this.right.awaitText("kept");
 		this.left.awaitText("kept");
 		this.left.awaitStatus("AVAILABLE");

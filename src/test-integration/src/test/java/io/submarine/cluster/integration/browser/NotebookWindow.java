@@ -1,16 +1,20 @@
 package io.submarine.cluster.integration.browser;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.interactions.Actions;
 
 /** Performs user actions on the notebook page in one browser window. */
 final class NotebookWindow {
@@ -51,6 +55,10 @@ final class NotebookWindow {
 		driver().get(driver().getCurrentUrl() + "#" + fragment);
 	}
 
+	void load(String url) {
+		driver().get(url);
+	}
+
 	void reload() {
 		driver().navigate().refresh();
 	}
@@ -61,7 +69,13 @@ final class NotebookWindow {
 
 	/** Clicks the button with this accessible name. */
 	void press(String label) {
-		WebElement button = find("[aria-label='%s']".formatted(label));
+		// Some buttons are transparent until the mouse is over them.
+		WebElement button = await(label).ignoreExceptions()
+			.until(() -> driver().findElements(By.cssSelector("[aria-label='%s']:enabled".formatted(label)))
+				.stream()
+				.filter((found) -> found.getRect().getWidth() > 0)
+				.findFirst(), Optional::isPresent)
+			.orElseThrow();
 		((JavascriptExecutor) driver()).executeScript("arguments[0].click()", button);
 	}
 
@@ -95,9 +109,33 @@ final class NotebookWindow {
 			.until(() -> find(".paragraph[data-status=FINISHED] .result").getText(), text::equals);
 	}
 
-	private void awaitValue(String css, String value) {
+	void awaitValue(String css, String value) {
 		await("%s is '%s'".formatted(css, value)).ignoreExceptions()
 			.until(() -> find(css).getDomProperty("value"), value::equals);
+	}
+
+	/** Sends keys to whichever element has the focus when each key is pressed. */
+	void keys(CharSequence... keys) {
+		new Actions(driver()).sendKeys(keys).perform();
+	}
+
+	/** Presses Shift+Enter, and types the text without a pause. */
+	void typeInNextParagraph(String text) {
+		new Actions(driver()).keyDown(Keys.SHIFT).sendKeys(Keys.ENTER).keyUp(Keys.SHIFT).sendKeys(text).perform();
+	}
+
+	/** Returns whether the page would ask the user before it is closed. */
+	boolean warnsBeforeClosing() {
+		return Boolean.TRUE.equals(script("return !dispatchEvent(new Event('beforeunload', { cancelable: true }))"));
+	}
+
+	/** Imports a file, as if the user had chosen it. */
+	void importFile(Path file) {
+		driver().findElement(By.id("file")).sendKeys(file.toString());
+	}
+
+	@Nullable Object script(String code) {
+		return ((JavascriptExecutor) driver()).executeScript(code);
 	}
 
 	void awaitStatus(String status) {

@@ -120,7 +120,8 @@ class PodOrderTests {
 				// Use a long timeout, because starting pods take CPU time away from the
 				// running pods.
 				"--submarine.cluster.election-timeout=3s", "--submarine.cluster.data-dir=data-" + pod,
-				ClusterProcesses.NO_AUTHENTICATION, "--server.port=" + this.ports.get(MAX_PODS + pod)));
+				ClusterProcesses.NO_AUTHENTICATION, "--sample.login=none",
+				"--server.port=" + this.ports.get(MAX_PODS + pod)));
 		return new Pod(OwnedProcess.start(command, this.folder.path(), log(pod)), listed);
 	}
 

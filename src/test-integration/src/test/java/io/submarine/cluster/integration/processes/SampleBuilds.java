@@ -80,7 +80,8 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 		int port = FreePorts.next();
 		List<String> command = new ArrayList<>(Jvm.java());
 		command.addAll(List.of("-cp", classPath(jar), StoredDataMain.class.getName(), "--server.port=" + port,
-				"--submarine.cluster.data-dir=data", "--management.endpoint.clusterbackup.access=read-only",
+				"--submarine.cluster.data-dir=data", "--sample.login=none",
+				"--management.endpoint.clusterbackup.access=read-only",
 				"--management.endpoint.cluster.access=unrestricted"));
 		command.addAll(mode);
 		command.addAll(properties);

@@ -49,7 +49,8 @@ public final class SampleServers {
 	private TestFolder folder = TestFolder.none();
 
 	/**
-	 * Uses the given properties for each server.
+	 * Uses the given properties for each server. The login is disabled unless they set
+	 * {@code sample.login}.
 	 * @param properties more properties, as on the command line
 	 */
 	public SampleServers(String... properties) {
@@ -154,6 +155,16 @@ public final class SampleServers {
 		awaitReady(server);
 	}
 
+	/**
+	 * Starts a server again that was killed, and waits only until it responds.
+	 * @param server its number
+	 */
+	public void restartWithoutQuorum(int server) {
+		this.processes.set(server, startProcess(server));
+		await("server %s responds".formatted(server)).atMost(START_LIMIT)
+			.until(() -> send(server, "GET", "/api/cluster", "").status() == 200);
+	}
+
 	private void awaitReady(int server) {
 		await("server %s is ready".formatted(server)).atMost(START_LIMIT)
 			.pollInterval(Duration.ofMillis(200))
@@ -180,6 +191,9 @@ public final class SampleServers {
 				List.of("--submarine.server.addr=" + addresses, "--submarine.cluster.self=" + address(server),
 						"--submarine.cluster.data-dir=" + this.folder.path().resolve("server-" + server),
 						"--server.port=" + httpPort(server)));
+		if (this.properties.stream().noneMatch((property) -> property.startsWith("sample.login="))) {
+			arguments.add("--sample.login=none");
+		}
 		this.properties.forEach((property) -> arguments.add("--" + property));
 		List<String> command = SampleJar.command(arguments);
 		command.addAll(command.indexOf("-jar"), this.javaOptions);
