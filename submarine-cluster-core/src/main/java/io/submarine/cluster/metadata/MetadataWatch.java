@@ -62,7 +62,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, boolean singleKey,
 			ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener, WatchOptions options) {
-		super(metadataCalls.client, "watch '" + keyOrPrefix + "'", FeedFilter.nothing().withEntries(keyOrPrefix),
+		super(metadataCalls.client, "watch '" + keyOrPrefix + "'",
+				singleKey ? FeedFilter.ofKey(keyOrPrefix) : FeedFilter.nothing().withEntries(keyOrPrefix),
 				options.executorOr(metadataCalls.client.watchers()), options.revision(), metadataCalls.timeout);
 		this.metadataCalls = metadataCalls;
 		this.keyOrPrefix = keyOrPrefix;

@@ -247,14 +247,25 @@ public interface ClusterClient extends AutoCloseable {
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver);
 
 	/**
-	 * Opens a stream that reads the change feed. If the connection to a server is lost,
-	 * the stream resumes on another server without skipping or duplicating items.
+	 * Adds a reader of the change feed. All readers share one stream from the server. If
+	 * the connection to the server is lost, reading resumes on another server without
+	 * skipping or duplicating items.
 	 * @param request the start revision and the filter that selects the items
 	 * @param receiver receives the requested chunks; its {@code onFailure} method is
 	 * called only when this client stops
 	 * @return a handle for requesting chunks
 	 */
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver);
+
+	/**
+	 * Like {@link #feed}, but may omit the keys that are longer than the prefixes.
+	 * @param request the start revision and the filter, whose prefix is a complete key
+	 * @param receiver receives the requested chunks
+	 * @return a handle for requesting chunks
+	 */
+	default StreamCall feedOfKey(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		return feed(request, receiver);
+	}
 
 	/**
 	 * Registers a task to run when the application starts this client explicitly. The

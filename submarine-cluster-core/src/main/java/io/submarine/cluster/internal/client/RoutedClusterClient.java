@@ -400,8 +400,18 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		return feed(request, false, receiver);
+	}
+
+	@Override
+	public StreamCall feedOfKey(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		return feed(request, true, receiver);
+	}
+
+	private StreamCall feed(FeedRequest request, boolean singleKey, StreamReceiver<FeedChunk> receiver) {
 		RunningClient running = begun();
-		return (running != null) ? running.streams.feed(request, receiver) : STOPPED.feed(request, receiver);
+		return (running != null) ? running.streams.feed.add(request, singleKey, receiver)
+				: STOPPED.feed(request, receiver);
 	}
 
 	@Override

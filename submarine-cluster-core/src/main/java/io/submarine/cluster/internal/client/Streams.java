@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the client's change feed, topic and scan streams. Streams run on the current
@@ -36,6 +38,14 @@ final class Streams {
 	 */
 	private static final int MAX_FAILURES = 3;
 
+	/**
+	 * The maximum number of scans on a remote server. A connection carries at most 248
+	 * streams, and the change feed and the topics must always get theirs.
+	 */
+	static final int MAX_SCANS = 200;
+
+	final SharedFeed feed;
+
 	private final ClientThread thread;
 
 	private final Router router;
@@ -44,16 +54,25 @@ final class Streams {
 
 	private final Set<ResumedStream<?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
+	// The next two fields are accessed only on the client thread.
+
+	private final Set<Scan> remoteScans = new HashSet<>();
+
+	private final Set<Scan> waitingScans = new LinkedHashSet<>();
+
 	private volatile boolean stopped;
 
 	Streams(ClientThread thread, Router router, Duration scanLimit) {
 		this.thread = thread;
 		this.router = router;
 		this.scanLimit = scanLimit;
+		this.feed = new SharedFeed(thread, this::isServerLocal,
+				(request, receiver) -> begin(new Feed(this, request, receiver)));
 	}
 
-	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return begin(new Feed(this, request, receiver));
+	private @Nullable Boolean isServerLocal() {
+		ServerRoute server = this.router.readServer();
+		return (server != null) ? server.isLocal() : null;
 	}
 
 	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
@@ -64,7 +83,10 @@ final class Streams {
 		Scan scan = new Scan(this, request, receiver);
 		this.thread.schedule(() -> {
 			if (scan.mayResume()) {
-				LinkException last = scan.lastFailure();
+				LinkException last = this.waitingScans.contains(scan)
+						? new LinkException("the limit of %s concurrent scans has been reached".formatted(MAX_SCANS),
+								false, null)
+						: scan.lastFailure();
 				scan.fail(new LinkException("no server returned the first page of results within %s%s".formatted(
 						ExceptionTranslator.describe(this.scanLimit),
 						(last != null) ? "; last error: " + last.getMessage() : ""), false, last));
@@ -90,7 +112,7 @@ final class Streams {
 	 */
 	private void resume(ResumedStream<?> stream) {
 		ServerRoute server = this.router.readServer();
-		if (server == null) {
+		if (server == null || (stream instanceof Scan scan && !server.isLocal() && !admit(scan))) {
 			return;
 		}
 		if (stream.leaveFor(server)) {
@@ -101,8 +123,27 @@ final class Streams {
 		}
 	}
 
+	private boolean admit(Scan scan) {
+		if (this.open.contains(scan) && !this.remoteScans.contains(scan)) {
+			Set<Scan> scans = (this.remoteScans.size() < MAX_SCANS) ? this.remoteScans : this.waitingScans;
+			scans.add(scan);
+		}
+		return this.remoteScans.contains(scan);
+	}
+
+	private void ended(Scan scan) {
+		this.waitingScans.remove(scan);
+		this.remoteScans.remove(scan);
+		while (this.remoteScans.size() < MAX_SCANS && !this.waitingScans.isEmpty()) {
+			Scan next = this.waitingScans.iterator().next();
+			this.waitingScans.remove(next);
+			resume(next);
+		}
+	}
+
 	void serverFound() {
 		List.copyOf(this.open).forEach(this::resume);
+		this.feed.plan();
 	}
 
 	void resumeLater(ResumedStream<?> stream, ServerRoute failed, int failures) {
@@ -127,9 +168,13 @@ final class Streams {
 
 	void remove(ResumedStream<?> stream) {
 		this.open.remove(stream);
+		if (stream instanceof Scan scan) {
+			this.thread.execute(() -> ended(scan));
+		}
 	}
 
 	void stop() {
+		this.feed.stop(clientStopped());
 		this.stopped = true;
 		List.copyOf(this.open).forEach((stream) -> stream.fail(clientStopped()));
 	}

@@ -39,7 +39,8 @@
  * the components that exist while the client is running.</li>
  * <li>{@code Reads} sends queries and retries them on other servers. {@code KeepAlives}
  * sends lease renewals and heartbeats. {@code Streams} resumes change feeds and scans on
- * another server after a failure.</li>
+ * another server after a failure. {@code SharedFeed} serves all readers of the change
+ * feed from one stream.</li>
  * <li>{@code Call} is the base class for all requests in flight. {@code ClientThread}
  * fails a call when it times out.</li>
  * <li>The {@code retry} package contains the retry queue, which commits writes in the

@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 
 /**
  * Reports ticket deletions from the change feed to lock waiters and lock holders. They
- * share one subscription, because a connection supports only a few streams. The
- * subscription is open only while it is needed. Accessed only on the {@link LockCalls}
- * executor.
+ * share one subscription, which is open only while it is needed. Accessed only on the
+ * {@link LockCalls} executor.
  */
 final class TicketFeed implements FeedFollower.Reader {
 

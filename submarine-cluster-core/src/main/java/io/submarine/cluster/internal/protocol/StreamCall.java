@@ -30,6 +30,15 @@ public interface StreamCall {
 	void request(int parts);
 
 	/**
+	 * Returns how far a change feed has been read without finding anything for a receiver
+	 * that is waiting for its next chunk.
+	 * @return the revision, or 0 if it is unknown or the receiver is not waiting
+	 */
+	default long skippedTo() {
+		return 0;
+	}
+
+	/**
 	 * Cancels the stream. A receiver callback that is already in progress runs to
 	 * completion.
 	 */

@@ -5,6 +5,7 @@ import java.util.List;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FeedSelector;
 import io.submarine.cluster.internal.protocol.Gap;
 import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -528,7 +529,23 @@ public final class ClusterState {
 	 * was read
 	 */
 	public FeedChunk feed(FeedRequest request, long fromRevision, int maxItems, long maxBytes) {
-		return this.feed.read(request, fromRevision, maxItems, maxBytes);
+		return feed(new FeedSelector(request), fromRevision, maxItems, maxBytes);
+	}
+
+	/**
+	 * Like {@link #feed(FeedRequest, long, int, long)}, for a caller that reads many
+	 * chunks with one filter.
+	 */
+	public FeedChunk feed(FeedSelector selector, long fromRevision, int maxItems, long maxBytes) {
+		return this.feed.read(selector, fromRevision, maxItems, maxBytes);
+	}
+
+	/**
+	 * Returns whether the change feed has dropped changes, or did not start at revision
+	 * 1.
+	 */
+	public boolean isFeedTrimmed() {
+		return this.feed.trimmedTo() > 0;
 	}
 
 	/**

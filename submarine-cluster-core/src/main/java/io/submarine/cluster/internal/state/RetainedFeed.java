@@ -4,10 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
-import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FeedSelector;
 import io.submarine.cluster.internal.protocol.Gap;
 import org.pcollections.TreePMap;
 
@@ -183,9 +182,9 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 
 	/**
 	 * Reads the items that match the reader's filter, as described in
-	 * {@link ClusterState#feed}.
+	 * {@link ClusterState#feed(FeedSelector, long, int, long)}.
 	 */
-	FeedChunk read(FeedRequest request, long fromRevision, int maxItems, long maxBytes) {
+	FeedChunk read(FeedSelector selector, long fromRevision, int maxItems, long maxBytes) {
 		FeedChunk.Builder chunk = FeedChunk.newBuilder();
 		long from = (fromRevision > 0) ? fromRevision : this.last + 1;
 		if (from <= this.trimmedTo) {
@@ -203,7 +202,7 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 			long batchEnd = endOfBatch(readTo + 1);
 			for (long position = readTo + 1; position <= batchEnd; position++) {
 				FeedItem item = get(position);
-				if (wants(request, item)) {
+				if (selector.selects(item)) {
 					batch.add(item);
 					size += item.getSerializedSize();
 				}
@@ -230,38 +229,6 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 			boolean cut = item.getMore() && i == batch.size() - 1;
 			chunk.addItems(cut ? item.toBuilder().setMore(false).build() : item);
 		}
-	}
-
-	private static boolean wants(FeedRequest request, FeedItem item) {
-		return switch (item.getItemCase()) {
-			case PUT -> !request.getWithoutPuts() && wantsKey(request, item.getPut().getKey());
-			case DELETION -> wantsKey(request, item.getDeletion().getKey());
-			case EVENT -> request.getEvents() && isAddressedTo(request, item.getEvent());
-			case MEMBER -> request.getMemberChanges();
-			case ITEM_NOT_SET -> false;
-		};
-	}
-
-	private static boolean wantsKey(FeedRequest request, String key) {
-		for (int i = 0; i < request.getPrefixesCount(); i++) {
-			if (key.startsWith(request.getPrefixes(i))) {
-				return true;
-			}
-		}
-		return false;
-	}
-
-	/**
-	 * Returns whether the event is addressed to the reader. A reader that does not
-	 * identify itself as a member receives all events.
-	 */
-	private static boolean isAddressedTo(FeedRequest request, Event event) {
-		return matches(request.getMemberId(), event.getTarget())
-				&& matches(request.getMemberKind(), event.getTargetKind());
-	}
-
-	private static boolean matches(String reader, String target) {
-		return reader.isEmpty() || target.isEmpty() || reader.equals(target);
 	}
 
 }

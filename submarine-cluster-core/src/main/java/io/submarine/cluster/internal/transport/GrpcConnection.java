@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's gRPC connection to one server. All single requests share one stream, and
- * each scan and each change feed subscription opens an additional stream.
+ * scans, topics and the change feed open additional streams.
  * <p>
  * Receivers are normally called on the connection's event loop. If the connection is
  * down, a single request fails immediately on the calling thread.

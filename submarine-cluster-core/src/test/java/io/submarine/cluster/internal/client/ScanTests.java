@@ -111,6 +111,23 @@ class ScanTests {
 	}
 
 	@Test
+	void scanBeyondTheLimitWaitsUntilAnotherScanHasEnded() {
+		StreamCall first = scan();
+		for (int i = 1; i < Streams.MAX_SCANS - 1; i++) {
+			scan();
+		}
+		StreamCall last = scan();
+		scan().request(9);
+		last.request(1);
+		Calls.get(this.client, "k/10");
+		Awaitility.await().until(() -> !this.pages.isEmpty());
+		assertThat(this.pages).hasSize(1);
+		first.cancel();
+		Awaitility.await().until(() -> this.ends.contains("end"));
+		assertThat(this.pages).hasSize(4);
+	}
+
+	@Test
 	void scanOnAStoppedClientFailsImmediately() {
 		this.client.stop();
 		scan().cancel();

@@ -5,16 +5,33 @@ import java.util.List;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 
 /**
- * Selects the changes that a reader of the change feed wants to receive. The server
- * applies the filter, so other changes are not sent over the network. Filters are
- * immutable, and each {@code with...} method returns a modified copy.
+ * Selects the changes that a reader of the change feed wants to receive. Changes that no
+ * reader of an instance selects are not sent over the network. Filters are immutable, and
+ * each {@code with...} method returns a modified copy.
  */
 public final class FeedFilter {
 
 	private final FeedRequest wanted;
 
+	private final boolean singleKey;
+
 	private FeedFilter(FeedRequest.Builder wanted) {
+		this(wanted, false);
+	}
+
+	private FeedFilter(FeedRequest.Builder wanted, boolean singleKey) {
 		this.wanted = wanted.build();
+		this.singleKey = singleKey;
+	}
+
+	/**
+	 * Returns a filter for one entry. The reader must still tolerate changes to longer
+	 * keys that start with the given key.
+	 * @param key the key of the entry
+	 * @return the filter
+	 */
+	public static FeedFilter ofKey(String key) {
+		return new FeedFilter(FeedRequest.newBuilder().addPrefixes(key), true);
 	}
 
 	/**
@@ -71,6 +88,10 @@ public final class FeedFilter {
 	 */
 	public FeedFilter withMemberChanges() {
 		return new FeedFilter(this.wanted.toBuilder().setMemberChanges(true));
+	}
+
+	boolean isSingleKey() {
+		return this.singleKey;
 	}
 
 	FeedRequest request(FeedCursor cursor) {

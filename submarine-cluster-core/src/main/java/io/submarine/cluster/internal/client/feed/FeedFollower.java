@@ -237,7 +237,7 @@ public final class FeedFollower {
 				created.close();
 			}
 			else {
-				created.start(client, FeedFollower.this.reader.filter().request(cursor));
+				created.start(client, FeedFollower.this.reader.filter());
 			}
 		}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -25,7 +26,7 @@ import org.slf4j.Logger;
  * skipping or duplicating changes. This class is thread-safe.
  * <p>
  * The next chunk of changes is requested only after the listener has handled the previous
- * chunk, so even a slow listener keeps at most one chunk in memory.
+ * chunk.
  */
 public final class FeedSubscription implements AutoCloseable {
 
@@ -39,7 +40,7 @@ public final class FeedSubscription implements AutoCloseable {
 
 	private final Executor fallback;
 
-	private volatile FeedCursor cursor;
+	private final AtomicReference<FeedCursor> cursor;
 
 	/**
 	 * Whether {@link #close} has been called. The listener receives no further calls, not
@@ -65,7 +66,7 @@ public final class FeedSubscription implements AutoCloseable {
 	 * internal thread that must not block
 	 */
 	FeedSubscription(FeedCursor cursor, FeedListener listener, Executor executor, Executor fallback) {
-		this.cursor = cursor;
+		this.cursor = new AtomicReference<>(cursor);
 		this.listener = listener;
 		this.fallback = fallback;
 		this.executor = new SerialExecutor(neverOnCaller(executor, fallback));
@@ -92,8 +93,10 @@ public final class FeedSubscription implements AutoCloseable {
 		};
 	}
 
-	void start(ClusterClient client, FeedRequest request) {
-		StreamCall opened = client.feed(request, new Receiver(client.scheduler()));
+	void start(ClusterClient client, FeedFilter filter) {
+		FeedRequest request = filter.request(cursor());
+		Receiver receiver = new Receiver(client.scheduler());
+		StreamCall opened = filter.isSingleKey() ? client.feedOfKey(request, receiver) : client.feed(request, receiver);
 		this.call = opened;
 		if (isOpen()) {
 			opened.request(1);
@@ -110,7 +113,13 @@ public final class FeedSubscription implements AutoCloseable {
 	 * @return the cursor
 	 */
 	public FeedCursor cursor() {
-		return this.cursor;
+		// Changes for other readers do not wake this subscription, so it asks how far
+		// they go. The update is repeated if a chunk has been handled in the meantime.
+		return this.cursor.updateAndGet((handled) -> {
+			StreamCall opened = this.call;
+			long skippedTo = (opened != null) ? opened.skippedTo() : 0;
+			return (skippedTo >= handled.nextRevision()) ? FeedCursor.after(skippedTo).in(handled.history()) : handled;
+		});
 	}
 
 	/**
@@ -145,7 +154,7 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	private void handle(FeedChunk chunk, List<List<FeedItem>> commands) {
-		long history = (chunk.getHistory() != 0) ? chunk.getHistory() : this.cursor.history();
+		long history = (chunk.getHistory() != 0) ? chunk.getHistory() : cursor().history();
 		if (isOpen() && chunk.hasGap()) {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision(),
 					chunk.getGap().getReplaced() ? FeedGap.Cause.DATA_REPLACED : FeedGap.Cause.NOT_RETAINED);
@@ -153,12 +162,12 @@ public final class FeedSubscription implements AutoCloseable {
 			if (chunk.getGap().getReplaced()) {
 				// Update the cursor first, so that the listener cannot observe a
 				// position that refers to the old data.
-				this.cursor = after;
+				this.cursor.set(after);
 				call(() -> this.listener.onReplaced(gap, after));
 			}
 			else {
 				call(() -> this.listener.onGap(gap));
-				this.cursor = after;
+				this.cursor.set(after);
 			}
 		}
 		for (List<FeedItem> items : commands) {
@@ -166,11 +175,11 @@ public final class FeedSubscription implements AutoCloseable {
 				return;
 			}
 			call(() -> this.listener.onItems(items));
-			this.cursor = FeedCursor.after(items.get(items.size() - 1).revision()).in(history);
+			this.cursor.set(FeedCursor.after(items.get(items.size() - 1).revision()).in(history));
 		}
 		StreamCall opened = this.call;
 		if (isOpen() && opened != null) {
-			this.cursor = FeedCursor.after(chunk.getReadTo()).in(history);
+			this.cursor.set(FeedCursor.after(chunk.getReadTo()).in(history));
 			opened.request(1);
 		}
 	}
@@ -183,12 +192,12 @@ public final class FeedSubscription implements AutoCloseable {
 		}
 		catch (Throwable ex) {
 			try {
-				this.listener.onError(ex, this.cursor);
+				this.listener.onError(ex, cursor());
 			}
 			catch (Throwable inHandler) {
 				inHandler.addSuppressed(ex);
 				logger.error("A change feed listener threw an exception at {}, and its error handler also failed. "
-						+ "Reading continues with the next change.", this.cursor, inHandler);
+						+ "Reading continues with the next change.", cursor(), inHandler);
 			}
 		}
 	}
@@ -201,7 +210,7 @@ public final class FeedSubscription implements AutoCloseable {
 		cancel();
 		Runnable last = () -> {
 			if (!this.closed) {
-				call(() -> this.listener.onEnd(this.cursor));
+				call(() -> this.listener.onEnd(cursor()));
 			}
 		};
 		try {
@@ -236,7 +245,7 @@ public final class FeedSubscription implements AutoCloseable {
 			catch (RuntimeException | Error ex) {
 				this.scheduler.schedule(() -> onNext(chunk), RETRY, Runnable::run);
 				logger.error("Failed to decode the change feed at {}. No changes are delivered until a retry succeeds.",
-						FeedSubscription.this.cursor, ex);
+						cursor(), ex);
 				return;
 			}
 			handle(chunk, commands);
@@ -250,7 +259,7 @@ public final class FeedSubscription implements AutoCloseable {
 			catch (RejectedExecutionException ex) {
 				if (isOpen()) {
 					logger.warn("Stopped reading the change feed at {} because the listener's executor rejected a task",
-							FeedSubscription.this.cursor);
+							cursor());
 				}
 				end(FeedSubscription.this.fallback);
 			}

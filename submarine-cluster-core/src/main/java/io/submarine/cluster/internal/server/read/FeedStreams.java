@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FeedSelector;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -114,6 +115,8 @@ final class FeedStreams {
 
 		private final FeedRequest request;
 
+		private final FeedSelector selector;
+
 		/**
 		 * The serialized request without its start position, which is used as the key for
 		 * sharing chunks between readers. It is kept as bytes because protobuf messages
@@ -146,6 +149,7 @@ final class FeedStreams {
 		private FeedStream(FeedRequest request, LongSupplier history, StreamReceiver<FeedChunk> receiver) {
 			super(receiver, FeedStreams.this.executor);
 			this.request = request;
+			this.selector = new FeedSelector(request);
 			this.filter = request.toBuilder().clearFromRevision().clearFromHistory().build().toByteString();
 			this.history = history;
 			this.position = request.getFromRevision();
@@ -220,17 +224,27 @@ final class FeedStreams {
 			SharedChunks.Shared shared = this.chunks.get(this.filter, this.position, () -> read(state));
 			FeedChunk chunk = shared.chunk;
 			this.position = chunk.getReadTo() + 1;
-			if (chunk.getItemsCount() > 0 || chunk.hasGap()
-					|| state.changesAfter(this.sentTo) - state.changesAfter(chunk.getReadTo()) >= MAX_SILENT_CHANGES) {
+			if (chunk.getItemsCount() > 0 || chunk.hasGap() || isSilentForTooLong(state, chunk.getReadTo())) {
 				this.sentTo = chunk.getReadTo();
 				send(chunk, shared::encoded);
 			}
 			return true;
 		}
 
+		/**
+		 * Returns whether the reader must be told its position. A reader reopens its
+		 * stream at the last position that it knows, and would get a needless gap if that
+		 * position were no longer retained. Large values can displace it within a few
+		 * changes.
+		 */
+		private boolean isSilentForTooLong(ClusterState state, long readTo) {
+			long silent = state.changesAfter(this.sentTo) - state.changesAfter(readTo);
+			return silent >= MAX_SILENT_CHANGES || (state.isFeedTrimmed() && 2 * silent >= state.feedSize());
+		}
+
 		private FeedChunk read(ClusterState state) {
 			return (state.revision() < this.position) ? FeedChunk.newBuilder().setReadTo(this.position - 1).build()
-					: state.feed(this.request, this.position, CHUNK_ITEMS, CHUNK_BYTES);
+					: state.feed(this.selector, this.position, CHUNK_ITEMS, CHUNK_BYTES);
 		}
 
 	}

@@ -77,7 +77,7 @@ class FeedSubscriptionTests {
 		});
 		Loop loop = time.newLoop("listener");
 		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), new Recorder(), loop, loop);
-		subscription.start(client, ALL.request(FeedCursor.from(1)));
+		subscription.start(client, ALL);
 		time.advance(Duration.ofMinutes(1));
 		assertThat(subscription.cursor().nextRevision()).isEqualTo(8);
 	}

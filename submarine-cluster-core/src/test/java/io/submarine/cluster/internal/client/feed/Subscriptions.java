@@ -15,7 +15,7 @@ public record Subscriptions(ClusterClient client) {
 
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener, Executor executor) {
 		FeedSubscription subscription = new FeedSubscription(cursor, listener, executor, this.client.callbacks());
-		subscription.start(this.client, filter.request(cursor));
+		subscription.start(this.client, filter);
 		return subscription;
 	}
 

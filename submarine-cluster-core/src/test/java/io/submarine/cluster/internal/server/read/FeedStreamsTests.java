@@ -87,6 +87,19 @@ class FeedStreamsTests {
 	}
 
 	@Test
+	void readerWithoutMatchingItemsLearnsItsPositionBeforeThatPositionIsTrimmed() {
+		this.replica.publish(ClusterState.empty("test", DefaultLimits.limits().toBuilder().setFeedMaxItems(10).build()),
+				0);
+		List<FeedChunk> chunks = open(0, 0, 100);
+		for (int time = 1; time <= 100; time++) {
+			put(time, "other");
+			long resumeAt = chunks.get(chunks.size() - 1).getReadTo() + 1;
+			assertThat(open(0, resumeAt, 1)).singleElement().matches((chunk) -> !chunk.hasGap());
+		}
+		assertThat(chunks).hasSizeLessThan(25);
+	}
+
+	@Test
 	void lagCountsChanges() {
 		put(1, "watched");
 		open(0, 0, 1);
