@@ -9,6 +9,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.MetadataEntry;
+import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.note.Notes;
@@ -48,7 +49,7 @@ final class Runs {
 	 */
 	List<MetadataEntry<Run>> all() {
 		return this.cluster.metadata()
-			.list(PREFIX, Run.class)
+			.list(PREFIX, Run.class, ReadOptions.skipUnreadable())
 			.entries()
 			.stream()
 			.sorted(Comparator.comparingLong(MetadataEntry::createRevision))

@@ -14,6 +14,8 @@ import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ObjectUtils;
+
 /**
  * Reads notes and paragraphs from the key-value store.
  */
@@ -30,13 +32,16 @@ final class NoteRepository {
 	}
 
 	NoteList list(ReadOptions... options) {
-		MetadataList<NoteHead> heads = this.metadata.list(NoteKeys.HEADS, NoteHead.class, options);
+		// One damaged note must not hide all the others.
+		MetadataList<NoteHead> heads = this.metadata.list(NoteKeys.HEADS, NoteHead.class,
+				ObjectUtils.addObjectToArray(options, ReadOptions.skipUnreadable()));
 		return new NoteList(heads.revision(),
 				heads.entries().stream().map(NoteRepository::summary).sorted(BY_NAME).toList());
 	}
 
 	List<MetadataEntry<NoteHead>> heads(Predicate<NoteHead> which) {
-		return whole(this.metadata.list(NoteKeys.HEADS, NoteHead.class)).entries()
+		return this.metadata.list(NoteKeys.HEADS, NoteHead.class)
+			.entries()
 			.stream()
 			.filter((entry) -> which.test(entry.value()))
 			.toList();
@@ -51,8 +56,8 @@ final class NoteRepository {
 	 */
 	StoredNote require(String id, ReadOptions... options) {
 		return Attempts.retry("reading note '%s'".formatted(id), () -> {
-			MetadataList<StoredParagraph> stored = whole(
-					this.metadata.list(NoteKeys.paragraphs(id), StoredParagraph.class, options));
+			MetadataList<StoredParagraph> stored = this.metadata.list(NoteKeys.paragraphs(id), StoredParagraph.class,
+					options);
 			Map<String, MetadataEntry<StoredParagraph>> paragraphs = stored.entries()
 				.stream()
 				.collect(Collectors.toMap((entry) -> NoteKeys.lastSegment(entry.key()), (entry) -> entry));
@@ -105,18 +110,6 @@ final class NoteRepository {
 	private static NoteSummary summary(MetadataEntry<NoteHead> entry) {
 		NoteHead head = entry.value();
 		return new NoteSummary(NoteKeys.lastSegment(entry.key()), head.name(), head.trashed(), entry.modRevision());
-	}
-
-	/**
-	 * Returns the given list, or throws if any of its entries could not be deserialized.
-	 * A change that was computed from an incomplete list could lose the unreadable
-	 * entries.
-	 */
-	private static <T> MetadataList<T> whole(MetadataList<T> found) {
-		if (!found.unreadable().isEmpty()) {
-			throw found.unreadable().values().iterator().next();
-		}
-		return found;
 	}
 
 }

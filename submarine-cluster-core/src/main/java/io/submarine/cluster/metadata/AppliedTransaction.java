@@ -57,7 +57,7 @@ final class AppliedTransaction implements TransactionResult {
 		throw new IllegalArgumentException(
 				("The transaction result has no entry for key '%s' because none of the executed steps "
 						+ "refers to that key")
-					.formatted(key));
+					.formatted(MetadataCalls.shortened(key)));
 	}
 
 	@Override

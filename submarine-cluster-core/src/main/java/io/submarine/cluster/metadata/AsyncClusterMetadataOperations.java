@@ -16,6 +16,11 @@ import org.springframework.core.ParameterizedTypeReference;
  * future completes exceptionally with the exception that the blocking method would throw,
  * without wrapping it in another exception. Dependent stages are allowed to block and to
  * call the cluster. Canceling a future does not cancel the underlying request.
+ * <p>
+ * An instance can have 10,000 pending calls. Further calls fail immediately with a
+ * {@link io.submarine.cluster.NotAppliedException} whose reason is {@code QUEUE_FULL}. An
+ * update or a compare-and-swap may have to read the entry first, so a later write can
+ * overtake it.
  */
 public interface AsyncClusterMetadataOperations {
 

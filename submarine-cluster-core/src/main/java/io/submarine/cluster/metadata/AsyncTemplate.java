@@ -3,10 +3,14 @@ package io.submarine.cluster.metadata;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -27,7 +31,35 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	private <R> CompletableFuture<R> start(Supplier<ReplyReader<?, R>> call) {
-		return ReplyReader.startAsync(() -> call.get().toFuture(this.callbacks));
+		return limited(() -> call.get().toFuture(this.callbacks));
+	}
+
+	/**
+	 * Starts a call unless too many are pending. Nothing else slows down a caller that
+	 * does not wait for its futures.
+	 */
+	private <R> CompletableFuture<R> limited(Supplier<CompletableFuture<R>> call) {
+		Semaphore permits = this.metadataCalls.asyncCalls;
+		if (!permits.tryAcquire()) {
+			return CompletableFuture.failedFuture(new NotAppliedException(Reason.QUEUE_FULL,
+					("The call was not started because this instance has reached the limit of %s pending asynchronous "
+							+ "calls to the key-value store. Wait for earlier calls to complete.")
+						.formatted(MetadataCalls.MAX_ASYNC_CALLS),
+					null));
+		}
+		// The caller gets a separate future, because canceling it does not end the call.
+		CompletableFuture<R> result = new CompletableFuture<>();
+		try {
+			var unused = ReplyReader.startAsync(call).whenComplete((value, failure) -> {
+				permits.release();
+				Callbacks.<R>completing(result).accept(value, failure);
+			});
+			return result;
+		}
+		catch (Throwable ex) {
+			permits.release();
+			throw ex;
+		}
 	}
 
 	@Override
@@ -48,7 +80,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 			ReadOptions all = ReadOptions.of(options);
 			MetadataList<T> local = this.metadataCalls.localGet(key, type, all);
 			return (local != null) ? CompletableFuture.completedFuture(reader.apply(local))
-					: this.metadataCalls.nonBlocking().get(key, type, all).map(reader).toFuture(this.callbacks);
+					: start(() -> this.metadataCalls.nonBlocking().get(key, type, all).map(reader));
 		});
 	}
 
@@ -60,7 +92,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> put(String key, T value, WriteOptions... options) {
-		return start(() -> this.metadataCalls.nonBlocking().put(key, value, WriteOptions.of(options)));
+		return start(() -> this.metadataCalls.nonBlocking().put(key, value, WriteOptions.of(options), this.callbacks));
 	}
 
 	@Override
@@ -71,7 +103,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
 			Function<@Nullable T, T> change, WriteOptions... options) {
-		return ReplyReader.startAsync(() -> {
+		return limited(() -> {
 			Update<T> update = new Update<>(this.metadataCalls.nonBlocking(), key, type, change,
 					WriteOptions.unconditional("update", options));
 			return update.toFuture();
@@ -90,8 +122,9 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	@Override
 	public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-		return start(
-				() -> this.metadataCalls.nonBlocking().commit("transaction", transaction).map((applied) -> applied));
+		return start(() -> this.metadataCalls.nonBlocking()
+			.commit("transaction", transaction, this.callbacks)
+			.map((applied) -> applied));
 	}
 
 	@Override

@@ -118,17 +118,17 @@ public interface ClusterMetadataOperations {
 
 	/**
 	 * Returns the entries whose keys start with the given prefix, as a consistent
-	 * snapshot at a single revision. The number of entries is not limited unless you
-	 * request a page with {@link ReadOptions#limit} or {@link ReadOptions#after}.
+	 * snapshot at a single revision. The unpaged lists that an instance reads at the same
+	 * time may use an eighth of its heap. To read more, request pages with
+	 * {@link ReadOptions#limit} and {@link ReadOptions#after}.
 	 * <p>
 	 * The prefix is compared character by character, so {@code "notes/1"} also selects
 	 * {@code notes/10}. End the prefix with your separator if you do not want that,
 	 * especially if you delete the listed keys. Reserved keys are selected only if the
 	 * first segment of the prefix is {@code _cluster}.
 	 * <p>
-	 * If a value under the prefix cannot be deserialized to the requested type, the other
-	 * entries are still returned. The affected entry is omitted from the list and
-	 * reported in {@link MetadataList#unreadable()}, and a warning is logged.
+	 * If a value under the prefix cannot be deserialized to the requested type, the call
+	 * fails, unless you pass {@link ReadOptions#skipUnreadable()}.
 	 * @param prefix the text that the keys must start with, or an empty string for all
 	 * keys of the application
 	 * @param type the type to deserialize the values to
@@ -137,7 +137,7 @@ public interface ClusterMetadataOperations {
 	 * @param <T> the value type
 	 * @return the matching entries, sorted by key
 	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
-	 * within the timeout
+	 * within the timeout, if the result is too large, or if a value is unreadable
 	 */
 	default <T> MetadataList<T> list(String prefix, Class<T> type, ReadOptions... options) {
 		return list(prefix, ParameterizedTypeReference.<T>forType(type), options);
@@ -154,7 +154,7 @@ public interface ClusterMetadataOperations {
 	 * @param <T> the value type
 	 * @return the matching entries, sorted by key
 	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
-	 * within the timeout
+	 * within the timeout, if the result is too large, or if a value is unreadable
 	 */
 	<T> MetadataList<T> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions... options);
 
@@ -164,7 +164,9 @@ public interface ClusterMetadataOperations {
 	 * <p>
 	 * If the existing entry has an expiration time or is attached to a lease, this method
 	 * removes both by default. To retain them, pass {@link WriteOptions#keepExpiry()} or
-	 * a condition on the entry's revision or version.
+	 * a condition on the entry's revision or version. With such a condition, the entry
+	 * also keeps the JSON properties that the value's class does not know, as it does in
+	 * {@link #update(String, Class, Function, WriteOptions...) update}.
 	 * @param key the key of the entry
 	 * @param value the value to store
 	 * @param options an optional condition, and an optional time to live or lease for the
@@ -208,6 +210,10 @@ public interface ClusterMetadataOperations {
 	 * timeout. If the call does not get its turn in time, it throws a
 	 * {@code NotAppliedException} with the reason {@code QUEUE_FULL}. For counters, use
 	 * {@link #increment(String, long, WriteOptions...) increment}, which never conflicts.
+	 * <p>
+	 * JSON properties that the type does not know are kept, also in nested objects. If it
+	 * is unclear which element of a collection they belong to, the call throws a
+	 * {@code NotAppliedException} with the reason {@code INVALID_REQUEST}.
 	 * <p>
 	 * If the new value serializes to the same bytes as the current value and no option is
 	 * given, nothing is written. In that case, the entry keeps its version and watches
@@ -287,7 +293,8 @@ public interface ClusterMetadataOperations {
 	 * <p>
 	 * The counter is stored as decimal text, regardless of the
 	 * {@link MetadataSerializer}. With the default serializer, you can read, watch and
-	 * overwrite it as a {@code Long}.
+	 * overwrite it as a {@code Long}. The call is rejected if another serializer would
+	 * read that text as a different number.
 	 * @param key the key of the counter
 	 * @param delta the number to add, which may be negative
 	 * @param options an optional time to live or lease, which applies only if this call

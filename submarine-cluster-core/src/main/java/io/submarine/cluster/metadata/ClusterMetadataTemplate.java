@@ -60,7 +60,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public <T> MetadataEntry<T> put(String key, T value, WriteOptions... options) {
-		return this.metadataCalls.blocking().put(key, value, WriteOptions.of(options)).await();
+		return this.metadataCalls.blocking().put(key, value, WriteOptions.of(options), null).await();
 	}
 
 	@Override
@@ -88,7 +88,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public TransactionResult commit(Transaction transaction) {
-		return this.metadataCalls.blocking().commit("transaction", transaction).await();
+		return this.metadataCalls.blocking().commit("transaction", transaction, null).await();
 	}
 
 	@Override

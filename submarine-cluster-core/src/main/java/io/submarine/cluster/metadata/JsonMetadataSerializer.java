@@ -2,6 +2,8 @@ package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
 
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.support.json.CheckedJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
@@ -24,10 +26,15 @@ import tools.jackson.databind.type.LogicalType;
  * holds a subclass of its declared type and {@code @JsonTypeInfo} is missing. Fields that
  * are {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
  * comparison.
+ * <p>
+ * Serialization stops at 4 MiB with a {@link NotAppliedException}, because the cluster
+ * accepts no larger value or message. Deserialization fails if the requested class has
+ * none of the properties of a JSON object. An untyped decimal number is read as a
+ * {@code Double}, or as a {@code BigDecimal} if a {@code Double} would change its digits.
  */
 public final class JsonMetadataSerializer implements MetadataSerializer {
 
-	private final CheckedJson json;
+	final CheckedJson json;
 
 	/**
 	 * Creates a serializer that uses the default settings of {@link #mapperBuilder()}.
@@ -87,17 +94,25 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 
 	@Override
 	public byte[] serialize(Object value) {
-		return this.json.write(value);
+		return bounded(this.json.write(value, null));
 	}
 
 	@Override
 	public byte[] serialize(Object value, Type type) {
-		return this.json.write(value, type);
+		return bounded(this.json.write(value, type));
+	}
+
+	private static byte[] bounded(byte @Nullable [] json) {
+		if (json == null) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"The JSON exceeds the limit of %s bytes".formatted(CheckedJson.MAX_BYTES), null);
+		}
+		return json;
 	}
 
 	@Override
 	public @Nullable Object deserialize(byte[] bytes, Type type) {
-		return this.json.read(bytes, type);
+		return this.json.readRelated(bytes, type);
 	}
 
 }

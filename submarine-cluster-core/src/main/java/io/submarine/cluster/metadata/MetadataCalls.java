@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 import io.submarine.cluster.NotAppliedException;
@@ -13,6 +16,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StartupWait;
+import io.submarine.cluster.internal.client.feed.ListMemory;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
@@ -34,6 +38,8 @@ import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
@@ -61,6 +67,9 @@ final class MetadataCalls {
 	 */
 	private static final int MAX_REPORTED = 7;
 
+	/** The maximum number of asynchronous calls whose futures have not completed. */
+	static final int MAX_ASYNC_CALLS = 10_000;
+
 	final ClusterClient client;
 
 	final ObservedClient observed;
@@ -71,6 +80,10 @@ final class MetadataCalls {
 
 	final UpdateQueues updates;
 
+	final Semaphore asyncCalls;
+
+	private final ListMemory lists;
+
 	private final LogLimiter counterExpiryWarning;
 
 	/**
@@ -80,23 +93,35 @@ final class MetadataCalls {
 	private final boolean waitsAtStartup;
 
 	MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout) {
-		this(client, observed, codec, timeout, true, new UpdateQueues(), new LogLimiter());
+		this(client, observed, codec, timeout, Runtime.getRuntime().maxMemory() / 8);
 	}
 
-	private MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout,
-			boolean waitsAtStartup, UpdateQueues updates, LogLimiter counterExpiryWarning) {
-		this.updates = updates;
-		this.counterExpiryWarning = counterExpiryWarning;
-		this.waitsAtStartup = waitsAtStartup;
+	MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout, long listBytes) {
 		this.client = client;
 		this.observed = observed;
 		this.codec = codec;
 		this.timeout = OperationTimeout.check(timeout);
+		this.waitsAtStartup = true;
+		this.updates = new UpdateQueues();
+		this.asyncCalls = new Semaphore(MAX_ASYNC_CALLS);
+		this.lists = new ListMemory(listBytes);
+		this.counterExpiryWarning = new LogLimiter();
+	}
+
+	private MetadataCalls(MetadataCalls shared, Duration timeout) {
+		this.client = shared.client;
+		this.observed = shared.observed;
+		this.codec = shared.codec;
+		this.timeout = OperationTimeout.check(timeout);
+		this.waitsAtStartup = false;
+		this.updates = shared.updates;
+		this.asyncCalls = shared.asyncCalls;
+		this.lists = shared.lists;
+		this.counterExpiryWarning = shared.counterExpiryWarning;
 	}
 
 	MetadataCalls withTimeout(Duration newTimeout) {
-		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout, false, this.updates,
-				this.counterExpiryWarning);
+		return new MetadataCalls(this, newTimeout);
 	}
 
 	StartupWait startupWait() {
@@ -185,9 +210,12 @@ final class MetadataCalls {
 	<T> ReplyReader<?, MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions options) {
 		checkPrefix("list", prefix);
 		String what = "list '" + prefix + "'";
-		return ReplyReader.ofRead(what, readPrefix(what, prefix, options), (found) -> {
+		Query query = listQuery(prefix, options);
+		CompletableFuture<QueryReply> reply = options.isPage() ? this.observed.query(what, query, this.timeout)
+				: this.observed.listAll(query, () -> this.lists.read(this.client, what, query, this.timeout));
+		return ReplyReader.ofRead(what, reply, (found) -> {
 			options.checkStaleness("list", prefix, Duration.ofMillis(found.getStalenessMillis()));
-			return this.codec.list(what, found, type);
+			return this.codec.list(what, found, type, options.skipUnreadable);
 		});
 	}
 
@@ -197,11 +225,15 @@ final class MetadataCalls {
 	 * {@link ReplyReader}, which stops its observation.
 	 */
 	CompletableFuture<QueryReply> readPrefix(String what, String prefix, ReadOptions options) {
-		Query query = options.query()
-			.setList(ListQuery.newBuilder().setPrefix(prefix).setLimit(options.limit).setAfter(options.after))
-			.build();
+		Query query = listQuery(prefix, options);
 		return options.isPage() ? this.observed.query(what, query, this.timeout)
 				: this.observed.listAll(what, query, this.timeout);
+	}
+
+	private static Query listQuery(String prefix, ReadOptions options) {
+		return options.query()
+			.setList(ListQuery.newBuilder().setPrefix(prefix).setLimit(options.limit).setAfter(options.after))
+			.build();
 	}
 
 	static void checkKey(String operation, String key) {
@@ -244,7 +276,7 @@ final class MetadataCalls {
 				"%s because the %s '%s' is invalid: %s".formatted(what, kind, shortened(name), problem), null);
 	}
 
-	private static String shortened(String key) {
+	static String shortened(String key) {
 		return (key.length() <= Keys.MAX_BYTES) ? key : key.substring(0, Keys.MAX_BYTES) + "...";
 	}
 
@@ -252,11 +284,11 @@ final class MetadataCalls {
 		return operation + " '" + shortened(key) + "'";
 	}
 
-	<T> ReplyReader<?, MetadataEntry<T>> put(String key, T value, WriteOptions options) {
+	<T> ReplyReader<?, MetadataEntry<T>> put(String key, T value, WriteOptions options, @Nullable Executor async) {
 		String what = what("put", key);
 		Step step = new Step(Step.Kind.PUT, key, value, options.life());
 		if (options.condition != null) {
-			return commit(what, Transaction.create().when(key, options.condition).then(step), true)
+			return commit(what, Transaction.create().when(key, options.condition).then(step), true, async)
 				.map((result) -> result.stored(0, value));
 		}
 		checkWrite(what, key);
@@ -266,13 +298,14 @@ final class MetadataCalls {
 
 	ReplyReader<?, Boolean> putIfAbsent(String key, Object value, WriteOptions... options) {
 		Transaction transaction = Transaction.when(key).isAbsent().thenPut(key, value, options);
-		return commit(what("put", key), transaction, false).map(TransactionResult::succeeded);
+		return commit(what("put", key), transaction, false, null).map(TransactionResult::succeeded);
 	}
 
 	ReplyReader<?, Long> increment(String key, long delta, WriteOptions... options) {
 		Life life = WriteOptions.unconditional("increment", options).life;
 		String what = what("increment", key);
 		checkWrite(what, key);
+		this.codec.checkCounters(what);
 		Increment.Builder increment = Increment.newBuilder().setKey(key).setDelta(delta);
 		if (life != null) {
 			switch (life.kind()) {
@@ -293,7 +326,6 @@ final class MetadataCalls {
 	 */
 	private void checkCounter(Increment increment, IncrementResult result) {
 		String key = increment.getKey();
-		this.codec.checkCounter(key, result.getValue());
 		if (increment.getTtlMillis() != 0 && result.getPut().getExpiresAtWallMillis() == 0
 				&& this.counterExpiryWarning.once()) {
 			logger.warn("The counter '{}' will not expire after {} ms, because increment sets a time to live only when "
@@ -316,7 +348,7 @@ final class MetadataCalls {
 		}
 		String what = what("delete", key);
 		if (options.condition != null) {
-			return commit(what, Transaction.create().when(key, options.condition).thenDelete(key), true)
+			return commit(what, Transaction.create().when(key, options.condition).thenDelete(key), true, null)
 				.map((result) -> result.deleted(key));
 		}
 		checkWrite(what, key);
@@ -344,10 +376,24 @@ final class MetadataCalls {
 	/**
 	 * Commits a transaction. An unmet condition causes a {@code ConditionFailedException}
 	 * only if the transaction has no {@code otherwise} steps.
+	 * @param async continues the call if the {@link ReplacedValues} have to be read
+	 * first, or {@code null} if the calling thread may wait for them
 	 */
-	ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction) {
+	ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction, @Nullable Executor async) {
+		checkTransaction(what, transaction.conditions.size(), "conditions", RequestLimits.TRANSACTION_PARTS);
+		checkTransaction(what, transaction.thenSteps.size(), "operations", RequestLimits.TRANSACTION_PARTS);
+		checkTransaction(what, transaction.otherwiseSteps.size(), "else operations", RequestLimits.TRANSACTION_PARTS);
 		transaction.warnIfPublishingBeforeCommit();
-		return commit(what, transaction, transaction.otherwiseSteps.isEmpty());
+		return commit(what, transaction, transaction.otherwiseSteps.isEmpty(), async);
+	}
+
+	private static void checkTransaction(String what, long size, String unit, int limit) {
+		if (size > limit) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"%s was not applied: the transaction contains %s %s, which exceeds the limit of %s.".formatted(what,
+							size, unit, limit),
+					null);
+		}
 	}
 
 	/**
@@ -355,19 +401,48 @@ final class MetadataCalls {
 	 * {@code ConditionFailedException}. To let the exception report what was found, the
 	 * failure branch then reads the keys of the first {@link #MAX_REPORTED} conditions.
 	 */
-	private ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction, boolean throwIfUnmet) {
+	private ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction, boolean throwIfUnmet,
+			@Nullable Executor async) {
 		List<KeyCondition> conditions = List.copyOf(transaction.conditions);
 		var command = io.submarine.cluster.internal.protocol.Transaction.newBuilder();
 		conditions.forEach((condition) -> command.addCompare(compare(what, condition)));
-		transaction.thenSteps.forEach((step) -> command.addSuccess(operation(what, step)));
-		transaction.otherwiseSteps.forEach((step) -> command.addFailure(operation(what, step)));
+		AtomicLong bytes = new AtomicLong();
+		Function<Step, Operation> counted = (step) -> {
+			Operation operation = operation(what, step);
+			checkTransaction(what, bytes.addAndGet(operation.getSerializedSize()), "bytes or more",
+					RequestLimits.TRANSACTION_BYTES);
+			return operation;
+		};
+		transaction.thenSteps.forEach((step) -> command.addSuccess(counted.apply(step)));
+		transaction.otherwiseSteps.forEach((step) -> command.addFailure(counted.apply(step)));
 		if (throwIfUnmet) {
 			conditions.stream()
 				.limit(MAX_REPORTED)
 				.forEach((condition) -> command
 					.addFailure(Operation.newBuilder().setGet(Get.newBuilder().setKey(condition.key()))));
 		}
-		var built = command.build();
+		long deadline = nanoTime() + this.timeout.toNanos();
+		ReplacedValues replaced = new ReplacedValues(this, what, transaction);
+		CompletableFuture<Boolean> read = replaced.whenRead();
+		if (read.isDone()) {
+			return send(what, replaced.mergeInto(command), conditions, throwIfUnmet);
+		}
+		ReplyReader<?, ReplyReader<?, AppliedTransaction>> sent = ReplyReader.ofWrite(what, read,
+				(done) -> until(deadline).send(what, replaced.mergeInto(command), conditions, throwIfUnmet));
+		if (async == null) {
+			return sent.await();
+		}
+		CompletableFuture<AppliedTransaction> result = new CompletableFuture<>();
+		var unused = sent.toFuture(async)
+			.thenCompose((reply) -> reply.toFuture(async))
+			.handle((applied, failure) -> (failure != null) ? result.completeExceptionally(Callbacks.unwrap(failure))
+					: result.complete(applied));
+		return ReplyReader.ofWrite(what, result, Function.identity());
+	}
+
+	private ReplyReader<?, AppliedTransaction> send(String what,
+			io.submarine.cluster.internal.protocol.Transaction built, List<KeyCondition> conditions,
+			boolean throwIfUnmet) {
 		return write(what, Command.newBuilder().setTransaction(built).build(), (reply) -> {
 			AppliedTransaction applied = new AppliedTransaction(built, reply, this.codec);
 			if (throwIfUnmet && !applied.succeeded()) {

@@ -16,9 +16,9 @@ import io.submarine.cluster.ReadFailedException;
  * sorted by key.
  *
  * @param entries the entries whose values were deserialized successfully
- * @param unreadable the keys whose values cannot be deserialized to the requested type,
- * each mapped to the cause. This can happen, for example, if a newer version of the
- * application wrote the values
+ * @param unreadable the keys that were {@linkplain ReadOptions#skipUnreadable() skipped}
+ * because their values cannot be deserialized to the requested type, each mapped to the
+ * cause
  * @param more whether more entries follow this page; always {@code false} unless a page
  * was requested
  * @param revision the revision at which the entries were read. A watch that starts after

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadOptions {
 
-	private static final ReadOptions DEFAULT = new ReadOptions(false, null, 0, 0, "");
+	private static final ReadOptions DEFAULT = new ReadOptions(false, null, 0, 0, "", false);
 
 	final boolean local;
 
@@ -28,9 +29,13 @@ public final class ReadOptions {
 
 	final String after;
 
+	final boolean skipUnreadable;
+
 	private final @Nullable Duration maxStaleness;
 
-	private ReadOptions(boolean local, @Nullable Duration maxStaleness, long minRevision, int limit, String after) {
+	private ReadOptions(boolean local, @Nullable Duration maxStaleness, long minRevision, int limit, String after,
+			boolean skipUnreadable) {
+		this.skipUnreadable = skipUnreadable;
 		this.local = local;
 		this.maxStaleness = maxStaleness;
 		this.minRevision = minRevision;
@@ -45,7 +50,7 @@ public final class ReadOptions {
 	 * @return the option
 	 */
 	public static ReadOptions local() {
-		return new ReadOptions(true, null, 0, 0, "");
+		return new ReadOptions(true, null, 0, 0, "", false);
 	}
 
 	/**
@@ -60,7 +65,7 @@ public final class ReadOptions {
 		if (limit.isNegative() || limit.isZero()) {
 			throw new IllegalArgumentException("The maximum staleness must be positive, but is %s".formatted(limit));
 		}
-		return new ReadOptions(true, limit, 0, 0, "");
+		return new ReadOptions(true, limit, 0, 0, "", false);
 	}
 
 	/**
@@ -75,7 +80,7 @@ public final class ReadOptions {
 		if (revision < 0) {
 			throw new IllegalArgumentException("The revision must not be negative, but is %s".formatted(revision));
 		}
-		return new ReadOptions(true, null, revision, 0, "");
+		return new ReadOptions(true, null, revision, 0, "", false);
 	}
 
 	/**
@@ -91,7 +96,7 @@ public final class ReadOptions {
 			throw new IllegalArgumentException(
 					"The page limit must be between 1 and 1000 entries, but is %s".formatted(entries));
 		}
-		return new ReadOptions(false, null, 0, entries, "");
+		return new ReadOptions(false, null, 0, entries, "", false);
 	}
 
 	/**
@@ -100,9 +105,24 @@ public final class ReadOptions {
 	 * @param key the {@linkplain MetadataList#lastKey() last key} of the previous page,
 	 * or an empty string for the first page
 	 * @return the option
+	 * @throws IllegalArgumentException if the key is longer than any valid key
 	 */
 	public static ReadOptions after(String key) {
-		return new ReadOptions(false, null, 0, 0, key);
+		if (key.length() > Keys.MAX_BYTES) {
+			throw new IllegalArgumentException("A key must not be longer than %s bytes, but this key has %s characters"
+				.formatted(Keys.MAX_BYTES, key.length()));
+		}
+		return new ReadOptions(false, null, 0, 0, key, false);
+	}
+
+	/**
+	 * Lets a list operation skip the entries whose values cannot be deserialized, instead
+	 * of failing. {@link MetadataList#unreadable()} contains the skipped keys. The option
+	 * has no effect on a read of a single key.
+	 * @return the option
+	 */
+	public static ReadOptions skipUnreadable() {
+		return new ReadOptions(false, null, 0, 0, "", true);
 	}
 
 	static ReadOptions of(ReadOptions... options) {
@@ -114,7 +134,7 @@ public final class ReadOptions {
 			all = new ReadOptions(all.local || one.local,
 					(one.maxStaleness != null) ? one.maxStaleness : all.maxStaleness,
 					Math.max(all.minRevision, one.minRevision), (one.limit != 0) ? one.limit : all.limit,
-					one.after.isEmpty() ? all.after : one.after);
+					one.after.isEmpty() ? all.after : one.after, all.skipUnreadable || one.skipUnreadable);
 		}
 		return all;
 	}
@@ -146,18 +166,21 @@ public final class ReadOptions {
 	public boolean equals(@Nullable Object other) {
 		return other instanceof ReadOptions that && this.local == that.local
 				&& Objects.equals(this.maxStaleness, that.maxStaleness) && this.minRevision == that.minRevision
-				&& this.limit == that.limit && this.after.equals(that.after);
+				&& this.limit == that.limit && this.after.equals(that.after)
+				&& this.skipUnreadable == that.skipUnreadable;
 	}
 
 	@Override
 	public int hashCode() {
-		return Objects.hash(this.local, this.maxStaleness, this.minRevision, this.limit, this.after);
+		return Objects.hash(this.local, this.maxStaleness, this.minRevision, this.limit, this.after,
+				this.skipUnreadable);
 	}
 
 	@Override
 	public String toString() {
-		return "ReadOptions[local=%s, maxStaleness=%s, notBefore=%s, limit=%s, after='%s']".formatted(this.local,
-				this.maxStaleness, this.minRevision, this.limit, this.after);
+		return "ReadOptions[local=%s, maxStaleness=%s, notBefore=%s, limit=%s, after='%s'%s]".formatted(this.local,
+				this.maxStaleness, this.minRevision, this.limit, this.after,
+				this.skipUnreadable ? ", skipUnreadable" : "");
 	}
 
 }

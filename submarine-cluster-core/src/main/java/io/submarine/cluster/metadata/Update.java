@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
@@ -202,7 +203,11 @@ final class Update<T> {
 							+ "delete instead.",
 					null);
 		}
-		byte[] encoded = this.metadataCalls.codec.write(this.what, value, this.type.getType()).toByteArray();
+		ValueCodec codec = this.metadataCalls.codec;
+		ByteString changed = codec.write(this.what, value, this.type.getType());
+		byte[] encoded = ((found != null) ? codec.keepUnknown(this.what, UnsafeByteOperations.unsafeWrap(found.value()),
+				changed, this.type.getType()) : changed)
+			.toByteArray();
 		if (found != null && this.withoutOptions && Arrays.equals(encoded, found.value())) {
 			// The value is unchanged, so skip the write. This is still linearizable,
 			// because the entry was read during this call and the update can be
@@ -216,7 +221,7 @@ final class Update<T> {
 			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, encoded, this.life))
 			.otherwiseGet(this.key);
 		long sent = this.metadataCalls.nanoTime();
-		return this.metadataCalls.until(this.deadline).commit(this.what, transaction).map((result) -> {
+		return this.metadataCalls.until(this.deadline).commit(this.what, transaction, null).map((result) -> {
 			long now = this.metadataCalls.nanoTime();
 			long writeNanos = Math.min(now - sent, MAX_WRITE_NANOS);
 			if (!result.succeeded()) {

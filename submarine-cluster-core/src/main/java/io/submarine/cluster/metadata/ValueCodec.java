@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -15,10 +16,8 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
@@ -33,17 +32,9 @@ final class ValueCodec {
 
 	static final ParameterizedTypeReference<byte[]> BYTES = ParameterizedTypeReference.forType(byte[].class);
 
-	private static final Logger logger = Loggers.get(ClusterMetadataOperations.class);
-
-	/**
-	 * Remembers a fingerprint of each set of unreadable entries, so that an application
-	 * that polls a list does not log the same warning on every call.
-	 */
-	private final LogLimiter unreadableWarning = new LogLimiter();
-
-	private final LogLimiter counterWarning = new LogLimiter();
-
 	private final MetadataSerializer serializer;
+
+	private volatile boolean countersChecked;
 
 	ValueCodec(MetadataSerializer serializer) {
 		this.serializer = serializer;
@@ -60,18 +51,59 @@ final class ValueCodec {
 					null);
 		}
 		if (value instanceof byte[] bytes) {
-			return ByteString.copyFrom(bytes);
+			return ByteString.copyFrom(checkSize(what, bytes));
 		}
+		byte[] bytes;
 		try {
-			// No defensive copy is needed, because the MetadataSerializer contract
-			// forbids modifying the returned array.
-			return UnsafeByteOperations
-				.unsafeWrap((type != null) ? this.serializer.serialize(value, type) : this.serializer.serialize(value));
+			bytes = (type != null) ? this.serializer.serialize(value, type) : this.serializer.serialize(value);
 		}
 		catch (RuntimeException ex) {
+			if (ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED) {
+				throw tooLarge(what);
+			}
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					"%s was not applied because a value of type %s cannot be serialized. Cause: %s".formatted(what,
 							value.getClass().getName(), ex.getMessage()),
+					ex);
+		}
+		// No defensive copy is needed, because the MetadataSerializer contract forbids
+		// modifying the returned array.
+		return UnsafeByteOperations.unsafeWrap(checkSize(what, bytes));
+	}
+
+	private static byte[] checkSize(String what, byte[] bytes) {
+		if (bytes.length > RequestLimits.VALUE_BYTES) {
+			throw tooLarge(what);
+		}
+		return bytes;
+	}
+
+	private static NotAppliedException tooLarge(String what) {
+		return new NotAppliedException(Reason.LIMIT_EXCEEDED,
+				"%s was not applied because the value is too large: %s.".formatted(what, RequestLimits.VALUE_TOO_LARGE),
+				null);
+	}
+
+	boolean keepsUnknown() {
+		return this.serializer instanceof JsonMetadataSerializer;
+	}
+
+	/**
+	 * Returns the changed value together with the properties of the stored value that the
+	 * type does not know.
+	 */
+	ByteString keepUnknown(String what, ByteString stored, ByteString changed, Type type) {
+		if (type == byte[].class || !(this.serializer instanceof JsonMetadataSerializer standard)) {
+			return changed;
+		}
+		try {
+			return UnsafeByteOperations
+				.unsafeWrap(standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(), type));
+		}
+		catch (RuntimeException ex) {
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					"%s was not applied because the stored value has properties that %s does not know, and they cannot be kept. %s"
+						.formatted(what, type.getTypeName(), ex.getMessage()),
 					ex);
 		}
 	}
@@ -100,59 +132,46 @@ final class ValueCodec {
 				ExpiryTime.of(entry).orElse(null));
 	}
 
-	/**
-	 * Converts the reply to a list query. Entries that cannot be deserialized are
-	 * collected separately, so that one bad value does not make the entire list fail.
-	 */
-	<T> MetadataList<T> list(String what, QueryReply found, ParameterizedTypeReference<T> type) {
+	<T> MetadataList<T> list(String what, QueryReply found, ParameterizedTypeReference<T> type, boolean skip) {
 		List<MetadataEntry<T>> entries = new ArrayList<>(found.getList().getEntriesCount());
 		SortedMap<String, ReadFailedException> unreadable = new TreeMap<>();
-		long fingerprint = 0;
 		for (Entry entry : found.getList().getEntriesList()) {
 			try {
 				entries.add(entry(entry, type));
 			}
 			catch (ReadFailedException ex) {
-				fingerprint = 31 * fingerprint + entry.getModRevision();
+				if (!skip) {
+					throw new ReadFailedException(
+							"%s failed. To get the other entries, pass ReadOptions.skipUnreadable(). %s".formatted(what,
+									ex.getMessage()),
+							ex.getCause());
+				}
 				unreadable.put(entry.getKey(), ex);
 			}
-		}
-		if (!unreadable.isEmpty() && isFirstOccurrence(fingerprint)) {
-			logger.warn(
-					"The result of {} omits {} of {} entries because their values cannot be deserialized. "
-							+ "MetadataList.unreadable() contains the affected keys. First failure: {}",
-					what, unreadable.size(), found.getList().getEntriesCount(),
-					unreadable.values().iterator().next().getMessage());
 		}
 		return new MetadataList<>(entries, unreadable, found.getList().getMore(), found.getRevision(),
 				Duration.ofMillis(found.getStalenessMillis()));
 	}
 
-	private boolean isFirstOccurrence(long fingerprint) {
-		// A fingerprint is obsolete as soon as one of its entries changes, so old
-		// fingerprints must not suppress new warnings permanently.
-		if (this.unreadableWarning.isFull()) {
-			this.unreadableWarning.reset();
-		}
-		return this.unreadableWarning.onceFor(fingerprint);
-	}
-
 	/**
-	 * Logs a warning if the serializer cannot read counters. Only the first counter is
-	 * checked, because counters are incremented at a high rate.
+	 * Verifies that the serializer does not mistake a counter, which is decimal text, for
+	 * another number. A serializer that rejects counters is safe.
 	 */
-	void checkCounter(String key, long value) {
-		if (this.counterWarning.once() && !canReadCounter(key, value)) {
-			logger.warn("The counter '{}' is stored as decimal text, which the application's MetadataSerializer does "
-					+ "not read correctly. The result of increment is correct, but reading a counter as a number "
-					+ "fails or returns a wrong value. Read counters as byte[] and parse the text.", key);
+	void checkCounters(String what) {
+		// A binary format may accept only certain lengths.
+		if (!this.countersChecked && LongStream.of(1, 1234, 12345678).anyMatch(this::misreadsCounter)) {
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					what + " was not applied because counters are stored as decimal text, which the application's "
+							+ "MetadataSerializer would read as a different number. Use update instead.",
+					null);
 		}
+		this.countersChecked = true;
 	}
 
-	private boolean canReadCounter(String key, long value) {
+	private boolean misreadsCounter(long value) {
 		try {
-			return read(key, ByteString.copyFromUtf8(Long.toString(value)),
-					ParameterizedTypeReference.<Long>forType(Long.class)) == value;
+			return read("counter", ByteString.copyFromUtf8(Long.toString(value)),
+					ParameterizedTypeReference.<Long>forType(Long.class)) != value;
 		}
 		catch (ReadFailedException ex) {
 			return false;

@@ -43,7 +43,8 @@ public interface ClusterTopics {
 	 * also receive messages that were in transit at that time.
 	 * @param <T> the message type
 	 * @param topic the exact topic name; wildcards are not supported
-	 * @param type the class to which messages are deserialized
+	 * @param type the class to which messages are deserialized. A message of an unrelated
+	 * class is not delivered, but reported as a gap
 	 * @param listener the listener that receives the messages
 	 * @return the subscription, which stays active until it is closed
 	 * @throws IllegalArgumentException if the topic name is invalid

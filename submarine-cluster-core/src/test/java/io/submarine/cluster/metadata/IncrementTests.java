@@ -104,7 +104,7 @@ class IncrementTests {
 	}
 
 	@Test
-	void serializerThatMisreadsCountersIsLoggedOnce(CapturedOutput output) {
+	void incrementIsRejectedIfTheSerializerWouldMisreadTheCounter() {
 		ClusterMetadataTemplate binary = MetadataTemplates.of(this.client, new MetadataSerializer() {
 
 			@Override
@@ -118,9 +118,9 @@ class IncrementTests {
 			}
 
 		}, Duration.ofSeconds(5));
-		binary.increment("n");
-		assertThat(binary.increment("n")).isEqualTo(2);
-		assertThat(output).containsOnlyOnce("The counter 'n' is stored as decimal text");
+		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> binary.increment("n"))
+			.withMessageContaining("would read as a different number");
+		assertThat(binary.get("n", byte[].class)).isEmpty();
 	}
 
 }

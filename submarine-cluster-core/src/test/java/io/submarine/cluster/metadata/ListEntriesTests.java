@@ -10,10 +10,6 @@ import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +18,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Tests list results that do not fit into a single response. */
-@ExtendWith(OutputCaptureExtension.class)
 class ListEntriesTests {
 
 	private final StateMachineClient client = new StateMachineClient();
@@ -82,16 +77,17 @@ class ListEntriesTests {
 	}
 
 	@Test
-	void valueOfTheWrongTypeIsLoggedOnceAndTheOtherEntriesAreStillListed(CapturedOutput output) {
+	void valueOfTheWrongTypeFailsTheListUnlessTheCallerAsksToSkipIt() {
 		this.metadata.put("a/1500", "five");
-		MetadataList<Integer> all = this.metadata.list("a/", Integer.class);
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.list("a/", Integer.class))
+			.withMessageContainingAll("'a/1500'", "ReadOptions.skipUnreadable()");
+		MetadataList<Integer> all = this.metadata.list("a/", Integer.class, ReadOptions.skipUnreadable());
 		assertThat(all.values()).hasSize(1_099);
 		assertThat(all.unreadable()).containsOnlyKeys("a/1500");
 		MetadataList<Integer> page = this.metadata.list("a/", Integer.class, ReadOptions.after("a/1499"),
-				ReadOptions.limit(1));
+				ReadOptions.skipUnreadable(), ReadOptions.limit(1));
 		assertThat(page.entries()).isEmpty();
 		assertThat(page.lastKey()).contains("a/1500");
-		assertThat(output).containsOnlyOnce("The value of key 'a/1500'");
 	}
 
 	@Test

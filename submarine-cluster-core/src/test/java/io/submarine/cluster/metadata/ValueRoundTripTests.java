@@ -95,7 +95,10 @@ class ValueRoundTripTests {
 				arguments(Map.of(new Item("a"), 1), "has a map key of type"),
 				arguments(List.of(new Pet(), new Dog()), "cannot be deserialized to a single type"),
 				arguments(new Page(), "declares additional fields"),
-				arguments(new Anything(new BigDecimal("12345678901234567.89")), "java.lang.Double"),
+				arguments(new Anything(new BigDecimal("0.5")), "java.lang.Double"),
+				arguments(Map.of("name", "a", "at", Instant.EPOCH), "would be deserialized as a java.lang.String"),
+				arguments(List.of(List.of(7L), List.of("a")), "would be deserialized as a java.lang.Integer"),
+				arguments(new Crowd(Set.of(new Pet(), new Dog())), "@JsonTypeInfo"),
 				arguments(Timestamp.from(Instant.ofEpochSecond(1, 1)), "only milliseconds"),
 				arguments(new NoCreator(1, 2), "could not be deserialized"));
 	}
@@ -212,6 +215,9 @@ class ValueRoundTripTests {
 	}
 
 	record Anything(Object content) {
+	}
+
+	record Crowd(Set<Pet> pets) {
 	}
 
 	record Kennel(Pet pet) {

@@ -14,6 +14,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.EventPublished;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.support.json.CheckedJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
@@ -111,19 +112,25 @@ final class ClusterEventCodec {
 	}
 
 	EventMessage write(String id, String origin, Object payload) {
+		String type;
+		byte[] bytes;
 		try {
-			String type = register(payload.getClass());
+			type = register(payload.getClass());
 			if (type == null) {
 				throw new IllegalArgumentException(
 						"%s is not annotated with @ClusterEventType".formatted(payload.getClass().getName()));
 			}
-			return new EventMessage(id, type, origin,
-					this.json.write(payload, Objects.requireNonNull(this.types.get(type))));
+			bytes = this.json.write(payload, Objects.requireNonNull(this.types.get(type)));
 		}
 		catch (RuntimeException ex) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					"The event was not published. Cause: " + ex.getMessage(), ex);
 		}
+		if (bytes == null || bytes.length > RequestLimits.VALUE_BYTES) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"The event was not published because %s.".formatted(RequestLimits.VALUE_TOO_LARGE), null);
+		}
+		return new EventMessage(id, type, origin, bytes);
 	}
 
 	ClusterEvent<?> read(EventPublished event) {

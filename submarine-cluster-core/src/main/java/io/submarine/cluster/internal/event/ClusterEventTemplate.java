@@ -13,6 +13,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
@@ -25,6 +26,7 @@ import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventContent;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
@@ -239,6 +241,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	EventMessage encode(Object event, String target) {
+		if (target.length() > Keys.MAX_BYTES) {
+			throw new NotAppliedException(NotAppliedException.Reason.LIMIT_EXCEEDED,
+					"The event was not published because a member ID cannot be longer than %s bytes, but the target has %s characters."
+						.formatted(Keys.MAX_BYTES, target.length()),
+					null);
+		}
 		return this.codec.write(UUID.randomUUID().toString(), memberId(), event).withTarget(target);
 	}
 

@@ -98,7 +98,8 @@ public final class TopicLog {
 
 	/** Returns the number of bytes that an item occupies in a buffer or a queue. */
 	public static int cost(TopicItem item) {
-		int cost = ITEM_BYTES + item.getTopic().length() + item.getDestination().length() + item.getPayload().size();
+		int cost = ITEM_BYTES + item.getTopic().length() + item.getDestination().length() + item.getType().length()
+				+ item.getPayload().size();
 		for (TopicLoss loss : item.getLossesList()) {
 			cost += LostNames.cost(loss.getPrefix());
 		}

@@ -4,6 +4,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 
 /**
  * Applies the command that sets the cluster-wide limits and, once for a new cluster, the
@@ -18,7 +19,7 @@ final class ConfigureOperation {
 	/**
 	 * The upper bound for the configurable maximum value size.
 	 */
-	static final long MAX_VALUE_BYTES = 1L << 20;
+	static final long MAX_VALUE_BYTES = RequestLimits.VALUE_BYTES;
 
 	private ConfigureOperation() {
 	}

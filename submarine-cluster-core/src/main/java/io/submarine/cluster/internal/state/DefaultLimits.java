@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 
 /**
  * The initial limits of a new cluster. Every server starts with these limits regardless
@@ -13,7 +14,7 @@ public final class DefaultLimits {
 	private static final Limits LIMITS = Limits.newBuilder()
 		.setMaxValueBytes(64L << 10)
 		.setMaxStoreBytes(256L << 20)
-		.setMaxTransactionOperations(256)
+		.setMaxTransactionOperations(RequestLimits.TRANSACTION_PARTS)
 		.setFeedMaxItems(100_000)
 		.setFeedMaxBytes(64L << 20)
 		.setMaxLeases(100_000)
@@ -27,7 +28,7 @@ public final class DefaultLimits {
 
 	/**
 	 * Returns the limits that apply until other limits are configured.
-	 * @return limits of 64 KiB per value, 256 MiB for the store, 128 operations per
+	 * @return limits of 64 KiB per value, 256 MiB for the store, 256 operations per
 	 * transaction, 100,000 items or 64 MiB for the change feed, 100,000 leases, 1,024
 	 * cached results per session, and a reserve of 4 MiB and 10,000 leases
 	 */

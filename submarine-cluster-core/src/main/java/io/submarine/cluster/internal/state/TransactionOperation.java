@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.OperationResult;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class TransactionOperation {
 	 * The maximum size of a transaction, and also of the entries that it reads, because
 	 * the request and the result must each fit into one message.
 	 */
-	static final int MAX_BYTES = 8 << 20;
+	static final int MAX_BYTES = RequestLimits.TRANSACTION_BYTES;
 
 	private TransactionOperation() {
 	}

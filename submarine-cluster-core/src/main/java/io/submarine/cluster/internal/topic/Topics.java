@@ -29,6 +29,7 @@ import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.support.json.MessageTypes;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.topic.ClusterTopics;
 import io.submarine.cluster.topic.TopicListener;
@@ -120,9 +121,9 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	@Override
 	public void publish(String topic, Object message) {
 		ByteString payload = serialize(topic, message);
+		String type = MessageTypes.describe(message);
 		if (CallingThread.isInTransaction()) {
-			checkSize(topic, payload);
-			AfterCommit.run("publish a message to topic '" + topic + "'", () -> publishBytes(topic, payload));
+			AfterCommit.run("publish a message to topic '" + topic + "'", () -> append(topic, "", type, payload, true));
 			return;
 		}
 		if (ReactiveTransactions.isAnyOpen()) {
@@ -131,22 +132,27 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 					+ "a rollback. Publish the message after the transaction has completed, and use "
 					+ "ClusterTopics.immediately() to turn off this check.");
 		}
-		publishBytes(topic, payload);
+		append(topic, "", type, payload, true);
 	}
 
 	private ByteString serialize(String topic, Object message) {
 		checkName(topic);
+		byte[] bytes;
 		try {
 			Objects.requireNonNull(message, "The message is null");
-			return (message instanceof byte[] bytes) ? ByteString.copyFrom(bytes)
-					: UnsafeByteOperations.unsafeWrap(this.serializer.serialize(message));
+			bytes = (message instanceof byte[] raw) ? raw : this.serializer.serialize(message);
 		}
 		catch (RuntimeException ex) {
+			if (ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED) {
+				throw tooLarge(topic, "more than 4 MB");
+			}
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					"The message for topic '%s' was not published because it cannot be serialized. Cause: %s"
 						.formatted(topic, ex.getMessage()),
 					ex);
 		}
+		checkSize(topic, bytes.length);
+		return (message instanceof byte[]) ? ByteString.copyFrom(bytes) : UnsafeByteOperations.unsafeWrap(bytes);
 	}
 
 	private static void checkName(String topic) {
@@ -156,18 +162,23 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				|| topic.codePoints().anyMatch((point) -> Character.getType(point) == Character.SURROGATE)) {
 			throw new IllegalArgumentException(
 					"The topic name '%s' must consist of 1 to %s valid Unicode characters other than U+0000 and must not start with '%s'"
-						.formatted(topic, MAX_NAME_LENGTH, RESERVED));
+						.formatted(topic.substring(0, Math.min(topic.length(), MAX_NAME_LENGTH + 1)), MAX_NAME_LENGTH,
+								RESERVED));
 		}
 	}
 
-	private void checkSize(String topic, ByteString payload) {
-		if (payload.size() > maxMessageBytes()) {
-			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-					("The message for topic '%s' was not published because its size of %s bytes exceeds the limit of "
-							+ "%s bytes. The limit is a quarter of submarine.cluster.topics.buffer-size, and at most 4 MB.")
-						.formatted(topic, payload.size(), maxMessageBytes()),
-					null);
+	private void checkSize(String topic, int bytes) {
+		if (bytes > maxMessageBytes()) {
+			throw tooLarge(topic, bytes + " bytes");
 		}
+	}
+
+	private NotAppliedException tooLarge(String topic, String size) {
+		return new NotAppliedException(Reason.LIMIT_EXCEEDED,
+				("The message for topic '%s' was not published because its size of %s exceeds the limit of "
+						+ "%s bytes. The limit is a quarter of submarine.cluster.topics.buffer-size, and at most 4 MB.")
+					.formatted(topic, size, maxMessageBytes()),
+				null);
 	}
 
 	public int maxMessageBytes() {
@@ -184,7 +195,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	/** Publishes a payload to a {@linkplain #publishToOthers destination} of a topic. */
 	public void publishBytes(String topic, String destination, ByteString payload) {
-		append(topic, LostNames.truncate(destination), payload, true);
+		append(topic, LostNames.truncate(destination), "", payload, true);
 	}
 
 	/**
@@ -193,11 +204,11 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * buffer and separate gaps, or an empty string
 	 */
 	public void publishToOthers(String topic, String destination, ByteString payload) {
-		append(topic, LostNames.truncate(destination), payload, false);
+		append(topic, LostNames.truncate(destination), "", payload, false);
 	}
 
-	private void append(String topic, String destination, ByteString payload, boolean local) {
-		checkSize(topic, payload);
+	private void append(String topic, String destination, String type, ByteString payload, boolean local) {
+		checkSize(topic, payload.size());
 		synchronized (this.log) {
 			if (this.stopped) {
 				throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
@@ -212,6 +223,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				.setSequence(sessionEvent ? ++this.sessionEventSequence : ++this.sequence)
 				.setTopic(topic)
 				.setDestination(destination)
+				.setType(type)
 				.setPayload(payload)
 				.build();
 			this.log.add(item, now());
@@ -231,14 +243,17 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		checkName(topic);
 		Objects.requireNonNull(type, "'type' must not be null");
 		Objects.requireNonNull(listener, "'listener' must not be null");
-		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener::onMessage,
-				(lost) -> listener.onGap(), this.executor);
+		return open(topic, (item) -> deserialize(item, type), listener::onMessage, (lost) -> listener.onGap(),
+				this.executor);
 	}
 
 	@SuppressWarnings("unchecked") // Class.cast would reject a primitive type.
-	private <T> T deserialize(byte[] bytes, Class<T> type) {
-		return (T) ((type == byte[].class) ? bytes
-				: Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized message is null"));
+	private <T> T deserialize(TopicItem item, Class<T> type) {
+		byte[] bytes = item.getPayload().toByteArray();
+		Object message = (type == byte[].class) ? bytes
+				: Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized message is null");
+		MessageTypes.check(item.getType(), message);
+		return (T) message;
 	}
 
 	/**
@@ -256,10 +271,10 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 */
 	public TopicSubscription subscribeBytes(String topic, Consumer<ByteString> onMessage,
 			Consumer<List<String>> onGap) {
-		return open(topic, Function.identity(), onMessage, onGap, this.scheduler.newPool("cluster-topic", 1));
+		return open(topic, TopicItem::getPayload, onMessage, onGap, this.scheduler.newPool("cluster-topic", 1));
 	}
 
-	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, Consumer<T> onMessage,
+	private <T> TopicSubscription open(String topic, Function<TopicItem, T> decoder, Consumer<T> onMessage,
 			Consumer<List<String>> onGap, Executor executor) {
 		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, executor,
 				new Delivery<>(topic, decoder, onMessage, onGap));
@@ -382,7 +397,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private final String topic;
 
-		private final Function<ByteString, T> decoder;
+		private final Function<TopicItem, T> decoder;
 
 		private final Consumer<T> onMessage;
 
@@ -390,7 +405,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private final LogLimiter failureMessage = new LogLimiter();
 
-		Delivery(String topic, Function<ByteString, T> decoder, Consumer<T> onMessage, Consumer<List<String>> onGap) {
+		Delivery(String topic, Function<TopicItem, T> decoder, Consumer<T> onMessage, Consumer<List<String>> onGap) {
 			this.topic = topic;
 			this.decoder = decoder;
 			this.onMessage = onMessage;
@@ -417,7 +432,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		private @Nullable T decode(TopicItem item) {
 			try {
-				return this.decoder.apply(item.getPayload());
+				return this.decoder.apply(item);
 			}
 			catch (RuntimeException ex) {
 				failed("missed a message that cannot be deserialized to the subscribed type", ex);
@@ -439,7 +454,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 		@Override
 		public void publish(String topic, Object message) {
-			publishBytes(topic, serialize(topic, message));
+			ByteString payload = serialize(topic, message);
+			append(topic, "", MessageTypes.describe(message), payload, true);
 		}
 
 		@Override

@@ -157,6 +157,15 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	@Test
+	void hugeEventOrTargetIsRejectedWithTheLimitThatApplies() {
+		String huge = "x".repeat(12 << 20);
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.publish(new Text(huge)))
+			.withMessageContaining("submarine.cluster.metadata.max-value-size");
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.send(huge, new Text("a")))
+			.withMessageContaining("cannot be longer than 512 bytes");
+	}
+
+	@Test
 	void sendRejectsAnEmptyMemberId() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.events.send("", new Text("x")));
 	}

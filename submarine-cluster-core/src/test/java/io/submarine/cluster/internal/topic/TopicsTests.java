@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.topic;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -241,6 +243,43 @@ class TopicsTests {
 	}
 
 	@Test
+	void subscriberReceivesOtherVersionsOfItsClassButNoUnrelatedClass() {
+		record Canceled(long order, String reason) {
+		}
+		record Shipped(long order) {
+		}
+		record Settled(long order, long cents) {
+		}
+		List<Paid> received = new ArrayList<>();
+		this.b.topics.subscribe("orders", Paid.class, received::add);
+		// A byte array has no description, like a message of an earlier build.
+		List.of(new Canceled(1, "fraud"), new Shipped(2), new Refunded(3, 30), new Paid(4, 40), new Settled(5, 50),
+				new Earlier.Paid(6), "{\"order\":7}".getBytes(StandardCharsets.UTF_8),
+				"{\"town\":8}".getBytes(StandardCharsets.UTF_8))
+			.forEach((message) -> this.a.topics.publish("orders", message));
+		this.cluster.advance(1);
+		assertThat(received).containsExactly(new Paid(4, 40), new Paid(5, 50), new Paid(6, 0), new Paid(7, 0));
+		assertThat(this.b.topics.gaps()).isEqualTo(4);
+	}
+
+	@Test
+	void numberAndTextAreNotConvertedIntoEachOther() {
+		List<String> texts = new ArrayList<>();
+		this.b.topics.subscribe("t", String.class, texts::add);
+		this.a.topics.publish("t", 43L);
+		this.a.topics.immediately().publish("t", "44");
+		assertCalls(43, GAP);
+		assertThat(texts).containsExactly("44");
+	}
+
+	@Test
+	void hugeMessageOrNameIsRejectedWithAShortMessage() {
+		assertRejected(Collections.nCopies(Integer.MAX_VALUE, "x".repeat(1_000)), "exceeds the limit of 1024 bytes");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.a.topics.publish("x".repeat(100_000), 1))
+			.satisfies((ex) -> assertThat(ex.getMessage()).hasSizeLessThan(500));
+	}
+
+	@Test
 	void closingASubscriptionDiscardsItsQueue() {
 		TopicSubscription subscription = this.b.topics.immediately().subscribe("u", Integer.class, this.listener);
 		this.b.topics.publish("u", 1);
@@ -329,6 +368,23 @@ class TopicsTests {
 	private void assertCalls(Integer... expected) {
 		this.cluster.advance(1);
 		assertThat(this.listener.calls()).containsExactly(expected);
+	}
+
+	sealed interface Payment {
+
+	}
+
+	record Paid(long order, long cents) implements Payment {
+	}
+
+	record Refunded(long order, long cents) implements Payment {
+	}
+
+	interface Earlier {
+
+		record Paid(long order) {
+		}
+
 	}
 
 }

@@ -106,9 +106,13 @@ public final class ObservedClient {
 	 * covers all pages, because further pages are requested on an engine thread.
 	 */
 	public CompletableFuture<QueryReply> listAll(String what, Query query, Duration timeout) {
-		PrefixReader reader = new PrefixReader(this.client);
-		return this.registry.isNoop() ? reader.read(what, query, timeout) : observe(
-				read("list", query.getConsistency()), () -> reader.read(what, query, timeout), QueryReply::getRevision);
+		return listAll(query, () -> new PrefixReader(this.client).read(what, query, timeout));
+	}
+
+	/** Observes a read of all results of a list query that the caller performs. */
+	public CompletableFuture<QueryReply> listAll(Query query, Supplier<CompletableFuture<QueryReply>> reader) {
+		return this.registry.isNoop() ? reader.get()
+				: observe(read("list", query.getConsistency()), reader, QueryReply::getRevision);
 	}
 
 	private Observation read(String operation, Query.Consistency consistency) {

@@ -1,20 +1,28 @@
 package io.submarine.cluster.internal.support.json;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.util.ByteArrayBuilder;
 import tools.jackson.core.util.JsonParserDelegate;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JavaType;
-import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Serializes values to JSON and verifies that they can be deserialized without losing
@@ -27,51 +35,93 @@ import tools.jackson.databind.module.SimpleModule;
  */
 public final class CheckedJson {
 
+	/**
+	 * The size at which serialization is abandoned, so that a huge value cannot exhaust
+	 * the heap. No feature accepts anything larger.
+	 */
+	public static final int MAX_BYTES = 4 << 20;
+
 	private final StoredFields fields = new StoredFields();
 
 	private final JsonMapper mapper;
-
-	/**
-	 * A reader that parses floating-point numbers as {@code BigDecimal}. It is used for
-	 * generic values, whose number types are only known to the eventual reader, so that
-	 * no digits are lost before the comparison.
-	 */
-	private final ObjectReader exact;
 
 	public CheckedJson(JsonMapper mapper) {
 		this.mapper = mapper.rebuild()
 			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields))
 			.build();
-		this.exact = this.mapper.reader().with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 	}
 
 	/**
-	 * Serializes a value, assuming that readers will request the value's own class with
-	 * the correct type arguments.
+	 * Serializes a value.
+	 * @param declared the type that readers will request, or {@code null} if they will
+	 * request the value's own class with the correct type arguments
+	 * @return the JSON, or {@code null} if it would exceed {@link #MAX_BYTES}
 	 * @throws RuntimeException if the value cannot be serialized, or would be different
 	 * after deserialization
 	 */
-	public byte[] write(Object value) {
-		byte[] json = this.mapper.writeValueAsBytes(value);
-		if (!(value instanceof String || value instanceof Long || value instanceof Integer)) {
+	public byte @Nullable [] write(Object value, @Nullable Type declared) {
+		BoundedOutput output = new BoundedOutput();
+		try {
+			((declared != null) ? writerFor(declared) : this.mapper.writer()).writeValue(output, value);
+		}
+		catch (RuntimeException ex) {
+			if (output.size > MAX_BYTES) {
+				return null;
+			}
+			throw ex;
+		}
+		byte[] json = output.bytes.toByteArray();
+		if (declared != null) {
+			check(value, json, declared, false);
+		}
+		else if (!(value instanceof String || value instanceof Long || value instanceof Integer)) {
 			Class<?> type = typeToRead(value);
-			check(value, json, this.mapper.constructType(type),
-					type.getTypeParameters().length > 0 || type == Object[].class);
+			check(value, json, type, type.getTypeParameters().length > 0 || type == Object[].class);
 		}
 		return json;
 	}
 
+	private ObjectWriter writerFor(Type type) {
+		return this.mapper.writerFor(this.mapper.constructType(type));
+	}
+
 	/**
-	 * Serializes a value, assuming that readers will request exactly the given declared
-	 * type.
-	 * @throws RuntimeException if the value cannot be serialized, or would be different
-	 * after deserialization
+	 * Returns the changed JSON together with the properties of the stored JSON that the
+	 * type does not know. If the stored JSON is not a value of the type, the caller is
+	 * replacing it, and the changed JSON is returned as it is.
+	 * @throws RuntimeException if the properties cannot be kept
 	 */
-	public byte[] write(Object value, Type type) {
-		JavaType declared = this.mapper.constructType(type);
-		byte[] json = this.mapper.writerFor(declared).writeValueAsBytes(value);
-		check(value, json, declared, false);
-		return json;
+	public byte[] keepUnknown(byte[] stored, byte[] changed, Type type) {
+		Object known;
+		try {
+			known = readRelated(stored, type);
+		}
+		catch (RuntimeException ex) {
+			return changed;
+		}
+		if (known == null || Arrays.equals(stored, writerFor(type).writeValueAsBytes(known))) {
+			return changed;
+		}
+		JsonNode before = tree(stored);
+		UnknownProperties unknown = unknownProperties(before, type);
+		if (unknown.isEmpty()) {
+			return changed;
+		}
+		JsonNode after = tree(changed);
+		new JsonMerge(unknown).merge(before, after);
+		byte[] merged = after.equals(before) ? stored : this.mapper.writeValueAsBytes(after);
+		// An object whose class has changed may read a property that it has inherited.
+		check(Objects.requireNonNull(read(changed, type)), merged, type, false);
+		return merged;
+	}
+
+	private UnknownProperties unknownProperties(JsonNode stored, Type type) {
+		return new UnknownProperties(stored,
+				(json) -> tree(writerFor(type).writeValueAsBytes(read(this.mapper.writeValueAsBytes(json), type))));
+	}
+
+	private JsonNode tree(byte[] json) {
+		return (JsonNode) Objects.requireNonNull(read(json, JsonNode.class));
 	}
 
 	/**
@@ -94,16 +144,16 @@ public final class CheckedJson {
 		return RoundTrip.publicClass(value);
 	}
 
-	private void check(Object value, byte[] json, JavaType type, boolean open) {
+	private void check(Object value, byte[] json, Type type, boolean open) {
 		Object copy;
 		try {
-			copy = open ? this.exact.forType(type).readValue(json) : this.mapper.readValue(json, type);
+			copy = read(json, type);
 		}
 		catch (JacksonException ex) {
 			throw new IllegalArgumentException(value.getClass().getSimpleName()
 					+ " could not be deserialized from its own JSON. Cause: " + ex.getOriginalMessage(), ex);
 		}
-		String difference = new RoundTrip(this.mapper, this.fields, open).difference(value, copy);
+		String difference = new RoundTrip(this.mapper, this.fields).difference(value, copy, open);
 		if (difference != null) {
 			throw new IllegalArgumentException(difference);
 		}
@@ -114,19 +164,95 @@ public final class CheckedJson {
 	 * @throws RuntimeException if the JSON cannot be deserialized to the given type
 	 */
 	public @Nullable Object read(byte[] json, Type type) {
-		try (JsonParser parser = new RangeCheck(this.mapper.createParser(json))) {
+		try (JsonParser parser = new ExactNumbers(this.mapper.createParser(json))) {
 			return this.mapper.readValue(parser, this.mapper.constructType(type));
 		}
 	}
 
 	/**
-	 * A parser that rejects numbers outside the range of the target type. Without this
-	 * check, Jackson would read 200 as the byte -56, and 1e300 as an infinite float.
+	 * Variant of {@link #read} for JSON that may have been written for any class.
+	 * @throws RuntimeException also if the type knows none of the JSON's properties, in
+	 * which case Jackson would return an empty object
 	 */
-	private static final class RangeCheck extends JsonParserDelegate {
+	public @Nullable Object readRelated(byte[] json, Type type) {
+		Object value = read(json, type);
+		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
+				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
+			throw new IllegalArgumentException(
+					"The JSON has none of the properties of %s, so it was written for another type"
+						.formatted(value.getClass().getName()));
+		}
+		return value;
+	}
 
-		RangeCheck(JsonParser parser) {
+	private boolean isUnrelated(byte[] json, Type type, Class<?> actual) {
+		try (JsonParser parser = this.mapper.createParser(json)) {
+			if (parser.nextToken() != JsonToken.START_OBJECT) {
+				return false;
+			}
+			// A property usually has the name of a field, which avoids the probe.
+			for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+				if (ReflectionUtils.findField(actual, name) != null) {
+					return false;
+				}
+				parser.nextToken();
+				parser.skipChildren();
+			}
+		}
+		JsonNode stored = tree(json);
+		try {
+			// A class without fields cannot misrepresent anything.
+			return !stored.isEmpty() && unknownProperties(stored, type).of(stored).size() == stored.size()
+					&& !List.of().equals(this.fields.of(actual));
+		}
+		catch (JacksonException ex) {
+			// The class is only meant for reading, so its properties cannot be probed.
+			return false;
+		}
+	}
+
+	private static final class BoundedOutput extends OutputStream {
+
+		private final ByteArrayBuilder bytes = new ByteArrayBuilder();
+
+		private long size;
+
+		@Override
+		public void write(int value) throws IOException {
+			write(new byte[] { (byte) value }, 0, 1);
+		}
+
+		@Override
+		public void write(byte[] source, int offset, int length) throws IOException {
+			this.size += length;
+			if (this.size > MAX_BYTES) {
+				throw new IOException("The JSON is too large");
+			}
+			this.bytes.write(source, offset, length);
+		}
+
+	}
+
+	/**
+	 * A parser that does not alter numbers. Jackson would otherwise read 200 as the byte
+	 * -56 and 1e300 as an infinite float, and round an untyped decimal to a double.
+	 */
+	private static final class ExactNumbers extends JsonParserDelegate {
+
+		ExactNumbers(JsonParser parser) {
 			super(parser);
+		}
+
+		@Override
+		@SuppressWarnings("BigDecimalEquals") // A double would also turn 19.90 into 19.9.
+		public NumberTypeFP getNumberTypeFP() {
+			if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT) || isNaN()) {
+				return super.getNumberTypeFP();
+			}
+			String text = getString();
+			double rounded = Double.parseDouble(text);
+			return (Double.isFinite(rounded) && BigDecimal.valueOf(rounded).equals(new BigDecimal(text)))
+					? super.getNumberTypeFP() : NumberTypeFP.BIG_DECIMAL;
 		}
 
 		@Override

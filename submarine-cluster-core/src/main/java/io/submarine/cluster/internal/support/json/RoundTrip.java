@@ -19,16 +19,19 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.ReflectionUtils;
@@ -43,7 +46,8 @@ import org.springframework.util.ReflectionUtils;
  * variable. An example is an element of a list that is itself the top-level value.
  * Jackson deserializes objects at open positions as maps, but the eventual reader can
  * supply the type argument. The copy is therefore converted to the class of the original
- * before the two are compared.
+ * before the two are compared. If the objects at a position have different classes, the
+ * only possible type argument is {@code Object}, so the position does not count as open.
  * <p>
  * The messages created here contain field and class names but no values, because values
  * may be confidential. Jackson's messages, which are passed on, may quote a value.
@@ -55,11 +59,12 @@ final class RoundTrip {
 			+ "no read-only or write-only @JsonProperty. If the field does not need to be stored, make "
 			+ "it transient or annotate it with @JsonIgnore.";
 
+	private static final String MIXED = " The value has elements of different classes, which cannot be deserialized "
+			+ "to a single type other than Object. Use a record instead of the map or the list.";
+
 	private final JsonMapper mapper;
 
 	private final StoredFields fields;
-
-	private final boolean generic;
 
 	/**
 	 * The objects on the path from the top-level value to the object that is being
@@ -68,39 +73,38 @@ final class RoundTrip {
 	 */
 	private final Set<Object> parents = Collections.newSetFromMap(new IdentityHashMap<>());
 
-	/**
-	 * The class of the first object that was found at each open position, keyed by the
-	 * field path of that position. All objects at one position must have the same class,
-	 * because a reader can supply only one type argument for it.
-	 */
-	private final Map<Object, Class<?>> siblings = new HashMap<>();
+	private boolean mixed;
 
-	private Object position = "";
-
-	RoundTrip(JsonMapper mapper, StoredFields fields, boolean generic) {
+	RoundTrip(JsonMapper mapper, StoredFields fields) {
 		this.mapper = mapper;
 		this.fields = fields;
-		this.generic = generic;
 	}
 
 	/**
 	 * Returns a message that describes the first difference between the original and the
 	 * copy and how to fix it, or {@code null} if there is no difference.
 	 */
-	@Nullable String difference(Object original, @Nullable Object copy) {
-		Difference found = compare(original, copy, this.generic);
+	@Nullable String difference(Object original, @Nullable Object copy, boolean generic) {
+		Position top = generic ? new Position() : null;
+		Difference found = compare(original, copy, top);
+		if (found == null && this.mixed) {
+			// The first objects at a mixed position were still compared as open.
+			found = compare(original, copy, top);
+		}
 		if (found == null) {
 			return null;
 		}
 		String path = String.join("", found.path()).replaceFirst("^\\.", "");
 		return (path.isEmpty() ? "" : "Property '" + path + "' of ") + original.getClass().getSimpleName() + " "
-				+ found.text();
+				+ found.text() + (this.mixed ? MIXED : "");
 	}
 
-	private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy, boolean open) {
+	private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy,
+			@Nullable Position position) {
 		if (original instanceof Optional<?> || copy instanceof Optional<?>) {
-			return compare(content(original), content(copy), open);
+			return compare(content(original), content(copy), position);
 		}
+		Position open = (position != null && original != null && !isMixed(position, original)) ? position : null;
 		if (original == copy) {
 			return null;
 		}
@@ -111,7 +115,8 @@ final class RoundTrip {
 				&& Objects.deepEquals(original, copy)) {
 			return null;
 		}
-		if (open && original instanceof Number first && copy instanceof Number second && isSameNumber(first, second)) {
+		if (open != null && original instanceof Number first && copy instanceof Number second
+				&& isSameNumber(first, second)) {
 			return null;
 		}
 		if (!this.parents.add(original)) {
@@ -122,13 +127,28 @@ final class RoundTrip {
 		}
 		catch (JacksonException ex) {
 			return new Difference(
-					"could not be deserialized as %s.%s Cause: %s".formatted(original.getClass().getName(),
-							open ? " A collection keeps its element type only if it is a field of a class." : "",
+					"could not be deserialized as %s.%s Cause: %s".formatted(
+							original.getClass().getName(), (open != null)
+									? " A collection keeps its element type only if it is a field of a class." : "",
 							ex.getOriginalMessage()));
 		}
 		finally {
 			this.parents.remove(original);
 		}
+	}
+
+	private boolean isMixed(Position position, Object original) {
+		// An object that is an ancestor is a back reference, which is not serialized.
+		if (!this.parents.contains(original)) {
+			position.classes.add((original instanceof JsonNode) ? JsonNode.class : (original instanceof Map) ? Map.class
+					: isContainer(original) ? List.class : publicClass(original));
+		}
+		this.mixed |= position.classes.size() > 1;
+		return position.classes.size() > 1;
+	}
+
+	private static @Nullable Position inside(@Nullable Position open, Object step) {
+		return (open != null) ? open.inner.computeIfAbsent(step, (absent) -> new Position()) : null;
 	}
 
 	private static @Nullable Object content(@Nullable Object value) {
@@ -152,7 +172,7 @@ final class RoundTrip {
 		}
 	}
 
-	private @Nullable Difference compareContents(Object original, Object copy, boolean open) {
+	private @Nullable Difference compareContents(Object original, Object copy, @Nullable Position open) {
 		if (isContainer(original) && hasAdditionalFields(original.getClass())) {
 			return new Difference(
 					"is a collection that declares additional fields, which would not be stored. Use a class "
@@ -164,20 +184,14 @@ final class RoundTrip {
 							+ "Use an Instant instead.");
 		}
 		if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
-			return compareMaps(first, second, open);
+			return compareMaps(first, second, inside(open, Map.class));
 		}
 		if (isContainer(original) && isContainer(copy) && !(original instanceof Map || copy instanceof Map)) {
 			return compareElements(elements(original), elements(copy), copy instanceof List || copy instanceof Object[],
-					open);
+					inside(open, List.class));
 		}
 		Class<?> type = publicClass(original);
-		if (open && copy instanceof Map && this.siblings.computeIfAbsent(this.position, (first) -> type) != type) {
-			return new Difference(("is a %s, but another element is a %s, so the elements cannot be deserialized to a "
-					+ "single type. Wrap them in a class with a field whose declared type is annotated with "
-					+ "@JsonTypeInfo.")
-				.formatted(type.getName(), this.siblings.getOrDefault(this.position, type).getName()));
-		}
-		Object typed = (open && !type.isInstance(copy)) ? this.mapper.convertValue(copy, type) : copy;
+		Object typed = (open != null && !type.isInstance(copy)) ? this.mapper.convertValue(copy, type) : copy;
 		if (typed == null) {
 			return new Difference(LOST);
 		}
@@ -197,12 +211,10 @@ final class RoundTrip {
 					+ "annotate the declared type with @JsonTypeInfo and @JsonSubTypes.")
 				.formatted(original.getClass().getName(), typed.getClass().getName()));
 		}
-		Object outer = this.position;
 		for (Field field : stored) {
-			this.position = open ? List.of(outer, field) : outer;
 			Difference found = compare(ReflectionUtils.getField(field, original),
-					ReflectionUtils.getField(field, typed), open && hasVariable(field.getGenericType()));
-			this.position = outer;
+					ReflectionUtils.getField(field, typed),
+					(open != null && hasVariable(field.getGenericType())) ? inside(open, field) : null);
 			if (found != null) {
 				return found.in("." + field.getName());
 			}
@@ -267,40 +279,82 @@ final class RoundTrip {
 				: Arrays.asList((Object[]) container);
 	}
 
-	private @Nullable Difference compareElements(List<?> originals, List<?> copies, boolean ordered, boolean open) {
+	private @Nullable Difference compareElements(List<?> originals, List<?> copies, boolean ordered,
+			@Nullable Position open) {
 		if (originals.size() != copies.size()) {
 			return new Difference(LOST);
 		}
-		List<Object> unmatched = new ArrayList<>(copies);
-		Collections.reverse(unmatched);
 		for (int i = 0; i < originals.size(); i++) {
-			Object original = originals.get(i);
-			// The copies are reversed, so the one that usually matches is at the end of
-			// the list, where removal is cheap.
-			int at = unmatched.size() - 1;
-			Difference first = compare(original, unmatched.get(at), open);
-			if (first != null) {
-				do {
-					at--;
-				}
-				while (!ordered && at >= 0 && compare(original, unmatched.get(at), open) != null);
-				if (ordered || at < 0) {
-					return first.in("[" + i + "]");
-				}
+			Difference found = compare(originals.get(i), copies.get(i), open);
+			if (found != null) {
+				return ordered ? found.in("[" + i + "]") : compareInAnyOrder(originals, copies, i, open);
 			}
-			unmatched.remove(at);
 		}
 		return null;
 	}
 
-	private @Nullable Difference compareMaps(Map<?, ?> originals, Map<?, ?> copies, boolean open) {
+	/**
+	 * Compares the elements of a set from the given index on. Each element is looked up
+	 * by a hash of its JSON, because trying every copy would take quadratic time.
+	 */
+	private @Nullable Difference compareInAnyOrder(List<?> originals, List<?> copies, int from,
+			@Nullable Position open) {
+		Map<Long, List<Object>> unmatched = new HashMap<>();
+		for (Object copy : copies.subList(from, copies.size())) {
+			unmatched.computeIfAbsent(hash(copy), (absent) -> new ArrayList<>(1)).add(copy);
+		}
+		for (int i = from; i < originals.size(); i++) {
+			Object original = originals.get(i);
+			List<Object> likely = unmatched.getOrDefault(hash(original), List.of());
+			// The JSON of equal elements can differ, for example in a computed property.
+			if (!removeMatch(original, likely, open)
+					&& unmatched.values().stream().noneMatch((others) -> removeMatch(original, others, open))) {
+				Difference found = compare(original, likely.isEmpty() ? copies.get(i) : likely.get(0), open);
+				return Objects.requireNonNullElseGet(found, () -> new Difference(LOST)).in("[" + i + "]");
+			}
+		}
+		return null;
+	}
+
+	private boolean removeMatch(@Nullable Object original, List<?> copies, @Nullable Position open) {
+		for (int i = copies.size() - 1; i >= 0; i--) {
+			if (compare(original, copies.get(i), open) == null) {
+				copies.remove(i);
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Returns a hash that ignores the order of elements and properties. */
+	private long hash(@Nullable Object value) {
+		if (value == null || value instanceof String || value instanceof Number) {
+			return String.valueOf(value).hashCode();
+		}
+		JsonNode json = (value instanceof JsonNode node) ? node : this.mapper.valueToTree(value);
+		long sum = json.isContainer() ? 0 : json.asString("").hashCode();
+		if (json.isArray()) {
+			sum = json.valueStream().mapToLong((element) -> scramble(hash(element))).sum();
+		}
+		for (Map.Entry<String, JsonNode> property : json.properties()) {
+			sum += scramble(scramble(property.getKey().hashCode()) + hash(property.getValue()));
+		}
+		return sum;
+	}
+
+	/** Keeps the sums of similar hashes, such as those of coordinates, from colliding. */
+	private static long scramble(long hash) {
+		return new SplittableRandom(hash).nextLong();
+	}
+
+	private @Nullable Difference compareMaps(Map<?, ?> originals, Map<?, ?> copies, @Nullable Position open) {
 		if (originals.size() != copies.size()) {
 			return new Difference(LOST);
 		}
 		Map<?, ?> typed = copies;
 		for (Map.Entry<?, ?> entry : originals.entrySet()) {
 			Object key = entry.getKey();
-			if (open && !typed.containsKey(key)) {
+			if (open != null && !typed.containsKey(key)) {
 				typed = this.mapper.convertValue(copies,
 						this.mapper.getTypeFactory().constructMapType(Map.class, publicClass(key), Object.class));
 			}
@@ -316,6 +370,15 @@ final class RoundTrip {
 			}
 		}
 		return null;
+	}
+
+	/** An open position, with the classes that were found there. */
+	private static final class Position {
+
+		private final Set<Class<?>> classes = new HashSet<>(2);
+
+		private final Map<Object, Position> inner = new HashMap<>(2);
+
 	}
 
 	private record Difference(String text, Deque<String> path) {

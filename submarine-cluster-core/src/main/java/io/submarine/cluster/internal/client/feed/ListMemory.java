@@ -1,0 +1,87 @@
+package io.submarine.cluster.internal.client.feed;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+
+/**
+ * Limits the memory that the unpaged lists of an instance collect at the same time. The
+ * store may fill a quarter of the heap, so a few concurrent copies would exhaust the
+ * heap. A list that fits into a single reply is not counted. Thread-safe.
+ */
+public final class ListMemory {
+
+	/** The approximate size of the objects that represent an entry. */
+	private static final int ENTRY_BYTES = 128;
+
+	private final long maxBytes;
+
+	private final AtomicLong used = new AtomicLong();
+
+	public ListMemory(long maxBytes) {
+		this.maxBytes = maxBytes;
+	}
+
+	public CompletableFuture<QueryReply> read(ClusterClient client, String what, Query query, Duration timeout) {
+		CompletableFuture<Boolean> ended = new CompletableFuture<>();
+		PrefixReader reader = new PrefixReader(client.scheduler(), client::query, (request, pages) -> {
+			StreamCall scan = client.scan(request, new CountingReceiver(pages, ended));
+			var unused = ended.thenRun(scan::cancel);
+			return scan;
+		});
+		CompletableFuture<QueryReply> result = new CompletableFuture<>();
+		var unused = reader.read(what, query, timeout).whenComplete((reply, failure) -> {
+			// The memory is released first, because the caller may list again at once.
+			ended.complete(true);
+			Callbacks.<QueryReply>completing(result).accept(reply, failure);
+		});
+		return result;
+	}
+
+	private final class CountingReceiver implements StreamReceiver<ScanPage> {
+
+		private final StreamReceiver<ScanPage> target;
+
+		private final CompletableFuture<Boolean> ended;
+
+		CountingReceiver(StreamReceiver<ScanPage> target, CompletableFuture<Boolean> ended) {
+			this.target = target;
+			this.ended = ended;
+		}
+
+		@Override
+		public void onNext(ScanPage page) {
+			long bytes = page.getSerializedSize() + (long) ENTRY_BYTES * page.getEntriesCount();
+			long total = ListMemory.this.used.addAndGet(bytes);
+			var unused = this.ended.thenRun(() -> ListMemory.this.used.addAndGet(-bytes));
+			if (total <= ListMemory.this.maxBytes) {
+				this.target.onNext(page);
+				return;
+			}
+			onFailure(new LinkException(("the lists that this instance is reading exceed the limit of %s bytes (an "
+					+ "eighth of the maximum heap size, -Xmx). Read the entries in pages with ReadOptions.limit().")
+				.formatted(ListMemory.this.maxBytes), true, null));
+		}
+
+		@Override
+		public void onEnd() {
+			this.target.onEnd();
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			this.target.onFailure(failure);
+		}
+
+	}
+
+}

@@ -1,0 +1,131 @@
+package io.submarine.cluster.metadata;
+
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.metadata.Transaction.KeyCondition;
+import io.submarine.cluster.metadata.Transaction.Step;
+import io.submarine.cluster.metadata.WriteOptions.Condition;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.ResolvableType;
+
+/**
+ * The stored values that a transaction replaces by compare-and-swap. The caller has
+ * derived its new values from them, so the properties that its classes do not know must
+ * survive. A server normally finds the values in its own memory, and a client reads them.
+ */
+final class ReplacedValues {
+
+	private final MetadataCalls calls;
+
+	private final String what;
+
+	private final List<Replaced> replaced = new ArrayList<>();
+
+	ReplacedValues(MetadataCalls calls, String what, Transaction transaction) {
+		this.calls = calls;
+		this.what = what;
+		for (int i = 0; i < transaction.thenSteps.size() && calls.codec.keepsUnknown(); i++) {
+			Step step = transaction.thenSteps.get(i);
+			ResolvableType type = (step.kind() == Step.Kind.PUT) ? typeWithProperties(step.value()) : null;
+			for (KeyCondition condition : transaction.conditions) {
+				if (type != null && condition.key().equals(step.key()) && condition.expected().number() != 0) {
+					this.replaced.add(new Replaced(i, type.getType(), condition.expected(), read(condition)));
+					break;
+				}
+			}
+		}
+	}
+
+	/**
+	 * Returns the type as which the caller has read a value, or {@code null} if a value
+	 * of that type cannot have unknown properties.
+	 */
+	private static @Nullable ResolvableType typeWithProperties(@Nullable Object value) {
+		if (value instanceof Map<?, ?> map) {
+			ResolvableType values = elementType(map.values());
+			return (values != null)
+					? ResolvableType.forClassWithGenerics(Map.class, ResolvableType.forClass(String.class), values)
+					: null;
+		}
+		if (value instanceof Collection<?> collection) {
+			ResolvableType elements = elementType(collection);
+			return (elements != null) ? ResolvableType.forClassWithGenerics(List.class, elements) : null;
+		}
+		return (value == null || BeanUtils.isSimpleProperty(value.getClass())) ? null
+				: ResolvableType.forClass(value.getClass());
+	}
+
+	private static @Nullable ResolvableType elementType(Collection<?> elements) {
+		return elements.stream()
+			.map(ReplacedValues::typeWithProperties)
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null);
+	}
+
+	private CompletableFuture<Entry> read(KeyCondition condition) {
+		// A version, unlike a revision, can also belong to a deleted entry that a lagging
+		// server still has.
+		LocalServer server = this.calls.client.localServer();
+		Entry local = (server != null && condition.expected().subject() == Condition.Subject.REVISION)
+				? server.localGet(condition.key()) : null;
+		if (local != null && condition.expected().holds(local)) {
+			return CompletableFuture.completedFuture(local);
+		}
+		return this.calls.client.query("Reading the current value",
+				ReadOptions.of().query().setGet(Get.newBuilder().setKey(condition.key())).build(), this.calls.timeout)
+			.thenApply((reply) -> reply.getGet().getEntry());
+	}
+
+	/** Returns a future that completes normally once every read has ended. */
+	CompletableFuture<Boolean> whenRead() {
+		return CompletableFuture.allOf(this.replaced.stream().map(Replaced::entry).toArray(CompletableFuture<?>[]::new))
+			.handle((none, failure) -> true);
+	}
+
+	/**
+	 * Builds the command, with the unknown properties added to its values.
+	 * @throws NotAppliedException if a stored value could not be read or merged
+	 */
+	io.submarine.cluster.internal.protocol.Transaction mergeInto(
+			io.submarine.cluster.internal.protocol.Transaction.Builder command) {
+		for (Replaced one : this.replaced) {
+			Entry stored = join(one.entry());
+			if (one.condition().holds(stored)) {
+				Put.Builder put = command.getSuccessBuilder(one.step()).getPutBuilder();
+				put.setValue(this.calls.codec.keepUnknown(this.what, stored.getValue(), put.getValue(), one.type()));
+			}
+		}
+		return command.build();
+	}
+
+	private Entry join(CompletableFuture<Entry> read) {
+		try {
+			return read.join();
+		}
+		catch (RuntimeException ex) {
+			Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
+			throw new NotAppliedException(this.calls.client.isStopped() ? Reason.SERVER_UNAVAILABLE : Reason.NO_QUORUM,
+					"%s was not applied. %s".formatted(this.what, cause.getMessage()), cause);
+		}
+	}
+
+	private record Replaced(int step, Type type, Condition condition, CompletableFuture<Entry> entry) {
+
+	}
+
+}
