@@ -74,16 +74,16 @@ public final class SessionAdmission {
 	 *
 	 * @param command the command to propose
 	 * @param growth the bytes that are reserved for the command
-	 * @param full the failure to report for a rejection, or {@code null} if the command
-	 * saves no session
+	 * @param failure the failure to report for a rejection, or {@code null} if the
+	 * command saves no session
 	 */
-	record Decision(Command command, long growth, @Nullable Failure full) {
+	record Decision(Command command, long growth, @Nullable Failure failure) {
 
 		/** An admitted retry can receive the cached reply of a rejected attempt. */
 		Reply translate(Reply reply) {
 			boolean rejected = !reply.getTransaction().getSucceeded() && reply.getTransaction().getResultsCount() > 0;
-			return (this.full != null && rejected) ? reply.toBuilder().clearTransaction().setFailure(this.full).build()
-					: reply;
+			return (this.failure != null && rejected)
+					? reply.toBuilder().clearTransaction().setFailure(this.failure).build() : reply;
 		}
 
 	}

@@ -21,7 +21,7 @@ import static org.mockito.Mockito.when;
 @ExtendWith(OutputCaptureExtension.class)
 class ApplyListenerTests {
 
-	private static final String SESSIONS_WARNING = "The users of evicted sessions have to log in again.";
+	private static final String SESSIONS_WARNING = "An account that holds far more than its share loses its oldest sessions.";
 
 	private final StatusTracker status = mock();
 
