@@ -1,5 +1,10 @@
 package io.submarine.cluster.integration.faults;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 
 import io.submarine.cluster.integration.processes.ReleasedJar;
@@ -35,7 +40,9 @@ class DatabaseUpgradeTests {
 	@RegisterExtension
 	final SampleBuilds builds = new SampleBuilds();
 
-	private final List<String> database = SampleBuilds.database(postgres.createDatabase());
+	private final String url = postgres.createDatabase();
+
+	private final List<String> database = SampleBuilds.database(this.url);
 
 	@BeforeAll
 	static void startDatabase() {
@@ -49,7 +56,7 @@ class DatabaseUpgradeTests {
 
 	@ParameterizedTest
 	@MethodSource(ReleasedJar.ALL)
-	void rollingUpdateFailsAndUpgradeAfterAStopKeepsEverything(ReleasedJar release) throws Exception {
+	void rollingUpdateFailsButUpgradeAndRollbackAfterAStopKeepTheData(ReleasedJar release) throws Exception {
 		Instance old = this.builds.start(release, this.database);
 		old.call("fill");
 		String note = old.createNote();
@@ -71,6 +78,24 @@ class DatabaseUpgradeTests {
 		}
 		assertThat(upgraded.get(0).call("count")).containsExactly("43");
 		assertThat(upgraded.get(1).call("count")).containsExactly("44");
+
+		List<String> restoring = new ArrayList<>(this.database);
+		restoring.add(RESTORE_FROM + upgraded.get(0).backup());
+		for (Instance instance : upgraded) {
+			instance.stop();
+		}
+		deleteAllRows();
+		Instance rolledBack = this.builds.start(release, restoring);
+		assertThat(rolledBack.call("count")).containsExactly("45");
+		assertThat(rolledBack.get(note)).isEqualTo(content);
+	}
+
+	private void deleteAllRows() throws SQLException {
+		try (Connection connection = DriverManager.getConnection(this.url);
+				Statement statement = connection.createStatement()) {
+			statement.execute("TRUNCATE submarine_head, submarine_log, submarine_snapshot, submarine_outbox, "
+					+ "submarine_cluster, submarine_instance, submarine_backup");
+		}
 	}
 
 	@Test
