@@ -2,14 +2,12 @@ package io.submarine.cluster.autoconfigure;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.submarine.cluster.internal.server.storage.ServerStartException;
-import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.server.raft.RaftSettings;
 
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
@@ -115,22 +113,11 @@ public final class ClusterOptions {
 		this.raftOptions.add(customizer);
 	}
 
-	void applyTo(NodeOptions node) {
-		List<Object> owned = ownedByTheLibrary(node);
-		this.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
-		this.nodeOptions.forEach((customizer) -> customizer.accept(node));
-		if (!owned.equals(ownedByTheLibrary(node))) {
-			throw new ServerStartException(Problem.NODE_REFUSED,
-					"a ClusterCustomizer must not change JRaft's options fsm, serviceFactory, initialConf, logUri, "
-							+ "raftMetaUri and snapshotUri",
-					null);
-		}
-	}
-
-	/** The peers are compared as text, because their configuration is mutable. */
-	private static List<Object> ownedByTheLibrary(NodeOptions node) {
-		return Arrays.asList(node.getFsm(), node.getServiceFactory(), String.valueOf(node.getInitialConf()),
-				node.getLogUri(), node.getRaftMetaUri(), node.getSnapshotUri());
+	void applyTo(NodeOptions options) {
+		RaftSettings.customize(options, (node) -> {
+			this.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
+			this.nodeOptions.forEach((customizer) -> customizer.accept(node));
+		});
 	}
 
 }

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -11,6 +13,8 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +100,28 @@ public final class RaftSettings {
 		options.setRpcDefaultTimeout(CALL_MILLIS);
 		options.setRaftOptions(raftOptions(electionTimeout, maxEntryBytes, Runtime.getRuntime().maxMemory()));
 		return options;
+	}
+
+	/**
+	 * Applies a user's changes to the options.
+	 * @throws ServerStartException if the customizer changes an option that the server's
+	 * guarantees depend on
+	 */
+	public static void customize(NodeOptions options, Consumer<NodeOptions> customizer) {
+		List<Object> before = fixedOptions(options);
+		customizer.accept(options);
+		if (!before.equals(fixedOptions(options))) {
+			throw new ServerStartException(Problem.NODE_REFUSED,
+					"a ClusterCustomizer must not change JRaft's options fsm, serviceFactory, initialConf, logUri, "
+							+ "raftMetaUri and snapshotUri",
+					null);
+		}
+	}
+
+	/** The peers are compared as text, because their configuration is mutable. */
+	private static List<Object> fixedOptions(NodeOptions options) {
+		return Arrays.asList(options.getFsm(), options.getServiceFactory(), String.valueOf(options.getInitialConf()),
+				options.getLogUri(), options.getRaftMetaUri(), options.getSnapshotUri());
 	}
 
 	static RaftOptions raftOptions(Duration electionTimeout, long maxEntryBytes, long heap) {
