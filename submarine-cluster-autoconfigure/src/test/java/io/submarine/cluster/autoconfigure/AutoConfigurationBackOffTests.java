@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.internal.actuator.metrics.DeploymentTag;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 import io.submarine.cluster.internal.integration.session.StoredAttributes;
@@ -56,7 +57,7 @@ class AutoConfigurationBackOffTests {
 	/** Internal bean types that are public only because several packages use them. */
 	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class,
 			WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class,
-			StoredAttributes.class);
+			StoredAttributes.class, DeploymentTag.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")

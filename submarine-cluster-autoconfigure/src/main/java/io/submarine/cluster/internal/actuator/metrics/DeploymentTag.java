@@ -29,8 +29,7 @@ public final class DeploymentTag implements MeterFilter {
 		for (ClusterName name : ClusterName.values()) {
 			String address = ServerAddresses.list(environment, name.addressProperty())
 				.stream()
-				.map(String::strip)
-				.filter(StringUtils::hasText)
+				.filter((entry) -> !entry.equalsIgnoreCase(ServerAddresses.SINGLE_INSTANCE))
 				.min(Comparator.naturalOrder())
 				.orElse(application);
 			String stage = environment.getProperty(name.property("environment"));

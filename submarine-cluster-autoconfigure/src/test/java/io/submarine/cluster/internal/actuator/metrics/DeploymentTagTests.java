@@ -22,6 +22,7 @@ class DeploymentTagTests {
 			b:6060, a:6060 | ''         | a:6060
 			a:6060, c:6060 | staging    | a:6060/staging
 			''             | ''         | blog
+			single-instance | ''        | blog
 			""")
 	void valueIdentifiesTheCluster(String address, String environment, String expected) {
 		addFilter(new MockEnvironment().withProperty("submarine.server.addr", address)
