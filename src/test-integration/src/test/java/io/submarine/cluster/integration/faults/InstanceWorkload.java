@@ -40,6 +40,9 @@ final class InstanceWorkload {
 
 	private static final long PAUSE = Duration.ofMillis(50).toNanos();
 
+	/** Unique keys are cheap to check, so a long run can write many more of them. */
+	private static final long UNIQUE_PAUSE = FaultForm.choose(PAUSE, PAUSE / 12);
+
 	private static final int RETAINED_WRITES = 2_000;
 
 	private static final int DELETIONS_PER_CALL = 50;
@@ -89,9 +92,9 @@ final class InstanceWorkload {
 
 	void add(Instance instance) {
 		this.threads.removeIf((thread) -> !thread.isAlive());
-		repeat(instance, () -> writeUniqueKey(instance));
-		repeat(instance, () -> useSharedKey(instance));
-		repeat(instance, () -> observeLocks(instance));
+		repeat(instance, UNIQUE_PAUSE, () -> writeUniqueKey(instance));
+		repeat(instance, PAUSE, () -> useSharedKey(instance));
+		repeat(instance, PAUSE, () -> observeLocks(instance));
 	}
 
 	/** Makes an instance acquire a lock, for which all other instances then wait. */
@@ -132,13 +135,13 @@ final class InstanceWorkload {
 		}, Set::isEmpty);
 	}
 
-	private void repeat(Instance instance, Runnable step) {
+	private void repeat(Instance instance, long pauseNanos, Runnable step) {
 		Thread thread = new Thread(() -> {
 			while (!this.stopped && !instance.isRemoved()) {
 				if (instance.process().isAlive()) {
 					step.run();
 				}
-				LockSupport.parkNanos(PAUSE);
+				LockSupport.parkNanos(pauseNanos);
 			}
 		}, "workload-" + instance);
 		thread.setUncaughtExceptionHandler((failed, failure) -> this.failures.add(failure));
