@@ -74,7 +74,7 @@ class BillingExampleTests {
 				"--submarine.server.addr=" + this.cluster.server().orElseThrow().address(),
 				"--submarine.cluster.role=client", "--submarine.cluster.self=", "--workbench.server.addr=",
 				"--spring.main.web-application-type=none", "--submarine.cluster.security.mode=auto",
-				"--submarine.cluster.security.secret=");
+				"--submarine.cluster.security.secret=", "--submarine.cluster.await-quorum=30s");
 	}
 
 	@Test

@@ -58,7 +58,8 @@ class RecipesTests {
 	ConfigurableApplicationContext startSecondInstance(String... more) {
 		String[] arguments = { "--submarine.server.addr=" + this.cluster.server().orElseThrow().address(),
 			"--submarine.cluster.role=client", "--submarine.cluster.self=", "--workbench.server.addr=", "--server.port=0",
-			"--submarine.cluster.security.mode=auto", "--submarine.cluster.security.secret=" };
+			"--submarine.cluster.security.mode=auto", "--submarine.cluster.security.secret=",
+			"--submarine.cluster.await-quorum=30s" };
 		return SpringApplication.run(Jobs.class, StringUtils.concatenateStringArrays(arguments, more));
 	}
 

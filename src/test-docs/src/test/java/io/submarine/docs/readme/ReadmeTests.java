@@ -3,6 +3,7 @@ package io.submarine.docs.readme;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Principal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,9 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.docs.readme.Notebook.Note;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.json.JsonAssert;
 import org.springframework.test.json.JsonCompareMode;
@@ -91,7 +96,8 @@ class ReadmeTests {
 
 	@Test
 	void prometheusResponseContainsTheExcerpt() throws IOException {
-		List<String> excerpt = block("text", "submarine_cluster_").lines().toList();
+		String first = servers.stream().map((server) -> cluster(server).view().self()).sorted().toList().get(0);
+		List<String> excerpt = block("text", "submarine_cluster_").replace("10.0.0.1:6060", first).lines().toList();
 		await().untilAsserted(() -> assertThat(get(leader(), "/actuator/prometheus").lines()).containsAll(excerpt));
 	}
 
@@ -135,6 +141,20 @@ class ReadmeTests {
 	@EnableAutoConfiguration
 	@Import(Notebook.class)
 	static class Application {
+
+		/** Logs every request in, because the README shows health details only then. */
+		@Bean
+		Filter operator() {
+			return (request, response, chain) -> chain
+				.doFilter(new HttpServletRequestWrapper((HttpServletRequest) request) {
+
+					@Override
+					public Principal getUserPrincipal() {
+						return () -> "operator";
+					}
+
+				}, response);
+		}
 
 	}
 

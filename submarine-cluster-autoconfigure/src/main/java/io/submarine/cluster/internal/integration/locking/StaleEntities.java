@@ -11,6 +11,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
+import org.hibernate.annotations.DynamicInsert;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
@@ -90,7 +91,8 @@ final class StaleEntities implements SessionEventListener {
 		Object[] row = type.getDatabaseSnapshot(id, this.session);
 		for (int i = 0; row != null && i < loaded.length; i++) {
 			// The database can have filled in a column that the insert has left out.
-			boolean defaulted = loaded[i] == null && (type.isDynamicInsert() || !type.getPropertyInsertability()[i]);
+			boolean defaulted = loaded[i] == null && (type.getMappedClass().isAnnotationPresent(DynamicInsert.class)
+					|| !type.getPropertyInsertability()[i]);
 			if (type.getPropertyTypes()[i] instanceof BasicType && type.getPropertyUpdateability()[i] && !defaulted
 					&& differs(loaded[i], row[i])) {
 				throw new OptimisticLockException(
