@@ -13,6 +13,8 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Version;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.type.SqlTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,7 +161,8 @@ class OpenInViewTests extends PostgresTestSupport {
 
 		Instant created = Instant.ofEpochSecond(1, 123_456_789);
 
-		@Column(columnDefinition = "char(10)")
+		@JdbcTypeCode(SqlTypes.CHAR)
+		@Column(length = 10)
 		String code = "tea";
 
 	}

@@ -151,9 +151,8 @@ final class ClusterSession implements Session {
 	@Override
 	public void setMaxInactiveInterval(Duration interval) {
 		synchronized (this) {
-			// For the HttpSession of a request, zero means that the session never
-			// expires.
-			// For a session from the repository, it means that the session has expired.
+			// Zero means "never expires" for the HttpSession of a request, but "has
+			// expired" for a session from the repository.
 			boolean httpSession = this.servlet && isAccessed() && !isExpired();
 			this.timeout = (interval.isZero() && httpSession) ? SessionRecord.NO_TIMEOUT : interval;
 		}
@@ -270,6 +269,9 @@ final class ClusterSession implements Session {
 
 		private boolean unreadable;
 
+		/** Whether the value that was read cannot be serialized. */
+		private boolean unwritable;
+
 		/** Whether the caller has set a new value, which is always saved. */
 		private boolean replaced;
 
@@ -295,11 +297,21 @@ final class ClusterSession implements Session {
 				this.value = serializer().deserialize(this.name, this.bytes);
 				this.unreadable = this.value == null;
 				if (tracked && this.value != null) {
-					this.snapshot = serializer().serialize(this.name, this.value);
+					takeSnapshot(this.value);
 				}
 			}
-			this.putBack |= tracked;
+			this.putBack |= tracked && !this.unwritable;
 			return this.value;
+		}
+
+		/** Reading must also work for a value that this instance could not save again. */
+		private void takeSnapshot(Object read) {
+			try {
+				this.snapshot = serializer().serialize(this.name, read);
+			}
+			catch (IllegalArgumentException ex) {
+				this.unwritable = true;
+			}
 		}
 
 		/** Returns whether a change inside the value is saved without setAttribute. */
@@ -326,6 +338,7 @@ final class ClusterSession implements Session {
 			this.replaced |= value != this.value || ClassUtils.isSimpleValueType(value.getClass());
 			this.putBack = true;
 			this.unreadable = false;
+			this.unwritable = false;
 			this.value = value;
 		}
 

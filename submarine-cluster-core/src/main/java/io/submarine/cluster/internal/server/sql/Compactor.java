@@ -111,8 +111,7 @@ final class Compactor {
 			}
 		}
 		// Under constant load, more work is due again by the time an instance sees that
-		// the
-		// housekeeper has done some.
+		// the housekeeper has done some.
 		track(this.snapshotOverdue, isSnapshotDue() && Objects.equals(newestSeal(), before.newestSeal()));
 		track(this.deletionOverdue, deletable() != null && firstIndex() == before.firstIndex());
 	}
