@@ -356,8 +356,7 @@ class DocumentationTests {
 	 */
 	private static Set<String> knownProperties() throws IOException {
 		// Spring Session JDBC would change the other tests of this module.
-		// SideBySideTests
-		// fails if this property has no effect.
+		// SideBySideTests fails if this property has no effect.
 		Set<String> known = new TreeSet<>(Set.of("spring.session.jdbc.initialize-schema"));
 		for (URL metadata : DocumentationTests.class.getClassLoader()
 			.resources("META-INF/spring-configuration-metadata.json")

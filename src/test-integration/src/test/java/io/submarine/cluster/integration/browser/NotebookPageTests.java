@@ -58,9 +58,8 @@ class NotebookPageTests {
 		servers.start(TestFolder.create("NotebookPageTests"));
 		chromium = new Chromium();
 		// Request the interpreter now, so that it starts while the first tests are
-		// running.
-		// This is the only login, so all other servers have to accept this server's
-		// token.
+		// running. This is the only login, so all other servers have to accept this
+		// server's token.
 		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html?token=" + awaitToken());
 		cluster.find("#start").click();
 		cluster.find("dialog .primary").click();

@@ -194,8 +194,7 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 			}
 			if (CallingThread.isInTransaction() && lock.held != null && !ThreadLocks.wasLost(lock.held)) {
 				// Keep the local lock too. Another thread could otherwise take it and
-				// wait
-				// for this transaction, which would deadlock when it locks again.
+				// wait for this transaction, which would deadlock when it locks again.
 				lock.postponed++;
 				AfterCompletion.run(() -> {
 					lock.postponed--;

@@ -70,8 +70,8 @@ public final class DurableFile {
 			}
 			catch (IOException ex) {
 				// An ancestor that this process cannot use, or that belongs to another
-				// file
-				// system, such as the image of a container, has no new entry of ours.
+				// file system, such as the image of a container, has no new entry of
+				// ours.
 				if (Files.isReadable(parent) && Files.isWritable(parent)
 						&& Files.getFileStore(parent).equals(Files.getFileStore(directory))) {
 					throw ex;
