@@ -338,7 +338,6 @@ class StompBridgeTests {
 		@Override
 		public void configureMessageBroker(MessageBrokerRegistry registry) {
 			registry.setPreservePublishOrder(true);
-			registry.enableSimpleBroker("/topic", "/queue").setSelectorHeaderName("selector");
 		}
 
 		@Bean
