@@ -78,7 +78,10 @@ final class ExceptionTranslator {
 			@Nullable Throwable cause) {
 		String message = "%s timed out after %s and was not applied: ".formatted(what, limit);
 		if (refusal != null) {
-			return rejected(message + describe(refusal), refusal, cause);
+			// A write inherits the rejection of an earlier write that it had to follow.
+			String whose = (refusal.getCode() == Refusal.Code.OUTCOME_UNKNOWN)
+					? "it had to wait for an earlier write, which has failed with " : "";
+			return rejected(message + whose + describe(refusal), refusal, cause);
 		}
 		return new NotAppliedException(Reason.NO_QUORUM,
 				message + ((cause != null) ? cause.getMessage() : "no Raft leader was found"), cause);

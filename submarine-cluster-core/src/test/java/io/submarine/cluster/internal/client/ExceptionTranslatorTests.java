@@ -123,8 +123,10 @@ class ExceptionTranslatorTests {
 		};
 		assertThat(ExceptionTranslator.ofRefusal("put 'a'", refusal)).satisfies(notApplied(reason))
 			.hasMessage("put 'a' was not applied: %s: why".formatted(code));
+		String whose = (code == Refusal.Code.OUTCOME_UNKNOWN)
+				? "it had to wait for an earlier write, which has failed with " : "";
 		assertThat(ExceptionTranslator.notAccepted("put 'a'", "5 s", refusal, null)).satisfies(notApplied(reason))
-			.hasMessage("put 'a' timed out after 5 s and was not applied: %s: why".formatted(code));
+			.hasMessage("put 'a' timed out after 5 s and was not applied: %s%s: why".formatted(whose, code));
 	}
 
 	@ParameterizedTest
