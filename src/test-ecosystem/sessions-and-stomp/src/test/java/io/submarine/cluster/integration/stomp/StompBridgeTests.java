@@ -310,8 +310,20 @@ class StompBridgeTests {
 
 	}
 
+	/**
+	 * Must follow the guide's configuration, because the last broker replaces the others.
+	 */
+	static class Selectors implements WebSocketMessageBrokerConfigurer {
+
+		@Override
+		public void configureMessageBroker(MessageBrokerRegistry registry) {
+			registry.enableSimpleBroker("/topic", "/queue").setSelectorHeaderName("selector");
+		}
+
+	}
+
 	@EnableWebSocketSecurity
-	@Import({ BrokerConfiguration.class, Chat.class })
+	@Import({ BrokerConfiguration.class, Selectors.class, Chat.class })
 	static class Application implements WebSocketMessageBrokerConfigurer {
 
 		private final boolean ordered;
