@@ -30,7 +30,7 @@ class DocumentedCommandsTests {
 	private static final Pattern COMMANDS = Pattern.compile("(?<=\n\n)(?: {4}[^\n]+\n)+");
 
 	/** Commands that run on any machine. */
-	private static final Set<String> SHELL = Set.of("export", "openssl");
+	private static final Set<String> SHELL = Set.of("export", "openssl", "umask");
 
 	/**
 	 * Runs the curl commands against a sample server, and also runs the portable shell
