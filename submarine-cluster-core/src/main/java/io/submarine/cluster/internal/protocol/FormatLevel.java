@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * level. The leader raises the cluster's level once all voters support a newer one. Until
  * then, servers that run a newer release behave like the older release.
  * <p>
- * Protobuf fields are annotated with the release that introduced them, not with a level.
- * Each release after the first can therefore add at most one level.
+ * Protobuf fields are annotated with the version of the schema that introduced them. Each
+ * version has one level.
  */
 public enum FormatLevel {
 
-	FIRST(1, "0.1");
+	FIRST(1, "0.1"),
+
+	/** Adds tasks, and runs jobs as tasks. */
+	SECOND(2, "0.2");
 
 	/**
 	 * The newest format level that this release can apply.
@@ -29,11 +32,11 @@ public enum FormatLevel {
 
 	private final int number;
 
-	private final String release;
+	private final String schema;
 
-	FormatLevel(int number, String release) {
+	FormatLevel(int number, String schema) {
 		this.number = number;
-		this.release = release;
+		this.schema = schema;
 	}
 
 	/**
@@ -80,16 +83,16 @@ public enum FormatLevel {
 
 	private static @Nullable String tooNew(String part, String since, int level) {
 		return includes(level, since) ? null
-				: "the feature '%s' cannot be used until all servers have been upgraded to release %s or later"
-					.formatted(part, since);
+				: "the feature '%s' cannot be used until all servers have been upgraded to this release"
+					.formatted(part);
 	}
 
 	/**
 	 * Returns whether the given format level includes the commands and fields that the
-	 * given release introduced.
+	 * given version of the schema introduced.
 	 */
-	static boolean includes(int level, String release) {
-		return Stream.of(values()).anyMatch((each) -> each.appliesAt(level) && each.release.equals(release));
+	static boolean includes(int level, String schema) {
+		return Stream.of(values()).anyMatch((each) -> each.appliesAt(level) && each.schema.equals(schema));
 	}
 
 	private static String unknown(String part) {

@@ -19,7 +19,7 @@ class FormatLevelTests {
 	void commandFieldIsRejectedUntilAllServersSupportItsRelease() {
 		assertThat(FormatLevel.refusal(comparing(1), 1)).isNull();
 		assertThat(FormatLevel.refusal(comparing(1), 0)).isEqualTo(
-				"the feature 'transaction' cannot be used until all servers have been upgraded to release 0.1 or later");
+				"the feature 'transaction' cannot be used until all servers have been upgraded to this release");
 	}
 
 	@Test
