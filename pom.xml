@@ -37,6 +37,7 @@
 		<module>submarine-cluster-core</module>
 		<module>submarine-cluster-autoconfigure</module>
 		<module>submarine-cluster-spring-boot-starter</module>
+		<module>submarine-cluster-test</module>
 		<module>src/test-end-to-end</module>
 		<module>examples</module>
 		<module>examples/chat</module>
@@ -212,6 +213,11 @@
 			<dependency>
 				<groupId>io.submarine</groupId>
 				<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-test</artifactId>
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>
@@ -684,8 +690,8 @@
 										</requireProperty>
 										<requireProperty>
 											<property>project.artifactId</property>
-											<regex>submarine-cluster(-core|-autoconfigure|-spring-boot-starter)?</regex>
-											<regexMessage>Only the parent, the core, the auto-configuration and the starter are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
+											<regex>submarine-cluster(-core|-autoconfigure|-spring-boot-starter|-test)?</regex>
+											<regexMessage>Only the parent, the core, the auto-configuration, the starter and the test module are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
 										</requireProperty>
 									</rules>
 								</configuration>

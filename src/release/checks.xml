@@ -74,6 +74,9 @@
 	<available property="has-code" file="${project.build.directory}/../src/main/java"/>
 
 	<!-- One public class of each module shows that the sources and the Javadoc are present. -->
+	<condition property="public-class" value="io/submarine/cluster/test/TestCluster">
+		<equals arg1="${project.artifactId}" arg2="submarine-cluster-test"/>
+	</condition>
 	<condition property="public-class" value="io/submarine/cluster/Cluster" else="io/submarine/cluster/autoconfigure/ClusterOptions">
 		<equals arg1="${project.artifactId}" arg2="submarine-cluster-core"/>
 	</condition>

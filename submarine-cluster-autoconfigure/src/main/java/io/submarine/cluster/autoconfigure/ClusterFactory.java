@@ -46,6 +46,7 @@ import io.submarine.cluster.internal.setup.PropertyBinder;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
@@ -270,7 +271,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	private ProcessShutdown shutdown() {
 		return this.context.getBeanProvider(ProcessShutdown.class)
-			.getIfAvailable(() -> new ProcessShutdown(this.context, System::exit));
+			.getIfAvailable(() -> new ProcessShutdown(this.context, TestHooks.of(this.context)::exit));
 	}
 
 	private ClusterOptions options(ClusterName name) {

@@ -37,6 +37,7 @@ import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -98,7 +99,8 @@ final class EngineSettings {
 
 			@Override
 			public InstanceMode withDatabase(LogStore store, EarlierTables earlier) {
-				return new DatabaseInstanceMode(log(clientName), store, earlier);
+				return new DatabaseInstanceMode(log(clientName),
+						TestHooks.of(EngineSettings.this.context).decorate(store), earlier);
 			}
 
 		}, new ApplicationDatabase(this.name, this.context, ClusterDataSource.class));
@@ -197,7 +199,8 @@ final class EngineSettings {
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
 						this.properties.server().maxConnectionsPerAddress()),
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, security, List.of(), this.properties.environment()));
+				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security), List.of(),
+				this.properties.environment()));
 	}
 
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {

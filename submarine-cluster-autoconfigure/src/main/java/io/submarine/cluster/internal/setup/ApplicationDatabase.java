@@ -66,7 +66,7 @@ public final class ApplicationDatabase {
 		return this.beans.getBeanClassLoader();
 	}
 
-	DataSource dataSource() {
+	public DataSource dataSource() {
 		String bean = beanName();
 		DataSource dataSource = this.beans.getBean(bean, DataSource.class);
 		// The DataSource must outlive the last write. This applies even if its
