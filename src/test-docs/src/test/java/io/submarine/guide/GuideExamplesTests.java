@@ -102,6 +102,18 @@ class GuideExamplesTests {
 	}
 
 	@Test
+	void entriesAreReadByKeyListedAndCounted() {
+		this.metadata.put("notes/7", this.note);
+		this.metadata.put("notes/8", new Note("Work", "report"));
+		List<Note> notes = this.metadata.getAll(List.of("notes/7", "notes/9"), Note.class).values();
+		List<String> keys = this.metadata.listKeys("notes/").keys();
+		long count = this.metadata.count("notes/");
+		assertThat(notes).containsExactly(this.note);
+		assertThat(keys).containsExactly("notes/7", "notes/8");
+		assertThat(count).isEqualTo(2);
+	}
+
+	@Test
 	void rateLimiterRejectsRequestsBeyondItsLimit() {
 		String userId = "ann";
 		for (int i = 1; i <= 101; i++) {

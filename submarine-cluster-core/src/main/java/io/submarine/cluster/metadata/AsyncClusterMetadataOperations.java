@@ -1,5 +1,6 @@
 package io.submarine.cluster.metadata;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,9 +19,9 @@ import org.springframework.core.ParameterizedTypeReference;
  * call the cluster. Canceling a future does not cancel the underlying request.
  * <p>
  * An instance can have 10,000 pending calls. Further calls fail immediately with a
- * {@link io.submarine.cluster.NotAppliedException} whose reason is {@code QUEUE_FULL}. An
- * update or a compare-and-swap may have to read the entry first, so a later write can
- * overtake it.
+ * {@link io.submarine.cluster.NotAppliedException} whose reason is {@code QUEUE_FULL}. A
+ * later write can overtake a transaction that only reads, and also an update or a
+ * compare-and-swap, which may have to read the entry first.
  */
 public interface AsyncClusterMetadataOperations {
 
@@ -104,6 +105,47 @@ public interface AsyncClusterMetadataOperations {
 	 */
 	<T> CompletableFuture<MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options);
+
+	/**
+	 * The asynchronous variant of {@link ClusterMetadataOperations#getAll}.
+	 * @param keys the keys, at most 256
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency and the order of the read
+	 * @param <T> the value type
+	 * @return a future with the entries that exist, sorted by key
+	 */
+	default <T> CompletableFuture<MetadataList<T>> getAll(Collection<String> keys, Class<T> type,
+			ReadOptions... options) {
+		return getAll(keys, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * Variant of {@link #getAll(Collection, Class, ReadOptions...)} that accepts a
+	 * generic type.
+	 * @param keys the keys, at most 256
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency and the order of the read
+	 * @param <T> the value type
+	 * @return a future with the entries that exist, sorted by key
+	 */
+	<T> CompletableFuture<MetadataList<T>> getAll(Collection<String> keys, ParameterizedTypeReference<T> type,
+			ReadOptions... options);
+
+	/**
+	 * The asynchronous variant of {@link ClusterMetadataOperations#listKeys}.
+	 * @param prefix the prefix, interpreted in the same way as by {@link #list}
+	 * @param options options that control the consistency, the order or the page
+	 * @return a future with the matching keys
+	 */
+	CompletableFuture<MetadataKeys> listKeys(String prefix, ReadOptions... options);
+
+	/**
+	 * The asynchronous variant of {@link ClusterMetadataOperations#count}.
+	 * @param prefix the prefix, interpreted in the same way as by {@link #list}
+	 * @param options options that control the consistency of the read
+	 * @return a future with the number of entries
+	 */
+	CompletableFuture<Long> count(String prefix, ReadOptions... options);
 
 	/**
 	 * Stores a value under the given key. This is the asynchronous variant of

@@ -1,5 +1,6 @@
 package io.submarine.cluster.metadata;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -88,6 +89,22 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	public <T> CompletableFuture<MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
 		return start(() -> this.metadataCalls.nonBlocking().list(prefix, type, ReadOptions.of(options)));
+	}
+
+	@Override
+	public <T> CompletableFuture<MetadataList<T>> getAll(Collection<String> keys, ParameterizedTypeReference<T> type,
+			ReadOptions... options) {
+		return start(() -> this.metadataCalls.nonBlocking().getAll(keys, type, ReadOptions.of(options)));
+	}
+
+	@Override
+	public CompletableFuture<MetadataKeys> listKeys(String prefix, ReadOptions... options) {
+		return start(() -> this.metadataCalls.nonBlocking().listKeys(prefix, ReadOptions.of(options)));
+	}
+
+	@Override
+	public CompletableFuture<Long> count(String prefix, ReadOptions... options) {
+		return start(() -> this.metadataCalls.nonBlocking().count(prefix, ReadOptions.of(options)));
 	}
 
 	@Override

@@ -1,6 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -157,6 +158,53 @@ public interface ClusterMetadataOperations {
 	 * within the timeout, if the result is too large, or if a value is unreadable
 	 */
 	<T> MetadataList<T> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions... options);
+
+	/**
+	 * Returns the entries with the given keys, as a consistent snapshot at a single
+	 * revision. The result omits missing keys, and contains a repeated key once.
+	 * @param keys the keys, at most 256
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency and the order of the read
+	 * @param <T> the value type
+	 * @return the entries that exist, sorted by key
+	 * @throws io.submarine.cluster.NotAppliedException if there are too many keys
+	 * @throws io.submarine.cluster.ReadFailedException if the read times out, if the
+	 * entries exceed 8 MiB, or if a value is unreadable
+	 */
+	default <T> MetadataList<T> getAll(Collection<String> keys, Class<T> type, ReadOptions... options) {
+		return getAll(keys, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * Variant of {@link #getAll(Collection, Class, ReadOptions...)} that accepts a
+	 * generic type.
+	 * @param keys the keys, at most 256
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency and the order of the read
+	 * @param <T> the value type
+	 * @return the entries that exist, sorted by key
+	 */
+	<T> MetadataList<T> getAll(Collection<String> keys, ParameterizedTypeReference<T> type, ReadOptions... options);
+
+	/**
+	 * Returns the keys that start with the given prefix at a single revision, without
+	 * transferring their values.
+	 * @param prefix the prefix, interpreted in the same way as by {@link #list}
+	 * @param options options that control the consistency, the order or the page
+	 * @return the matching keys
+	 * @throws io.submarine.cluster.ReadFailedException if the read times out, or if no
+	 * page was requested and the result exceeds 10,000 keys or 1 MiB
+	 */
+	MetadataKeys listKeys(String prefix, ReadOptions... options);
+
+	/**
+	 * Counts the entries whose keys start with the given prefix. The server does not
+	 * visit the entries, so their number is not limited.
+	 * @param prefix the prefix, interpreted in the same way as by {@link #list}
+	 * @param options options that control the consistency of the read
+	 * @return the number of entries
+	 */
+	long count(String prefix, ReadOptions... options);
 
 	/**
 	 * Stores a value under the given key, creating the entry or replacing its current
@@ -329,6 +377,9 @@ public interface ClusterMetadataOperations {
 	 * <p>
 	 * If the transaction has at least one {@code otherwise} step, an unmet condition does
 	 * not cause an exception. Check {@link TransactionResult#succeeded()} in that case.
+	 * <p>
+	 * A transaction whose steps only read is a linearizable read and writes nothing to
+	 * the log. It sees the earlier writes of this instance, including pending ones.
 	 * @param transaction the transaction to commit
 	 * @return the results of the executed steps
 	 * @throws io.submarine.cluster.ConditionFailedException if a condition is not met and

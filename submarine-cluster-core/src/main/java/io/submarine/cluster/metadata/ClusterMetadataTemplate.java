@@ -1,6 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -56,6 +57,25 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	public <T> MetadataList<T> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
 		ReadOptions all = ReadOptions.of(options);
 		return this.metadataCalls.blocking(all.local).list(prefix, type, all).await();
+	}
+
+	@Override
+	public <T> MetadataList<T> getAll(Collection<String> keys, ParameterizedTypeReference<T> type,
+			ReadOptions... options) {
+		ReadOptions all = ReadOptions.of(options);
+		return this.metadataCalls.blocking(all.local).getAll(keys, type, all).await();
+	}
+
+	@Override
+	public MetadataKeys listKeys(String prefix, ReadOptions... options) {
+		ReadOptions all = ReadOptions.of(options);
+		return this.metadataCalls.blocking(all.local).listKeys(prefix, all).await();
+	}
+
+	@Override
+	public long count(String prefix, ReadOptions... options) {
+		ReadOptions all = ReadOptions.of(options);
+		return this.metadataCalls.blocking(all.local).count(prefix, all).await();
 	}
 
 	@Override

@@ -1,8 +1,10 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -11,6 +13,7 @@ import java.util.function.Function;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.OperationTimeout;
@@ -25,6 +28,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -33,10 +37,12 @@ import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.RangeQuery;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -183,40 +189,103 @@ final class MetadataCalls {
 		if (revision < options.minRevision || server.localReadRefusal() != null) {
 			return null;
 		}
-		options.checkStaleness("get", key, staleness);
+		options.checkStaleness(() -> what("get", key), staleness);
 		return (entry == null) ? new MetadataList<>(List.of(), false, revision, staleness) : new MetadataList<>(
 				List.of(this.codec.entry(entry, type)), false, Math.max(revision, entry.getModRevision()), staleness);
 	}
 
 	<T> ReplyReader<?, MetadataList<T>> get(String key, ParameterizedTypeReference<T> type, ReadOptions options) {
 		checkKey("get", key);
-		if (options.isPage()) {
-			throw new IllegalArgumentException(
-					("ReadOptions.limit() and ReadOptions.after() can only be used to list a prefix, "
-							+ "but '%s' is a single key")
-						.formatted(key));
+		options.checkNoPage("'" + key + "' is a single key");
+		return read("get '" + key + "'", options.query().setGet(Get.newBuilder().setKey(key)), options,
+				(reply) -> new MetadataList<>(
+						reply.getGet().hasEntry() ? List.of(this.codec.entry(reply.getGet().getEntry(), type))
+								: List.of(),
+						false, reply.getRevision(), Duration.ofMillis(reply.getStalenessMillis())));
+	}
+
+	<T> ReplyReader<?, MetadataList<T>> getAll(Collection<String> keys, ParameterizedTypeReference<T> type,
+			ReadOptions options) {
+		options.checkNoPage("getAll reads single keys");
+		if (keys.size() > RequestLimits.TRANSACTION_PARTS) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"getAll was rejected because %s keys exceed the limit of %s.".formatted(keys.size(),
+							RequestLimits.TRANSACTION_PARTS),
+					null);
 		}
-		String what = "get '" + key + "'";
-		Query query = options.query().setGet(Get.newBuilder().setKey(key)).build();
-		return ReplyReader.ofRead(what, this.observed.query(what, query, this.timeout), (reply) -> {
-			Duration staleness = Duration.ofMillis(reply.getStalenessMillis());
-			options.checkStaleness("get", key, staleness);
-			return new MetadataList<>(
-					reply.getGet().hasEntry() ? List.of(this.codec.entry(reply.getGet().getEntry(), type)) : List.of(),
-					false, reply.getRevision(), staleness);
+		Query.Builder query = options.query();
+		var reads = query.getTransactionBuilder();
+		for (String key : new TreeSet<>(keys)) {
+			checkKey("getAll", key);
+			reads.addSuccessBuilder().getGetBuilder().setKey(key);
+		}
+		return read("getAll", query, options,
+				(reply) -> this.codec.list("getAll", reply,
+						reply.getTransaction()
+							.getResultsList()
+							.stream()
+							.map(OperationResult::getGet)
+							.filter(GetResult::hasEntry)
+							.map(GetResult::getEntry)
+							.toList(),
+						type, options));
+	}
+
+	ReplyReader<?, Long> count(String prefix, ReadOptions options) {
+		checkPrefix("count", prefix);
+		options.checkNoPage("count returns no entries");
+		return read(what("count", prefix), options.query().setCountPrefix(prefix), options, QueryReply::getCount);
+	}
+
+	ReplyReader<?, MetadataKeys> listKeys(String prefix, ReadOptions options) {
+		checkPrefix("listKeys", prefix);
+		String what = what("listKeys", prefix);
+		return read(what, rangeQuery(prefix, options, true), options, (reply) -> {
+			if (reply.getList().getMore() && !options.isPage()) {
+				throw new ReadFailedException(
+						"%s failed because the result exceeds the limit of %s keys or 1 MiB. Read the keys in pages with ReadOptions.limit()."
+							.formatted(what, RequestLimits.UNPAGED_KEYS),
+						null);
+			}
+			return new MetadataKeys(reply.getList().getEntriesList().stream().map(Entry::getKey).toList(),
+					reply.getList().getMore(), reply.getRevision(), Duration.ofMillis(reply.getStalenessMillis()));
 		});
 	}
 
 	<T> ReplyReader<?, MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions options) {
 		checkPrefix("list", prefix);
 		String what = "list '" + prefix + "'";
+		Function<QueryReply, MetadataList<T>> reader = (found) -> this.codec.list(what, found,
+				found.getList().getEntriesList(), type, options);
 		Query query = listQuery(prefix, options);
-		CompletableFuture<QueryReply> reply = options.isPage() ? this.observed.query(what, query, this.timeout)
-				: this.observed.listAll(query, () -> this.lists.read(this.client, what, query, this.timeout));
+		if (options.isPage()) {
+			return read(what, options.descending ? rangeQuery(prefix, options, false) : query.toBuilder(), options,
+					reader);
+		}
+		return read(what, this.observed.listAll(query, () -> this.lists.read(this.client, what, query, this.timeout)),
+				options, reader);
+	}
+
+	private <R> ReplyReader<?, R> read(String what, Query.Builder query, ReadOptions options,
+			Function<QueryReply, R> reader) {
+		return read(what, this.observed.query(what, query.build(), this.timeout), options, reader);
+	}
+
+	private static <R> ReplyReader<?, R> read(String what, CompletableFuture<QueryReply> reply, ReadOptions options,
+			Function<QueryReply, R> reader) {
 		return ReplyReader.ofRead(what, reply, (found) -> {
-			options.checkStaleness("list", prefix, Duration.ofMillis(found.getStalenessMillis()));
-			return this.codec.list(what, found, type, options.skipUnreadable);
+			options.checkStaleness(() -> what, Duration.ofMillis(found.getStalenessMillis()));
+			return reader.apply(found);
 		});
+	}
+
+	private static Query.Builder rangeQuery(String prefix, ReadOptions options, boolean keysOnly) {
+		ListQuery.Builder list = ListQuery.newBuilder()
+			.setPrefix(prefix)
+			.setAfter(options.after)
+			.setLimit(options.isPage() ? options.limit : Integer.MAX_VALUE);
+		return options.query()
+			.setRange(RangeQuery.newBuilder().setList(list).setDescending(options.descending).setKeysOnly(keysOnly));
 	}
 
 	/**

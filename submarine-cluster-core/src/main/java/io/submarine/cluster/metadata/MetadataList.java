@@ -13,7 +13,7 @@ import io.submarine.cluster.ReadFailedException;
 
 /**
  * The result of a list operation: a consistent snapshot of entries at a single revision,
- * sorted by key.
+ * sorted by key in the requested order.
  *
  * @param entries the entries whose values were deserialized successfully
  * @param unreadable the keys that were {@linkplain ReadOptions#skipUnreadable() skipped}
@@ -51,8 +51,10 @@ public record MetadataList<T>(List<MetadataEntry<T>> entries, SortedMap<String, 
 	 * nor unreadable entries
 	 */
 	public Optional<String> lastKey() {
-		return Stream.concat(this.entries.stream().map(MetadataEntry::key), this.unreadable.keySet().stream())
-			.max(Comparator.naturalOrder());
+		// The map of unreadable keys is sorted in the same direction as the entries.
+		Comparator<? super String> order = this.unreadable.comparator();
+		Stream<String> last = this.entries.stream().skip(Math.max(0, this.entries.size() - 1)).map(MetadataEntry::key);
+		return Stream.concat(last, this.unreadable.keySet().stream()).max((order != null) ? order : String::compareTo);
 	}
 
 	Optional<MetadataEntry<T>> first() {
@@ -61,7 +63,7 @@ public record MetadataList<T>(List<MetadataEntry<T>> entries, SortedMap<String, 
 
 	/**
 	 * Returns only the values of the entries.
-	 * @return the values, sorted by the keys of their entries
+	 * @return the values, in the order of their entries
 	 */
 	public List<T> values() {
 		return this.entries.stream().map(MetadataEntry::value).toList();

@@ -2,6 +2,7 @@ package io.submarine.cluster.metadata;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadOptions {
 
-	private static final ReadOptions DEFAULT = new ReadOptions(false, null, 0, 0, "", false);
+	private static final ReadOptions DEFAULT = new ReadOptions(false, null, 0, 0, "", false, false);
 
 	final boolean local;
 
@@ -31,10 +32,13 @@ public final class ReadOptions {
 
 	final boolean skipUnreadable;
 
+	final boolean descending;
+
 	private final @Nullable Duration maxStaleness;
 
 	private ReadOptions(boolean local, @Nullable Duration maxStaleness, long minRevision, int limit, String after,
-			boolean skipUnreadable) {
+			boolean skipUnreadable, boolean descending) {
+		this.descending = descending;
 		this.skipUnreadable = skipUnreadable;
 		this.local = local;
 		this.maxStaleness = maxStaleness;
@@ -50,7 +54,7 @@ public final class ReadOptions {
 	 * @return the option
 	 */
 	public static ReadOptions local() {
-		return new ReadOptions(true, null, 0, 0, "", false);
+		return new ReadOptions(true, null, 0, 0, "", false, false);
 	}
 
 	/**
@@ -65,7 +69,7 @@ public final class ReadOptions {
 		if (limit.isNegative() || limit.isZero()) {
 			throw new IllegalArgumentException("The maximum staleness must be positive, but is %s".formatted(limit));
 		}
-		return new ReadOptions(true, limit, 0, 0, "", false);
+		return new ReadOptions(true, limit, 0, 0, "", false, false);
 	}
 
 	/**
@@ -80,7 +84,7 @@ public final class ReadOptions {
 		if (revision < 0) {
 			throw new IllegalArgumentException("The revision must not be negative, but is %s".formatted(revision));
 		}
-		return new ReadOptions(true, null, revision, 0, "", false);
+		return new ReadOptions(true, null, revision, 0, "", false, false);
 	}
 
 	/**
@@ -96,7 +100,7 @@ public final class ReadOptions {
 			throw new IllegalArgumentException(
 					"The page limit must be between 1 and 1000 entries, but is %s".formatted(entries));
 		}
-		return new ReadOptions(false, null, 0, entries, "", false);
+		return new ReadOptions(false, null, 0, entries, "", false, false);
 	}
 
 	/**
@@ -112,7 +116,7 @@ public final class ReadOptions {
 			throw new IllegalArgumentException("A key must not be longer than %s bytes, but this key has %s characters"
 				.formatted(Keys.MAX_BYTES, key.length()));
 		}
-		return new ReadOptions(false, null, 0, 0, key, false);
+		return new ReadOptions(false, null, 0, 0, key, false, false);
 	}
 
 	/**
@@ -122,7 +126,16 @@ public final class ReadOptions {
 	 * @return the option
 	 */
 	public static ReadOptions skipUnreadable() {
-		return new ReadOptions(false, null, 0, 0, "", true);
+		return new ReadOptions(false, null, 0, 0, "", true, false);
+	}
+
+	/**
+	 * Sorts a list by key in descending order. The next page then contains the keys that
+	 * are smaller than the key passed to {@link #after}.
+	 * @return the option
+	 */
+	public static ReadOptions descending() {
+		return new ReadOptions(false, null, 0, 0, "", false, true);
 	}
 
 	static ReadOptions of(ReadOptions... options) {
@@ -134,7 +147,8 @@ public final class ReadOptions {
 			all = new ReadOptions(all.local || one.local,
 					(one.maxStaleness != null) ? one.maxStaleness : all.maxStaleness,
 					Math.max(all.minRevision, one.minRevision), (one.limit != 0) ? one.limit : all.limit,
-					one.after.isEmpty() ? all.after : one.after, all.skipUnreadable || one.skipUnreadable);
+					one.after.isEmpty() ? all.after : one.after, all.skipUnreadable || one.skipUnreadable,
+					all.descending || one.descending);
 		}
 		return all;
 	}
@@ -143,13 +157,20 @@ public final class ReadOptions {
 		return this.limit != 0 || !this.after.isEmpty();
 	}
 
-	void checkStaleness(String operation, String key, Duration staleness) {
+	void checkNoPage(String what) {
+		if (isPage()) {
+			throw new IllegalArgumentException(
+					"ReadOptions.limit() and ReadOptions.after() can only be used to list a prefix, but " + what);
+		}
+	}
+
+	void checkStaleness(Supplier<String> what, Duration staleness) {
 		if (this.maxStaleness != null && staleness.compareTo(this.maxStaleness) > 0) {
 			throw new ReadFailedException(
-					("%s '%s' failed because the server's data may be too stale. The server was last in "
+					("%s failed because the server's data may be too stale. The server was last in "
 							+ "contact with a Raft leader %s ms ago, which exceeds the requested maximum staleness of "
 							+ "%s.")
-						.formatted(operation, key, staleness.toMillis(), this.maxStaleness),
+						.formatted(what.get(), staleness.toMillis(), this.maxStaleness),
 					null);
 		}
 	}
@@ -167,20 +188,20 @@ public final class ReadOptions {
 		return other instanceof ReadOptions that && this.local == that.local
 				&& Objects.equals(this.maxStaleness, that.maxStaleness) && this.minRevision == that.minRevision
 				&& this.limit == that.limit && this.after.equals(that.after)
-				&& this.skipUnreadable == that.skipUnreadable;
+				&& this.skipUnreadable == that.skipUnreadable && this.descending == that.descending;
 	}
 
 	@Override
 	public int hashCode() {
 		return Objects.hash(this.local, this.maxStaleness, this.minRevision, this.limit, this.after,
-				this.skipUnreadable);
+				this.skipUnreadable, this.descending);
 	}
 
 	@Override
 	public String toString() {
-		return "ReadOptions[local=%s, maxStaleness=%s, notBefore=%s, limit=%s, after='%s'%s]".formatted(this.local,
+		return "ReadOptions[local=%s, maxStaleness=%s, notBefore=%s, limit=%s, after='%s'%s%s]".formatted(this.local,
 				this.maxStaleness, this.minRevision, this.limit, this.after,
-				this.skipUnreadable ? ", skipUnreadable" : "");
+				this.skipUnreadable ? ", skipUnreadable" : "", this.descending ? ", descending" : "");
 	}
 
 }

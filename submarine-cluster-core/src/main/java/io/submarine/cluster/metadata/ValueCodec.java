@@ -3,6 +3,7 @@ package io.submarine.cluster.metadata;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -132,15 +133,17 @@ final class ValueCodec {
 				ExpiryTime.of(entry).orElse(null));
 	}
 
-	<T> MetadataList<T> list(String what, QueryReply found, ParameterizedTypeReference<T> type, boolean skip) {
-		List<MetadataEntry<T>> entries = new ArrayList<>(found.getList().getEntriesCount());
-		SortedMap<String, ReadFailedException> unreadable = new TreeMap<>();
-		for (Entry entry : found.getList().getEntriesList()) {
+	<T> MetadataList<T> list(String what, QueryReply found, List<Entry> stored, ParameterizedTypeReference<T> type,
+			ReadOptions options) {
+		Comparator<String> order = options.descending ? Comparator.reverseOrder() : null;
+		List<MetadataEntry<T>> entries = new ArrayList<>(stored.size());
+		SortedMap<String, ReadFailedException> unreadable = new TreeMap<>(order);
+		for (Entry entry : stored) {
 			try {
 				entries.add(entry(entry, type));
 			}
 			catch (ReadFailedException ex) {
-				if (!skip) {
+				if (!options.skipUnreadable) {
 					throw new ReadFailedException(
 							"%s failed. To get the other entries, pass ReadOptions.skipUnreadable(). %s".formatted(what,
 									ex.getMessage()),
@@ -148,6 +151,10 @@ final class ValueCodec {
 				}
 				unreadable.put(entry.getKey(), ex);
 			}
+		}
+		if (order != null) {
+			// Servers reverse only pages.
+			entries.sort(Comparator.comparing(MetadataEntry::key, order));
 		}
 		return new MetadataList<>(entries, unreadable, found.getList().getMore(), found.getRevision(),
 				Duration.ofMillis(found.getStalenessMillis()));

@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,9 +63,21 @@ final class Reads {
 	}
 
 	CompletableFuture<QueryReply> submit(String what, Query query, boolean leaderFirst, Duration limit) {
-		PendingQuery read = new PendingQuery(what, query, leaderFirst, limit);
+		PendingQuery read = new PendingQuery(what, query, leaderFirst, false, limit);
 		this.thread.add(read);
 		sendOrWait(read);
+		return read.result;
+	}
+
+	/**
+	 * Sends a query in place of a command once the given writes have ended. The future
+	 * fails with the exceptions of a write, and its reply may contain a failure.
+	 */
+	CompletableFuture<QueryReply> submitAfter(CompletableFuture<?> writes, String what, Query query, Duration limit) {
+		PendingQuery read = new PendingQuery(what, query, false, true, limit);
+		this.thread.add(read);
+		var unused = writes.whenCompleteAsync(Callbacks.logged((none, failure) -> sendOrWait(read)),
+				writes.isDone() ? Runnable::run : this.thread::execute);
 		return read.result;
 	}
 
@@ -98,7 +111,7 @@ final class Reads {
 	private void failWaiting(Predicate<PendingQuery> which, String why) {
 		List<PendingQuery> failing = this.waiting.stream().filter(which).toList();
 		this.waiting.removeAll(failing);
-		failing.forEach((read) -> read.fail(why));
+		failing.forEach((read) -> read.fail(Reason.NO_QUORUM, why));
 	}
 
 	private boolean needsQuorum(Query query) {
@@ -164,6 +177,8 @@ final class Reads {
 
 		private final boolean leaderFirst;
 
+		private final boolean replacesCommand;
+
 		/**
 		 * The attempt in flight, or {@code null} while the query is waiting for its next
 		 * attempt.
@@ -174,11 +189,12 @@ final class Reads {
 
 		private volatile @Nullable String problem;
 
-		PendingQuery(String what, Query query, boolean leaderFirst, Duration limit) {
+		PendingQuery(String what, Query query, boolean leaderFirst, boolean replacesCommand, Duration limit) {
 			super(Reads.this.thread, limit);
 			this.what = what;
 			this.query = query;
 			this.leaderFirst = leaderFirst;
+			this.replacesCommand = replacesCommand;
 		}
 
 		void send(ServerRoute server) {
@@ -217,24 +233,24 @@ final class Reads {
 
 		@Override
 		void expired() {
-			fail("no server returned a result within " + ExceptionTranslator.describe(this.limit));
+			fail(Reason.NO_QUORUM, "no server returned a result within " + ExceptionTranslator.describe(this.limit));
 		}
 
 		@Override
 		void stopped() {
-			fail("the cluster client was stopped");
+			fail(Reason.SERVER_UNAVAILABLE, "the cluster client was stopped");
 		}
 
-		void fail(String why) {
+		void fail(Reason reason, String why) {
 			String last = this.problem;
-			fail(new ReadFailedException(
-					"%s failed: %s%s".formatted(this.what, why, (last != null) ? "; last error: " + last : ""),
-					this.failure));
+			String message = "%s failed: %s%s".formatted(this.what, why, (last != null) ? "; last error: " + last : "");
+			fail(this.replacesCommand ? new NotAppliedException(reason, message, this.failure)
+					: new ReadFailedException(message, this.failure));
 		}
 
 		void answered(Attempt attempt, CallReply reply) {
 			Refusal refusal = reply.getRefusal();
-			if (reply.getQuery().hasFailure()) {
+			if (reply.getQuery().hasFailure() && !this.replacesCommand) {
 				Reads.this.backOff.succeeded();
 				fail(ExceptionTranslator.ofQuery(this.what, reply.getQuery().getFailure()));
 			}

@@ -114,7 +114,8 @@ final class RunningClient implements Router.Listener, TopicTransport {
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
 		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router, backOff.get(), views);
 		this.streams = new Streams(this.thread, this.router, settings.operationTimeout());
-		this.retryQueue = new RetryQueue(settings.retryQueue(), this.writes::submit, this.thread.loop,
+		this.retryQueue = new RetryQueue(settings.retryQueue(),
+				new CommandSubmitter(this.queue, this.writes, this.reads, this.thread), this.thread.loop,
 				this.commitThread);
 	}
 

@@ -2,9 +2,12 @@ package io.submarine.cluster.internal.client;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -94,7 +97,7 @@ final class WriteQueue {
 
 	private boolean closed;
 
-	private int pending;
+	private final Set<PendingWrite> pending = new LinkedHashSet<>();
 
 	private long pendingBytes;
 
@@ -121,20 +124,20 @@ final class WriteQueue {
 			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
 					"%s was not applied: the cluster client was stopped".formatted(write.what), null);
 		}
-		if (this.pending >= this.size) {
+		if (this.pending.size() >= this.size) {
 			throw new NotAppliedException(Reason.QUEUE_FULL,
 					"%s was not applied: this instance already has %s writes in flight, and the limit is %s"
-						.formatted(write.what, this.pending, this.size),
+						.formatted(write.what, this.pending.size(), this.size),
 					null);
 		}
-		if (this.pending > 0 && this.pendingBytes + write.command.getSerializedSize() > this.maxBytes) {
+		if (!this.pending.isEmpty() && this.pendingBytes + write.command.getSerializedSize() > this.maxBytes) {
 			throw new NotAppliedException(Reason.QUEUE_FULL,
 					("%s was not applied: this instance already has %s bytes of writes in flight, and this "
 							+ "write would exceed the limit of %s bytes (a quarter of the maximum heap size, -Xmx)")
 						.formatted(write.what, this.pendingBytes, this.maxBytes),
 					null);
 		}
-		this.pending++;
+		this.pending.add(write);
 		this.pendingBytes += write.command.getSerializedSize();
 		write.order = ++this.lastOrder;
 		if (this.target != null && this.window != null) {
@@ -156,6 +159,12 @@ final class WriteQueue {
 		write.attempt = attempt;
 		write.doubts++;
 		return attempt;
+	}
+
+	/** Returns a future that is done when all writes that are pending now have ended. */
+	synchronized CompletableFuture<?> pendingWrites() {
+		return CompletableFuture
+			.allOf(this.pending.stream().map((write) -> write.result).toArray(CompletableFuture<?>[]::new));
 	}
 
 	synchronized boolean hasSession() {
@@ -364,7 +373,7 @@ final class WriteQueue {
 		if (attempt.write.inFlight() != attempt || !abandon(attempt.write)) {
 			return false;
 		}
-		if (this.pending == 0) {
+		if (this.pending.isEmpty()) {
 			// The leader may have ended this flow. Starting a new flow is safe, because
 			// there is no pending write that a new write could overtake.
 			this.flow = Math.max(this.flow, attempt.flow + 1);
@@ -427,7 +436,7 @@ final class WriteQueue {
 		}
 		if (write.maybeApplied()) {
 			this.waiting.remove(write);
-			this.pending--;
+			this.pending.remove(write);
 			this.pendingBytes -= write.command.getSerializedSize();
 			write.state = State.ABANDONED;
 			write.reportedUnknown = true;
@@ -476,7 +485,7 @@ final class WriteQueue {
 
 	private void end(PendingWrite write) {
 		this.waiting.remove(write);
-		this.pending--;
+		this.pending.remove(write);
 		this.pendingBytes -= write.command.getSerializedSize();
 		write.state = State.DONE;
 		if (write.window != null) {
@@ -510,7 +519,7 @@ final class WriteQueue {
 		again.attempt = found.attempt;
 		again.doubts = 1;
 		present.replace(again);
-		this.pending++;
+		this.pending.add(again);
 		this.pendingBytes += again.command.getSerializedSize();
 		wait(again);
 		return again;

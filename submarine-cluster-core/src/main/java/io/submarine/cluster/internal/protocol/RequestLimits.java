@@ -15,6 +15,9 @@ public final class RequestLimits {
 	/** The number of a transaction's conditions, and of the steps in each branch. */
 	public static final int TRANSACTION_PARTS = 256;
 
+	/** The number of keys in a list of keys that is not paged. */
+	public static final int UNPAGED_KEYS = 10_000;
+
 	/** The reason for rejecting a value or an event that exceeds {@link #VALUE_BYTES}. */
 	public static final String VALUE_TOO_LARGE = "its size exceeds submarine.cluster.metadata.max-value-size "
 			+ "(65536 bytes by default), and even the highest possible setting of " + VALUE_BYTES + " bytes";

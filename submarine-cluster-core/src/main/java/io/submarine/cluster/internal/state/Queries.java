@@ -13,8 +13,10 @@ import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.MembersResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.Transactions;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -26,6 +28,9 @@ final class Queries {
 	private static final int MAX_PAGE_ENTRIES = 1_000;
 
 	private static final int MAX_PAGE_BYTES = 1 << 20;
+
+	/** Appended to a prefix, this suffix sorts after every key with that prefix. */
+	private static final String END = String.valueOf(Character.MAX_VALUE).repeat(Keys.MAX_BYTES);
 
 	private Queries() {
 	}
@@ -41,10 +46,16 @@ final class Queries {
 					reply.setGet((entry == null && key.startsWith(Keys.BUCKETS)) ? EvictedBuckets.get(state, key)
 							: get(entry));
 				}
-				case LIST -> {
-					ListQuery list = query.getList();
-					checkLimit(list.getLimit());
-					reply.setList(list(state, list.getPrefix(), list.getAfter(), list.getLimit()));
+				case LIST -> reply.setList(list(state, query.getList(), false, false));
+				case RANGE -> reply.setList(list(state, query.getRange().getList(), query.getRange().getDescending(),
+						query.getRange().getKeysOnly()));
+				case COUNT_PREFIX -> reply.setCount(count(state, query.getCountPrefix()));
+				case TRANSACTION -> {
+					if (!Transactions.onlyReads(query.getTransaction())) {
+						throw RejectedException.unsupported("query");
+					}
+					// The draft is discarded, so the state does not change.
+					reply.setTransaction(TransactionOperation.apply(new Draft(state), query.getTransaction(), false));
 				}
 				case MEMBERS -> {
 					MembersQuery members = query.getMembers();
@@ -87,24 +98,44 @@ final class Queries {
 	}
 
 	static ListResult list(ClusterState state, String prefix, String after, int limit) {
+		return page(entriesFrom(state, prefix, after), prefix, limit, false);
+	}
+
+	private static ListResult list(ClusterState state, ListQuery list, boolean descending, boolean keysOnly) {
+		checkLimit(list.getLimit());
+		String prefix = list.getPrefix();
+		return page(descending ? entriesBefore(state, prefix, list.getAfter())
+				: entriesFrom(state, prefix, list.getAfter()), prefix, list.getLimit(), keysOnly);
+	}
+
+	private static ListResult page(Iterable<Entry> entries, String prefix, int limit, boolean keysOnly) {
+		int most = (keysOnly && limit == Integer.MAX_VALUE) ? RequestLimits.UNPAGED_KEYS : MAX_PAGE_ENTRIES;
 		ListResult.Builder page = ListResult.newBuilder();
 		long bytes = 0;
-		for (Entry entry : entriesFrom(state, prefix, after)) {
+		for (Entry entry : entries) {
 			if (!entry.getKey().startsWith(prefix)) {
 				break;
 			}
 			if (!Keys.selects(prefix, entry.getKey())) {
 				continue;
 			}
-			bytes += entry.getSerializedSize();
-			if (isFull(page.getEntriesCount(), limit, bytes)) {
+			Entry listed = keysOnly ? Entry.newBuilder().setKey(entry.getKey()).build() : entry;
+			bytes += listed.getSerializedSize();
+			if (isFull(page.getEntriesCount(), limit, most, bytes)) {
 				// A limit of Integer.MAX_VALUE means all or nothing, so return no
 				// entries if they do not all fit into one page.
 				return ((limit == Integer.MAX_VALUE) ? ListResult.newBuilder() : page).setMore(true).build();
 			}
-			page.addEntries(entry);
+			page.addEntries(listed);
 		}
 		return page.build();
+	}
+
+	/** Takes logarithmic time, because each node of the tree knows its size. */
+	private static int count(ClusterState state, String prefix) {
+		int all = state.entriesFor(prefix).subMap(prefix, prefix + END).size();
+		boolean hidesReserved = Keys.RESERVED.startsWith(prefix) && !Keys.isReserved(prefix);
+		return hidesReserved ? all - count(state, Keys.RESERVED + "/") : all;
 	}
 
 	static MembersResult members(ClusterState state, String prefix, String after, int limit) {
@@ -123,7 +154,7 @@ final class Queries {
 				MemberStatus status = state.statuses.get(entry.getKey());
 				Member next = (status != null) ? member.setStatus(status).build() : member.build();
 				bytes += next.getSerializedSize();
-				if (isFull(page.getMembersCount(), limit, bytes)) {
+				if (isFull(page.getMembersCount(), limit, MAX_PAGE_ENTRIES, bytes)) {
 					return page.setMore(true).build();
 				}
 				page.addMembers(next);
@@ -136,8 +167,8 @@ final class Queries {
 	 * Returns whether the page must end before the next element. {@code bytes} is the
 	 * size that the page would have with that element.
 	 */
-	private static boolean isFull(int count, int limit, long bytes) {
-		return count > 0 && (count == limit || count == MAX_PAGE_ENTRIES || bytes > MAX_PAGE_BYTES);
+	private static boolean isFull(int count, int limit, int most, long bytes) {
+		return count > 0 && (count == limit || count == most || bytes > MAX_PAGE_BYTES);
 	}
 
 	/**
@@ -149,6 +180,12 @@ final class Queries {
 		TreePMap<String, Entry> entries = state.entriesFor(prefix);
 		boolean resumed = after.compareTo(prefix) >= 0 && !after.isEmpty();
 		return (resumed ? entries.tailMap(after, false) : entries.tailMap(prefix, true)).values();
+	}
+
+	private static Iterable<Entry> entriesBefore(ClusterState state, String prefix, String before) {
+		String end = prefix + END;
+		boolean resumed = !before.isEmpty() && before.compareTo(end) < 0;
+		return state.entriesFor(prefix).headMap(resumed ? before : end, false).descendingMap().values();
 	}
 
 }

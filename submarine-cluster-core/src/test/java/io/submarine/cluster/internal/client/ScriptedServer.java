@@ -70,6 +70,9 @@ final class ScriptedServer {
 	 */
 	volatile boolean hints = true;
 
+	/** Whether the server knows only the queries of version 0.1. */
+	volatile boolean old;
+
 	/** A second address of the server. */
 	volatile @Nullable ServerAddress alias;
 
@@ -180,7 +183,10 @@ final class ScriptedServer {
 			case QUERY -> {
 				this.queries.incrementAndGet();
 				boolean local = request.getQuery().getConsistency() == Query.Consistency.LOCAL;
-				yield reply.setQuery((local ? state() : this.servers.state()).query(request.getQuery())).build();
+				Query known = this.old
+						? request.getQuery().toBuilder().clearTransaction().clearCountPrefix().clearRange().build()
+						: request.getQuery();
+				yield reply.setQuery((local ? state() : this.servers.state()).query(known)).build();
 			}
 			case STATUS -> {
 				this.statusQueries.incrementAndGet();

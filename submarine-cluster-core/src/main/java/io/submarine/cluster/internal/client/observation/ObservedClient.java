@@ -97,8 +97,17 @@ public final class ObservedClient {
 
 	public CompletableFuture<QueryReply> query(String what, Query query, Duration timeout) {
 		return this.registry.isNoop() ? this.client.query(what, query, timeout)
-				: observe(read(query.hasGet() ? "get" : "list", query.getConsistency()),
-						() -> this.client.query(what, query, timeout), QueryReply::getRevision);
+				: observe(read(operation(query), query.getConsistency()), () -> this.client.query(what, query, timeout),
+						QueryReply::getRevision);
+	}
+
+	private static String operation(Query query) {
+		return switch (query.getQueryCase()) {
+			case GET -> "get";
+			case TRANSACTION -> "getAll";
+			case COUNT_PREFIX -> "count";
+			default -> query.getRange().getKeysOnly() ? "listKeys" : "list";
+		};
 	}
 
 	/**

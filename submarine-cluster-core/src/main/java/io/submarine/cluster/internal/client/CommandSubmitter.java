@@ -1,0 +1,47 @@
+package io.submarine.cluster.internal.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.internal.client.retry.RetryQueue;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.Transactions;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+
+/**
+ * Sends an application's transaction that only reads as a linearizable query, which needs
+ * no log entry, and every other command as a write. The query waits for the pending
+ * writes of this client, because the transaction must see them.
+ */
+record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads,
+		ClientThread thread) implements RetryQueue.Submitter {
+
+	@Override
+	public CompletableFuture<Reply> submit(String what, Command command, Duration limit) {
+		if (!command.hasTransaction() || command.getReservedKeys()
+				|| !Transactions.onlyReads(command.getTransaction())) {
+			return this.writes.submit(what, command, limit);
+		}
+		long begin = this.thread.nanoTime();
+		Query query = Query.newBuilder().setTransaction(command.getTransaction()).build();
+		CompletableFuture<Reply> result = new CompletableFuture<>();
+		var unused = this.reads.submitAfter(this.queue.pendingWrites(), what, query, limit).thenCompose((reply) -> {
+			if (reply.getFailure().getCode() == Failure.Code.UNSUPPORTED) {
+				// A server of an older release runs transactions only through the log.
+				return this.writes.submit(what, command, limit.minusNanos(this.thread.nanoTime() - begin));
+			}
+			if (reply.hasFailure()) {
+				throw ExceptionTranslator.ofCommand(what, reply.getFailure(), null);
+			}
+			return CompletableFuture.completedFuture(
+					Reply.newBuilder().setRevision(reply.getRevision()).setTransaction(reply.getTransaction()).build());
+		})
+			.handle((reply, failure) -> (failure != null) ? result.completeExceptionally(Callbacks.unwrap(failure))
+					: result.complete(reply));
+		return result;
+	}
+
+}
