@@ -207,6 +207,21 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		append(topic, LostNames.truncate(destination), "", payload, false);
 	}
 
+	/** Reports a gap to the other instances in place of a message that cannot be sent. */
+	public void publishLoss(String topic, String destination) {
+		String name = topic + LostNames.END + destination + LostNames.END;
+		synchronized (this.log) {
+			long number = ++this.sequence;
+			add(TopicItem.newBuilder()
+				.setPublisher(this.publisher)
+				.setFirstSequence(number)
+				.setSequence(number)
+				.addLosses(TopicLoss.newBuilder().setPrefix(name).setSequence(number))
+				.build(), false);
+		}
+		send();
+	}
+
 	private void append(String topic, String destination, String type, ByteString payload, boolean local) {
 		checkSize(topic, payload.size());
 		synchronized (this.log) {
@@ -226,11 +241,19 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				.setType(type)
 				.setPayload(payload)
 				.build();
-			this.log.add(item, now());
-			// The lock ensures that local and remote subscribers see the same order.
-			this.receiver.published(item, local);
-			activate();
+			add(item, local);
 		}
+		send();
+	}
+
+	private void add(TopicItem item, boolean local) {
+		this.log.add(item, now());
+		// The log's lock ensures that local and remote subscribers see the same order.
+		this.receiver.published(item, local);
+		activate();
+	}
+
+	private void send() {
 		TopicSender current = this.sender;
 		if (current != null) {
 			current.published();

@@ -152,10 +152,10 @@ final class StompBridge implements AutoCloseable {
 				: value instanceof String || value instanceof Number || value instanceof Boolean;
 	}
 
-	private static void notForwarded(String destination, @Nullable String reason) {
-		logger.error(
-				"The STOMP message for '{}' reaches only the browsers that are connected to this instance. Cause: {}",
-				destination, reason);
+	private void notForwarded(String destination, @Nullable String reason) {
+		this.topics.publishLoss(this.topic, destination);
+		logger.error("The STOMP message for '{}' reaches only the browsers that are connected to this instance. "
+				+ "The other instances treat it as a missed message. Cause: {}", destination, reason);
 	}
 
 	private void onMessage(ByteString payload) {

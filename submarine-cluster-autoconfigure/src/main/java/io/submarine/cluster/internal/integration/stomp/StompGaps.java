@@ -147,7 +147,7 @@ final class StompGaps {
 			return;
 		}
 		this.log.warn(("This instance may have missed STOMP messages from other instances, because a burst overflowed "
-				+ "submarine.cluster.topics.buffer-size or a server was unreachable. The connections that have subscribed "
+				+ "submarine.cluster.topics.buffer-size, a message was too large, or a server was unreachable. The connections that have subscribed "
 				+ "to these messages (%s) %s (see submarine.cluster.stomp.close-on-gap).")
 			.formatted(affected.size(),
 					this.close ? "will be closed, so that the browsers reconnect" : "are not notified"));

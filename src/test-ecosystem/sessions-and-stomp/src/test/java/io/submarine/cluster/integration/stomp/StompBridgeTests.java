@@ -240,8 +240,13 @@ class StompBridgeTests {
 	}
 
 	@Test
-	void oversizedMessageIsStillDeliveredLocally() throws InterruptedException {
+	void oversizedMessageIsDeliveredLocallyAndClosesTheConnectionsThatMissIt() throws InterruptedException {
 		template(third).convertAndSend("/topic/chat", "Hello".repeat(250_000));
+		for (Tab tab : List.of(this.alice, this.aliceNearby)) {
+			assertThat(tab.socket.next()).startsWith("ERROR").contains("Messages were missed");
+			assertThat(tab.socket.next()).isEqualTo(BrowserSocket.CLOSED);
+			this.tabs.remove(tab);
+		}
 		assertReceivedOnlyBy(this.bob);
 	}
 
