@@ -45,7 +45,7 @@ class SessionDeserializationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SERVLET", "REACTIVE" })
-	void instanceThatLacksAnAttributeClassIgnoresButPreservesTheAttribute(WebApplicationType type) {
+	void instanceThatLacksAnAttributeClassFailsToReadButPreservesTheAttribute(WebApplicationType type) {
 		ClassLoader oldClasses = new ClassLoader(getClass().getClassLoader()) {
 
 			@Override
@@ -63,7 +63,8 @@ class SessionDeserializationTests {
 			Browser browser = new Browser();
 			next.logIn(browser, "alice");
 			store(next, "added", new Added());
-			assertThat(old.run(browser, "user,get:added,set:a:1")).isEqualTo("200 [alice, null] cookie=kept");
+			assertThat(old.run(browser, "get:added,set:added:1")).startsWith("500");
+			assertThat(old.run(browser, "user,set:a:1")).isEqualTo("200 [alice] cookie=kept");
 			store(next, ScriptedApplication.CONTEXT, loginWith(new Added()));
 			assertThat(old.run(browser, "user,set:a:2")).isEqualTo("200 [anonymous] cookie=kept");
 			assertThat(next.run(browser, "user,get:added,get:a")).isEqualTo("200 [alice, Added[], [2]] cookie=kept");

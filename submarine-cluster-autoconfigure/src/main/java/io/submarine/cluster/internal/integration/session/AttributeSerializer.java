@@ -80,11 +80,11 @@ final class AttributeSerializer {
 		}
 		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError | StackOverflowError ex) {
 			this.unreadable.increment();
-			this.log
-				.warn(("Cannot deserialize the session attribute '%s' (%s). This instance treats the attribute as absent, "
-						+ "but keeps it for instances that can read it. Check that the attribute's classes are compatible between your releases, "
-						+ "and that all instances use the same serializer and deserialization filters.")
-					.formatted(printable(name), printable(describe(ex))));
+			this.log.warn(
+					("Cannot deserialize the session attribute '%s' (%s). The attribute is kept for instances that can read it. "
+							+ "Check that the attribute's classes are compatible between your releases, "
+							+ "and that all instances use the same serializer and deserialization filters.")
+						.formatted(printable(name), printable(describe(ex))));
 			return null;
 		}
 	}

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.session;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -40,6 +41,15 @@ final class ClusterSession implements Session {
 	 */
 	private static final Pattern MANAGED = Pattern.compile("SPRING_|org\\.springframework\\.|submarine\\.");
 
+	/**
+	 * The prefix of the hidden attributes that record since when no instance has been
+	 * able to read an attribute.
+	 */
+	private static final String UNREADABLE_SINCE = "submarine.unreadableSince.";
+
+	/** Long enough for a user's requests to reach the other release of an update. */
+	private static final Duration UNREADABLE_PERIOD = Duration.ofMinutes(10);
+
 	private final SessionStore.Settings settings;
 
 	private final Clock clock;
@@ -59,6 +69,9 @@ final class ClusterSession implements Session {
 	private @Nullable Instant accessed;
 
 	private boolean servlet;
+
+	/** Whether an unreadable attribute is absent, because this copy is never saved. */
+	private boolean lenient;
 
 	private CompletableFuture<?> lastSave = CompletableFuture.completedFuture(null);
 
@@ -102,12 +115,39 @@ final class ClusterSession implements Session {
 	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // As in Session.
 	public synchronized <T> @Nullable T getAttribute(String name) {
 		Attribute attribute = this.attributes.get(name);
-		return (attribute != null) ? (T) attribute.get() : null;
+		Object value = (attribute != null) ? attribute.get() : null;
+		if (value != null) {
+			this.attributes.remove(UNREADABLE_SINCE + name);
+		}
+		// Spring recovers from the absence of its attributes, for example with a login.
+		else if (attribute != null && !this.lenient && !MANAGED.matcher(name).lookingAt()
+				&& !SessionChanges.PRINCIPAL_ATTRIBUTES.contains(name)) {
+			rejectUnreadable(name);
+		}
+		return (T) value;
+	}
+
+	/**
+	 * Fails while another release may still use an attribute, because the caller would
+	 * replace an absent attribute. Failing forever would lock the user out.
+	 */
+	private void rejectUnreadable(String name) {
+		long now = this.clock.wallMillis();
+		ByteString since = this.attributes.computeIfAbsent(UNREADABLE_SINCE + name, (key) -> new Attribute(key,
+				ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, now)))).bytes;
+		if (now - since.asReadOnlyByteBuffer().getLong() < UNREADABLE_PERIOD.toMillis()) {
+			throw new IllegalStateException(
+					("Cannot read the session attribute '%s', because this instance cannot deserialize it. The log names the cause. "
+							+ "If no instance reads the attribute within %s minutes, it is treated as absent.")
+						.formatted(name, UNREADABLE_PERIOD.toMinutes()));
+		}
 	}
 
 	@Override
 	public synchronized Set<String> getAttributeNames() {
-		return new HashSet<>(this.attributes.keySet());
+		Set<String> names = new HashSet<>(this.attributes.keySet());
+		names.removeIf((name) -> name.startsWith(UNREADABLE_SINCE));
+		return names;
 	}
 
 	@Override
@@ -119,6 +159,7 @@ final class ClusterSession implements Session {
 		}
 		synchronized (this) {
 			this.attributes.computeIfAbsent(name, (key) -> new Attribute(key, ByteString.EMPTY)).set(value);
+			this.attributes.remove(UNREADABLE_SINCE + name);
 		}
 		this.afterChange.run();
 	}
@@ -126,6 +167,7 @@ final class ClusterSession implements Session {
 	@Override
 	public void removeAttribute(String name) {
 		synchronized (this) {
+			this.attributes.remove(UNREADABLE_SINCE + name);
 			if (this.attributes.remove(name) == null) {
 				return;
 			}
@@ -206,6 +248,7 @@ final class ClusterSession implements Session {
 		ClusterSession copy = new ClusterSession(new StoredSession(
 				new SessionRecord(this.id, before.created(), getLastAccessedTime(), this.timeout, null, serialized), 0,
 				false), this.settings, this.clock);
+		copy.lenient = true;
 		Map<String, String> indexes = resolver.resolveIndexesFor(copy);
 		String principal = SessionChanges.PRINCIPAL_INDEXES.stream()
 			.map(indexes::get)
@@ -326,13 +369,6 @@ final class ClusterSession implements Session {
 		}
 
 		void set(Object value) {
-			// Failing on the read instead would break code that visits all attributes.
-			if (this.unreadable && this.name.startsWith(SCOPED_BEAN)) {
-				throw new IllegalStateException(
-						("Cannot use the session-scoped bean '%s', because this instance cannot deserialize it and a new bean would overwrite its data. "
-								+ "Make the bean's classes compatible between your releases, or remove the attribute from the session.")
-							.formatted(this.name));
-			}
 			// A constant is the same object even if the caller has not read it from the
 			// session.
 			this.replaced |= value != this.value || ClassUtils.isSimpleValueType(value.getClass());

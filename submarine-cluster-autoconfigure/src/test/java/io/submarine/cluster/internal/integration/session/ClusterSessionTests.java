@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.session;
 
+import java.io.ObjectInputFilter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -23,16 +24,45 @@ class ClusterSessionTests {
 	private final AttributeSerializer serializer = new AttributeSerializer(
 			new JavaFormat(getClass().getClassLoader(), null));
 
+	private long now;
+
 	@Test
-	void unreadableScopedBeanCanBeRemovedButNotOverwritten() {
-		ClusterSession session = load(BEAN, ByteString.copyFromUtf8("unreadable"));
+	void unreadableAttributeFailsUntilNoInstanceHasReadItForTenMinutes() {
+		ByteString unreadable = ByteString.copyFromUtf8("unreadable");
+		SessionRecord failed = failToRead(load(BEAN, unreadable));
+		assertThat(failed.attributes()).containsEntry(BEAN, unreadable);
+		assertThat(load(failed).getAttributeNames()).containsOnly(BEAN);
+		this.now += Duration.ofMinutes(10).toMillis() - 1;
+		failToRead(load(failed));
+		this.now++;
+		ClusterSession session = load(failed);
 		assertThat(session.<Object>getAttribute(BEAN)).isNull();
-		assertThatIllegalStateException().isThrownBy(() -> session.setAttribute(BEAN, "empty"))
-			.withMessageContaining(BEAN);
-		assertThat(session.changes().isEmpty()).isTrue();
-		session.removeAttribute(BEAN);
 		session.setAttribute(BEAN, "empty");
-		assertThat(session.changes().isEmpty()).isFalse();
+		assertThat(session.changes().applyTo(failed).attributes())
+			.isEqualTo(Map.of(BEAN, this.serializer.serialize(BEAN, "empty")));
+	}
+
+	@Test
+	void readOnAnotherReleaseKeepsAnUnreadableAttributeProtected() {
+		ClusterSession old = load(BEAN, this.serializer.serialize(BEAN, Duration.ofDays(1)));
+		AttributeSerializer strict = new AttributeSerializer(
+				new JavaFormat(getClass().getClassLoader(), ObjectInputFilter.Config.createFilter("!*")));
+		ClusterSession next = load(failToRead(load(old.stored().record(), strict)));
+		assertThat(next.<Duration>getAttribute(BEAN)).hasDays(1);
+		this.now += Duration.ofMinutes(10).toMillis();
+		failToRead(load(next.changes().applyTo(next.stored().record()), strict));
+	}
+
+	@Test
+	void unreadableLoginIsAbsentSoThatTheUserCanLogInAgain() {
+		ClusterSession session = load("SPRING_SECURITY_CONTEXT", ByteString.copyFromUtf8("unreadable"));
+		assertThat(session.<Object>getAttribute("SPRING_SECURITY_CONTEXT")).isNull();
+		assertThat(session.changes().isEmpty()).isTrue();
+	}
+
+	private static SessionRecord failToRead(ClusterSession session) {
+		assertThatIllegalStateException().isThrownBy(() -> session.getAttribute(BEAN)).withMessageContaining(BEAN);
+		return session.changes().applyTo(session.stored().record());
 	}
 
 	@Test
@@ -72,12 +102,30 @@ class ClusterSessionTests {
 	}
 
 	private ClusterSession load(String name, ByteString bytes) {
-		Duration timeout = Duration.ofMinutes(30);
-		SessionRecord record = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, timeout, null,
-				Map.of(name, bytes));
-		return new ClusterSession(new StoredSession(record, 1, false), new SessionStore.Settings("shop", timeout,
-				Duration.ZERO, UuidSessionIdGenerator.getInstance(), this.serializer, SessionOptions.DEFAULTS),
-				Clock.SYSTEM);
+		return load(new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ofMinutes(30), null,
+				Map.of(name, bytes)));
+	}
+
+	private ClusterSession load(SessionRecord record) {
+		return load(record, this.serializer);
+	}
+
+	private ClusterSession load(SessionRecord record, AttributeSerializer reader) {
+		return new ClusterSession(new StoredSession(record, 1, false), new SessionStore.Settings("shop",
+				record.timeout(), Duration.ZERO, UuidSessionIdGenerator.getInstance(), reader, SessionOptions.DEFAULTS),
+				new Clock() {
+
+					@Override
+					public long nanoTime() {
+						return 0;
+					}
+
+					@Override
+					public long wallMillis() {
+						return ClusterSessionTests.this.now;
+					}
+
+				});
 	}
 
 }
