@@ -13,9 +13,10 @@ import org.springframework.session.SessionRepository;
  * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and
  * the application has no other {@link SessionRepository}.
  * <p>
- * The bean is thread-safe. Its methods block, and each access to the cluster is limited
- * by {@code submarine.cluster.operation-timeout}. They do not take part in database
- * transactions. A {@code null} session ID, index name or user name matches no session.
+ * The bean is thread-safe. Its methods block, and each access to the cluster waits for up
+ * to 30 seconds, or for {@code submarine.cluster.operation-timeout} if that is longer.
+ * They do not take part in database transactions. A {@code null} session ID, index name
+ * or user name matches no session.
  * <p>
  * If the cluster fails, a method throws a {@link SessionUnavailableException}, whose
  * cause tells you whether a change may have been applied. The current HTTP request then
@@ -56,8 +57,9 @@ public interface ClusterSessionRepository extends FindByIndexNameSessionReposito
 	 * outdated reads during an outage with
 	 * {@code submarine.cluster.sessions.max-staleness}. The session of the current HTTP
 	 * request is loaded only once, and further calls on the request's thread return the
-	 * same object. An attribute that cannot be deserialized has the value {@code null},
-	 * but remains stored.
+	 * same object. Reading an application's attribute that cannot be deserialized throws
+	 * an {@link IllegalStateException}, until no instance has read it for ten minutes. It
+	 * then has the value {@code null}, as Spring's unreadable attributes always do.
 	 * @param id the session ID
 	 * @return the session, or {@code null} if it does not exist or has expired
 	 * @throws SessionUnavailableException if the cluster is unavailable

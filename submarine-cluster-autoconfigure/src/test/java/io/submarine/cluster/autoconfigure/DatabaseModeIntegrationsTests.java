@@ -83,6 +83,33 @@ class DatabaseModeIntegrationsTests {
 		});
 	}
 
+	@Test
+	void sessionOperationsOutlastAnOutageThatExceedsTheOperationTimeout() {
+		this.runner.withPropertyValues("submarine.cluster.operation-timeout=1s").run((context) -> {
+			ClusterSessionRepository sessions = context.getBean(ClusterSessionRepository.class);
+			Session existing = sessions.createSession();
+			sessions.save(existing);
+			Session created = sessions.createSession();
+			JdbcTemplate database = new JdbcTemplate(context.getBean(DataSource.class));
+			database.execute("ALTER TABLE submarine_log RENAME TO hidden");
+			ExecutorService threads = Executors.newCachedThreadPool();
+			try {
+				CompletableFuture<Session> read = CompletableFuture
+					.supplyAsync(() -> sessions.findById(existing.getId()), threads);
+				CompletableFuture<Void> save = CompletableFuture.runAsync(() -> sessions.save(created), threads);
+				await().until(() -> lag(context).toMillis() > 3000);
+				assertThat(save).isNotDone();
+				database.execute("ALTER TABLE hidden RENAME TO submarine_log");
+				assertThat(read.join().getId()).isEqualTo(existing.getId());
+				save.join();
+				assertThat(sessions.findById(created.getId())).isNotNull();
+			}
+			finally {
+				threads.shutdown();
+			}
+		});
+	}
+
 	private static boolean isCached(Cache cache, AtomicInteger loads) {
 		Integer first = cache.get("tea", loads::incrementAndGet);
 		return first.equals(cache.get("tea", loads::incrementAndGet));
@@ -157,10 +184,10 @@ class DatabaseModeIntegrationsTests {
 			}
 			long bytes = new JdbcTemplate(context.getBean(DataSource.class))
 				.queryForObject("SELECT SUM(OCTET_LENGTH(content)) FROM submarine_log", Long.class);
-			// The three budgets allow 2 MB per second, a burst of one second, and the
-			// writes that were in flight.
+			// The three budgets allow 2 MB per second, a burst of one second, the
+			// largest session, and the writes that were in flight.
 			double seconds = (System.nanoTime() - begin) / 1e9;
-			assertThat(bytes).isBetween(2 * MB, (long) ((seconds + 2) * 2 * MB));
+			assertThat(bytes).isBetween(2 * MB, (long) ((seconds + 2) * 2 * MB) + MB);
 			await().until(() -> meters.find("submarine.cluster.quota.size").gauge() != null);
 		});
 		assertThat(log).containsOnlyOnce("HTTP sessions are unavailable")

@@ -28,6 +28,11 @@ record Comparison(Event event, Measurement library, Measurement alternative) {
 		if (ours.failed() > theirs.failed()) {
 			violations.add("%s failed requests instead of %s".formatted(ours.failed(), theirs.failed()));
 		}
+		// By chance, each user can have one request on a connection that the restart
+		// ends.
+		if (this.event == Event.DATABASE_RESTART && ours.interrupted() > theirs.interrupted() + Traffic.USERS) {
+			violations.add("%s interrupted requests instead of %s".formatted(ours.interrupted(), theirs.interrupted()));
+		}
 		if (ours.logouts() > theirs.logouts()) {
 			violations.add("%s logouts instead of %s".formatted(ours.logouts(), theirs.logouts()));
 		}

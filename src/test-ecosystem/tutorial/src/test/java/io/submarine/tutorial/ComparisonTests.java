@@ -32,6 +32,17 @@ class ComparisonTests {
 	}
 
 	@Test
+	void databaseRestartMayInterruptOnlyOneMoreRequestOfEachUser() {
+		assertThat(new Comparison(Event.DATABASE_RESTART, interrupted(6), interrupted(2)).violations()).isEmpty();
+		assertThat(new Comparison(Event.DATABASE_RESTART, interrupted(8), interrupted(2)).violations())
+			.containsExactly("Database restart: 8 interrupted requests instead of 2");
+	}
+
+	private static Measurement interrupted(long requests) {
+		return new Measurement(new RequestCounts(100, 0, requests, 0, 0, 0, 0), 0, 0, ALL_RUNS);
+	}
+
+	@Test
 	void runThatIsRolledBackOnAHealthyInstanceIsAViolationUnlessTheDatabaseRestarts() {
 		Measurement library = new Measurement(UNAFFECTED.requests(), 0, 0, new RunCounts(0, 0, 1, 0));
 		assertThat(violations(library, UNAFFECTED))

@@ -62,6 +62,8 @@ record RequestCounts(long succeeded, long failed, long interrupted, long unroute
 				case 200 -> SUCCEEDED;
 				// An order without a session fails the CSRF check with status 403.
 				case 302, 401, 403 -> LOGGED_OUT;
+				// The library has given up instead of waiting for the database.
+				case 503 -> FAILED;
 				default -> (databaseDown || (processKilled && status == NO_RESPONSE)) ? INTERRUPTED : FAILED;
 			};
 		}

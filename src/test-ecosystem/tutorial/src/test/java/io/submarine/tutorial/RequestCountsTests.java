@@ -18,8 +18,9 @@ class RequestCountsTests {
 	}
 
 	@Test
-	void databaseOutageExcusesAnErrorButNotALogout() {
+	void databaseOutageExcusesAnErrorButNotALogoutOrAnUnavailableSession() {
 		assertThat(Outcome.of(500, false, true)).isEqualTo(Outcome.INTERRUPTED);
+		assertThat(Outcome.of(503, false, true)).isEqualTo(Outcome.FAILED);
 		assertThat(Outcome.of(302, false, true)).isEqualTo(Outcome.LOGGED_OUT);
 	}
 

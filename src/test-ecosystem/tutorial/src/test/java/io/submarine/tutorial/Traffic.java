@@ -27,7 +27,7 @@ import io.submarine.tutorial.Shop.Instance;
  */
 final class Traffic implements AutoCloseable {
 
-	private static final int USERS = 4;
+	static final int USERS = 4;
 
 	/** Outlasts a restart of the database. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(25);

@@ -6,7 +6,7 @@ package io.submarine.cluster.internal.protocol;
  */
 public final class RequestLimits {
 
-	/** The highest setting for the size of a value or an event. */
+	/** The size of an HTTP session, and the highest setting for a value or an event. */
 	public static final int VALUE_BYTES = 1 << 20;
 
 	/** The size of a transaction, and of the entries that it reads. */

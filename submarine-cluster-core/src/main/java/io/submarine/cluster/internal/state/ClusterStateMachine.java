@@ -6,6 +6,7 @@ import java.util.List;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
@@ -16,10 +17,10 @@ import io.submarine.cluster.internal.protocol.Reply;
 public final class ClusterStateMachine {
 
 	/**
-	 * How far the database's clock may fall behind the log time before the log time stops
-	 * waiting for that clock to catch up.
+	 * How far the database's clock may differ from the log time before the difference is
+	 * treated as a step of that clock. Running instances append a row every few seconds.
 	 */
-	private static final long MAX_CLOCK_SETBACK_MILLIS = 60_000;
+	private static final long MAX_CLOCK_STEP_MILLIS = 60_000;
 
 	private ClusterStateMachine() {
 	}
@@ -60,11 +61,15 @@ public final class ClusterStateMachine {
 			List<Command> commands) {
 		Draft draft = new Draft(state);
 		draft.row = index;
-		if (rowTimeMillis - draft.wallOffsetMillis < draft.timeMillis - MAX_CLOCK_SETBACK_MILLIS) {
+		if (rowTimeMillis - draft.wallOffsetMillis < draft.timeMillis - MAX_CLOCK_STEP_MILLIS) {
 			// Without a new offset, no entry would expire until the clock has caught up.
 			draft.wallOffsetMillis = rowTimeMillis - draft.timeMillis;
 		}
 		draft.timeMillis = Math.max(draft.timeMillis, rowTimeMillis - draft.wallOffsetMillis);
+		long gap = draft.timeMillis - state.timeMillis();
+		if (gap > MAX_CLOCK_STEP_MILLIS && FormatLevel.SECOND.appliesAt(draft.formatLevel)) {
+			TransientOperations.extendSessions(draft, gap);
+		}
 		// Imported data can have a log time that is behind the clock. Its revisions start
 		// at the clock's time, and would not follow the log time until that catches up.
 		draft.minRevision = Draft.micros(Math.max(draft.timeMillis, rowTimeMillis));

@@ -14,12 +14,14 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +90,12 @@ final class EntryOperations {
 	static void checkPut(Draft draft, Put put, boolean reserved) {
 		checkKey(put.getKey(), reserved);
 		int size = put.getValue().size();
-		if (size > draft.limits.getMaxValueBytes()) {
-			throw RejectedException.tooLarge(Rule.VALUE_SIZE, put.getKey(), size, draft.limits.getMaxValueBytes());
+		// The setting protects the change feed, which HTTP sessions never enter.
+		boolean session = put.getKey().startsWith(Keys.HTTP_SESSIONS)
+				&& FormatLevel.SECOND.appliesAt(draft.formatLevel);
+		long limit = session ? RequestLimits.VALUE_BYTES : draft.limits.getMaxValueBytes();
+		if (size > limit) {
+			throw RejectedException.tooLarge(Rule.VALUE_SIZE, put.getKey(), size, limit);
 		}
 		if (put.getTtlMillis() < 0 || put.getTtlMillis() > Expiry.MAX_TTL_MILLIS) {
 			throw RejectedException.invalid(Rule.ENTRY_TTL_RANGE, put.getKey(), put.getTtlMillis(),

@@ -41,7 +41,7 @@ public record SessionDemand(long growth, long used, long allowed) {
 		Share application = usage.shares().getOrDefault(TransientStore.application(session.getKey()), Share.EMPTY);
 		Owner account = application.owners().get(session.getOwner());
 		long limit = Quotas.maxBytes(Quota.SESSIONS, state.limits());
-		boolean aboveShare = (account != null && account.bytes() > ACCOUNT_SHARE)
+		boolean aboveShare = ((account != null) ? account.bytes() : 0) + added - freed > ACCOUNT_SHARE
 				|| (freed == 0 && exceedsShare(application, usage.shares().size(), limit));
 		int sixteenths = aboveShare ? 12 : (freed == 0) ? 14 : 15;
 		return new SessionDemand(added - freed, usage.bytes() - evictable(usage, limit), limit / 16 * sixteenths);

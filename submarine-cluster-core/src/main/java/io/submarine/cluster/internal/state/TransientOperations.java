@@ -82,6 +82,20 @@ final class TransientOperations {
 	}
 
 	/**
+	 * Postpones the expiry of all HTTP sessions after a gap in the log's time, which is
+	 * either downtime or a step of the database's clock. This cannot prolong a login,
+	 * because each instance also checks a session's last access against its own clock.
+	 */
+	static void extendSessions(Draft draft, long millis) {
+		for (Entry entry : draft.transients.entries().values()) {
+			if (entry.getQuota() != Quota.RATE_LIMITS) {
+				draft.replace(entry.getKey(), entry,
+						entry.toBuilder().setExpiresAtMillis(entry.getExpiresAtMillis() + millis).build());
+			}
+		}
+	}
+
+	/**
 	 * Evicts entries or rejects the current command if the command has made a quota grow
 	 * beyond its limit. A quota whose limit was lowered shrinks gradually, because each
 	 * command evicts a limited number of entries.

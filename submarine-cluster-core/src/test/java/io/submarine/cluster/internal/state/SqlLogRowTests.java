@@ -6,8 +6,10 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.LeaseMark;
+import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,45 @@ class SqlLogRowTests {
 		row(NOW - 3_600_000 + 7, Commands.put("a", "1"));
 		assertThat(this.state.timeMillis()).isEqualTo(NOW + 7);
 		assertThat(this.state.revision()).isEqualTo(MICROS + 7_000);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 3600000, 0", "2, 3600000, 3600000", "2, 60001, 60001", "2, 60000, 0" })
+	void forwardStepOfTheClockPostponesOnlyTheExpiryOfSessions(int level, long step, long postponed) {
+		String bucket = Keys.BUCKETS + "shop/a";
+		List<String> sessions = List.of(Keys.HTTP_SESSIONS + "shop/a", Keys.PRINCIPALS + "shop/ann/a",
+				Keys.HTTP_SESSIONS + "shop/guest");
+		assertThat(row(NOW, raiseLevel(level), putTransient(sessions.get(0), Quota.SESSIONS, 1),
+				putTransient(sessions.get(1), Quota.SESSIONS, 0),
+				putTransient(sessions.get(2), Quota.ANONYMOUS_SESSIONS, 1), putTransient(bucket, Quota.RATE_LIMITS, 1)))
+			.noneMatch(Reply::hasFailure);
+		row(NOW + step);
+		assertThat(sessions).extracting((key) -> this.state.get(key).getExpiresAtMillis())
+			.containsOnly(NOW + 1_800_000 + postponed);
+		assertThat(this.state.get(bucket).getExpiresAtMillis()).isEqualTo(NOW + 1_800_000);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 65536", "2, 1048576" })
+	void sizeLimitOfASessionDependsOnTheFormatLevel(int level, int limit) {
+		String key = Keys.HTTP_SESSIONS + "shop/a";
+		assertThat(row(NOW, raiseLevel(level), putTransient(key, Quota.SESSIONS, limit),
+				putTransient(key, Quota.SESSIONS, limit + 1),
+				putTransient(Keys.BUCKETS + "shop/a", Quota.RATE_LIMITS, 65_537)))
+			.extracting((reply) -> reply.getFailure().getBound())
+			.containsExactly(0L, 0L, (long) limit, 65_536L);
+	}
+
+	private static Command raiseLevel(int level) {
+		Command.Builder command = Command.newBuilder();
+		command.getConfigureBuilder().setFormatLevel(level);
+		return command.build();
+	}
+
+	private static Command putTransient(String key, Quota quota, int bytes) {
+		Command.Builder command = Commands.put(key, bytes).toBuilder().setReservedKeys(true);
+		command.getPutBuilder().setQuota(quota).setTtlMillis(1_800_000);
+		return command.build();
 	}
 
 	@Test

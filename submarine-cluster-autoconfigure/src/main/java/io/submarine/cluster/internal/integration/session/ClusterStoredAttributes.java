@@ -68,10 +68,10 @@ final class ClusterStoredAttributes implements StoredAttributes {
 	}
 
 	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {
-		Duration timeout = this.entries.operationTimeout();
+		Duration timeout = this.store.waitLimit();
 		if (Clock.SYSTEM.nanoTime() - start > timeout.toNanos()) {
 			throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
-					"Saving the session attribute '%s' failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
+					"Saving the session attribute '%s' failed because other requests kept changing the session for %s ms."
 						.formatted(key.name(), timeout.toMillis()),
 					null);
 		}

@@ -63,6 +63,9 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	private final AtomicBoolean verificationPending = new AtomicBoolean();
 
+	/** The next handshake checks the login. This status does not imply a logout. */
+	private static final CloseStatus UNAVAILABLE = CloseStatus.SERVICE_OVERLOAD.withReason(UnavailableResponse.TEXT);
+
 	private final SessionStore store;
 
 	private final Scheduler scheduler;
@@ -189,7 +192,16 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 		if (this.verificationPending.compareAndSet(false, true)) {
 			this.verifier.execute(() -> {
 				this.verificationPending.set(false);
-				this.connections.values().forEach((open) -> open.forEach(this::verify));
+				// After a failure, each further read would wait for its own timeout.
+				boolean available = true;
+				for (Connection connection : this.connections.values().stream().flatMap(Set::stream).toList()) {
+					if (available) {
+						available = verify(connection);
+					}
+					else {
+						disconnect(connection, UNAVAILABLE);
+					}
+				}
 			});
 		}
 	}
@@ -205,23 +217,25 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 		}
 	}
 
-	private void verify(Connection connection) {
+	/** Returns {@code false} if the cluster is unavailable. */
+	private boolean verify(Connection connection) {
 		if (!connection.socket().isOpen()) {
-			return;
+			return true;
 		}
 		try {
 			Optional<StoredSession> found = find(connection.login());
-			if (found.isEmpty()) {
+			if (found.isEmpty() || found.get().record().isExpired(this.scheduler.clock().instant())) {
 				disconnect(connection, ENDED);
 			}
 			else if (found.get().stale()) {
 				// Without a quorum, the local copy may predate a logout.
 				this.scheduler.schedule(() -> verify(connection), STALE_RETRY_DELAY, this.verifier);
 			}
+			return true;
 		}
 		catch (CompletionException | ClusterException ex) {
-			// The next handshake checks the login. This status does not imply a logout.
-			disconnect(connection, CloseStatus.SERVICE_OVERLOAD.withReason(UnavailableResponse.TEXT));
+			disconnect(connection, UNAVAILABLE);
+			return false;
 		}
 	}
 

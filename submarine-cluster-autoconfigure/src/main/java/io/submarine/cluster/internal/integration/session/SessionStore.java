@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.RateLimitedLog;
@@ -61,12 +61,6 @@ final class SessionStore {
 	private static final int MAX_RETRY_DELAY_NANOS = 4_000_000;
 
 	/**
-	 * The highest possible limit for a value. Larger sessions can be rejected for other
-	 * reasons, such as the size of a message.
-	 */
-	private static final int HIGHEST_VALUE_LIMIT = 1 << 20;
-
-	/**
 	 * The number of requests that one search by user has in flight, so that a user with
 	 * thousands of sessions cannot exhaust the reads of this instance.
 	 */
@@ -95,6 +89,8 @@ final class SessionStore {
 
 	private final TransientEntries entries;
 
+	private final OutageWait wait;
+
 	private final Topics topics;
 
 	private final Settings settings;
@@ -109,6 +105,7 @@ final class SessionStore {
 
 	SessionStore(TransientEntries entries, Topics topics, Settings settings, Clock clock) {
 		this.entries = entries;
+		this.wait = new OutageWait(entries.operationTimeout());
 		this.topics = topics;
 		this.settings = settings;
 		this.defaultTimeout = settings.timeout();
@@ -156,12 +153,17 @@ final class SessionStore {
 			return CompletableFuture.completedFuture(Optional.empty());
 		}
 		String key = key(id);
-		return read(key).exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
+		// The local copy would be too old after a long wait.
+		return this.settings.maxStaleness().isZero() ? read(key)
+				: read(key, timeout()).exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
 	}
 
 	private CompletableFuture<Optional<StoredSession>> read(String key) {
-		return this.entries.get(READ, key, timeout())
-			.thenApply((found) -> found.flatMap((entry) -> decode(entry, false)));
+		return this.wait.call((limit) -> read(key, limit));
+	}
+
+	private CompletableFuture<Optional<StoredSession>> read(String key, Duration limit) {
+		return this.entries.get(READ, key, limit).thenApply((found) -> found.flatMap((entry) -> decode(entry, false)));
 	}
 
 	/**
@@ -170,9 +172,6 @@ final class SessionStore {
 	 * Likewise, a user may have logged in to a session that is anonymous in the copy.
 	 */
 	private CompletableFuture<Optional<StoredSession>> readLocally(String key, RuntimeException failure) {
-		if (this.settings.maxStaleness().isZero()) {
-			throw failure;
-		}
 		return this.entries.getLocal(READ, key, timeout()).handle((reply, localFailure) -> {
 			if (localFailure != null || !reply.getGet().hasEntry()
 					|| reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
@@ -205,12 +204,13 @@ final class SessionStore {
 			return CompletableFuture.completedFuture(List.of());
 		}
 		String prefix = indexPrefix(principal);
-		return this.entries.list("Listing the HTTP sessions of a user", prefix, timeout()).thenCompose((listed) -> {
-			List<String> keys = listed.stream()
-				.map((entry) -> this.sessionPrefix + entry.getKey().substring(prefix.length()))
-				.toList();
-			return readAll(keys);
-		})
+		return this.wait.call((limit) -> this.entries.list("Listing the HTTP sessions of a user", prefix, limit))
+			.thenCompose((listed) -> {
+				List<String> keys = listed.stream()
+					.map((entry) -> this.sessionPrefix + entry.getKey().substring(prefix.length()))
+					.toList();
+				return readAll(keys);
+			})
 			.thenCompose((found) -> trimRevoked(
 					found.stream().filter((stored) -> principal.equals(stored.record().principal())).toList()));
 	}
@@ -305,7 +305,7 @@ final class SessionStore {
 	}
 
 	private CompletableFuture<StoredSession> write(StoredSession stored, SessionChanges changes) {
-		long deadline = this.clock.nanoTime() + timeout().toNanos();
+		long deadline = this.clock.nanoTime() + waitLimit().toNanos();
 		return commit(stored, changes).thenCompose((result) -> result.map(CompletableFuture::completedFuture)
 			.orElseGet(() -> retryInTurn(stored, changes, deadline)));
 	}
@@ -335,8 +335,8 @@ final class SessionStore {
 		return delay.thenCompose((done) -> {
 			if (this.clock.nanoTime() - deadline > 0) {
 				throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
-						"%s failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
-							.formatted(SAVE, timeout().toMillis()),
+						"%s failed because other requests kept changing the session for %s ms.".formatted(SAVE,
+								waitLimit().toMillis()),
 						null);
 			}
 			return read(key(stored.record().id()));
@@ -376,10 +376,19 @@ final class SessionStore {
 		// A logout that keeps the session must not wait behind a flood of anonymous
 		// writes.
 		Quota window = (before.principal() != null) ? Quota.SESSIONS : quota(after);
-		return this.entries.commit(SAVE, window, replacement(current, after, after.timeToLive(now)), timeout())
+		ByteString value = after.encode();
+		if (value.size() > RequestLimits.VALUE_BYTES) {
+			return CompletableFuture.failedFuture(tooLarge(after,
+					"It has %s bytes, and the limit is %s bytes.".formatted(value.size(), RequestLimits.VALUE_BYTES)));
+		}
+		Transaction transaction = replacement(current, after, value, after.timeToLive(now));
+		return this.wait.call((limit) -> this.entries.commit(SAVE, window, transaction, limit))
 			.handle((result, failure) -> {
 				if (failure != null) {
-					throw explain(unwrap(failure), after);
+					// A lower limit applies until all servers have been upgraded.
+					throw (unwrap(failure) instanceof NotAppliedException rejection
+							&& rejection.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED)
+									? tooLarge(after, rejection.getMessage()) : unwrap(failure);
 				}
 				if (current.isNew()) {
 					Assert.state(result.getSucceeded(),
@@ -393,11 +402,10 @@ final class SessionStore {
 			});
 	}
 
-	private Transaction replacement(StoredSession current, SessionRecord after, Duration timeToLive) {
+	private Transaction replacement(StoredSession current, SessionRecord after, ByteString value, Duration timeToLive) {
 		SessionRecord before = current.record();
 		String key = key(after.id());
 		String index = indexKey(after);
-		ByteString value = after.encode();
 		String owner = owner(after, value.size(), current.isNew());
 		Duration idle = Duration.between(after.accessed(), this.clock.instant());
 		boolean moves = !current.isNew() && !before.id().equals(after.id());
@@ -423,20 +431,16 @@ final class SessionStore {
 	/**
 	 * Reports an oversized session as a mistake of the application instead of an outage.
 	 */
-	private static RuntimeException explain(RuntimeException failure, SessionRecord session) {
-		if (failure instanceof NotAppliedException rejection
-				&& (rejection.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED
-						|| session.encode().size() > HIGHEST_VALUE_LIMIT)
-				&& !session.attributes().isEmpty()) {
-			Map.Entry<String, ByteString> largest = Collections.max(session.attributes().entrySet(),
-					Comparator.comparingInt((attribute) -> attribute.getValue().size()));
-			return new IllegalArgumentException(
-					("The HTTP session is too large and was not saved. Its largest attribute is '%s', with %s bytes. "
-							+ "Store less data in the session, or increase submarine.cluster.metadata.max-value-size. Cause: %s")
-						.formatted(largest.getKey(), largest.getValue().size(), failure.getMessage()),
-					failure);
-		}
-		return failure;
+	private static RuntimeException tooLarge(SessionRecord session, @Nullable String cause) {
+		Map.Entry<String, ByteString> largest = session.attributes()
+			.entrySet()
+			.stream()
+			.max(Comparator.comparingInt((attribute) -> attribute.getValue().size()))
+			.orElse(Map.entry("", ByteString.EMPTY));
+		return new IllegalArgumentException(
+				("The HTTP session is too large and was not saved. Its largest attribute is '%s', with %s bytes. "
+						+ "Store less data in the session. Cause: %s")
+					.formatted(largest.getKey(), largest.getValue().size(), cause));
 	}
 
 	/**
@@ -451,7 +455,7 @@ final class SessionStore {
 		}
 		String key = key(id);
 		Compare exists = TransientEntries.versionIs(key, 0).toBuilder().setRelation(Compare.Relation.NOT_EQUAL).build();
-		return this.entries.get(READ, key, timeout()).thenCompose((found) -> {
+		return this.wait.call((limit) -> this.entries.get(READ, key, limit)).thenCompose((found) -> {
 			if (found.isEmpty()) {
 				return CompletableFuture.completedFuture(false);
 			}
@@ -486,7 +490,8 @@ final class SessionStore {
 		if (index != null) {
 			transaction.addSuccess(TransientEntries.delete(index));
 		}
-		return this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), timeout())
+		return this.wait.call(
+				(limit) -> this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), limit))
 			.thenApply((result) -> {
 				if (result.getSucceeded()) {
 					publish(event, session);
@@ -579,6 +584,10 @@ final class SessionStore {
 
 	long failures() {
 		return this.failures.sum();
+	}
+
+	Duration waitLimit() {
+		return this.wait.limit();
 	}
 
 	private Duration timeout() {

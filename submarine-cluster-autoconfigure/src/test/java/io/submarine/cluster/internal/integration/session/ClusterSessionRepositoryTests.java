@@ -58,6 +58,7 @@ import org.springframework.web.server.session.DefaultWebSessionManager;
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -336,20 +337,36 @@ class ClusterSessionRepositoryTests {
 		SessionStore store = store(this.client, "shop");
 		Session session = new ServletSessionRepository(store).findById(saved.getId());
 		assertThat(store.unreadable()).isZero();
-		assertThat(session.<Object>getAttribute("profile")).isNull();
+		assertThatIllegalStateException().isThrownBy(() -> session.getAttribute("profile"))
+			.withMessageContaining("'profile'");
 		assertThat(store.unreadable()).isOne();
 		assertThat(output).contains("Cannot deserialize the session attribute 'profile'")
 			.doesNotContain(saved.getId(), "confidential");
 		session.setAttribute("other", 1);
 		this.second.save(session);
 		assertThat(load(saved).getAttributeNames()).containsOnly("profile", "other");
+		this.now = this.now.plus(Duration.ofMinutes(10));
+		assertThat(load(saved).<Object>getAttribute("profile")).isNull();
+	}
+
+	@Test
+	void sessionMayExceedTheLimitForValues() {
+		Session guest = save("upload", new byte[1_040_000]);
+		assertThat(load(guest).<byte[]>getAttribute("upload")).hasSize(1_040_000);
+		Session user = save(PRINCIPAL, "alice");
+		user.setAttribute("upload", new byte[700_000]);
+		this.first.save(user);
+		assertThat(load(user).<byte[]>getAttribute("upload")).hasSize(700_000);
+		// Large sessions leave the last quarter of the quota to ordinary logins.
+		assertThatThrownBy(() -> save(PRINCIPAL, "x".repeat(70_000))).isInstanceOf(SessionUnavailableException.class);
+		assertThat(load(save(PRINCIPAL, "y".repeat(50_000)))).isNotNull();
 	}
 
 	@Test
 	void oversizedOrNonSerializableAttributeIsRejectedWithItsName() {
-		for (int size : List.of(100_000, 20_000_000)) {
+		for (int size : List.of(1 << 20, 20_000_000)) {
 			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size]))
-				.withMessageContainingAll("'upload'", "max-value-size");
+				.withMessageContainingAll("'upload'", "the limit is 1048576 bytes");
 		}
 		assertThatIllegalArgumentException().isThrownBy(() -> save("cart", List.of(new Object())))
 			.withMessageContainingAll("'cart'", "java.lang.Object");
@@ -398,10 +415,19 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void sessionAtTheSizeLimitCanStillBeRevoked() {
+	void sessionThatCannotGrowCanStillBeRevoked() {
 		Session revoked = save(PRINCIPAL, "alice");
-		growUntilRejected(revoked, IllegalArgumentException.class);
+		growUntilRejected(revoked, SessionUnavailableException.class);
 		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
+		assertThat(load(revoked)).isNull();
+	}
+
+	@Test
+	void sessionAtTheSizeLimitCanStillBeRevoked() {
+		Session revoked = save("data", new byte[(1 << 20) - 1_000]);
+		revoked.setAttribute(SessionChanges.REVOKED, true);
+		revoked.setAttribute("more", new byte[1_000]);
+		this.first.save(revoked);
 		assertThat(load(revoked)).isNull();
 	}
 
@@ -609,7 +635,7 @@ class ClusterSessionRepositoryTests {
 	/** Stores the largest attribute that the cluster accepts for the session. */
 	private void growUntilRejected(Session session, Class<?> rejection) {
 		int size = 0;
-		for (int step = 1 << 15; step > 0; step /= 2) {
+		for (int step = 1 << 19; step > 0; step /= 2) {
 			session.setAttribute("data", new byte[size + step]);
 			try {
 				this.first.save(session);

@@ -23,6 +23,7 @@ import org.springframework.web.socket.handler.TextWebSocketHandler;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
@@ -34,7 +35,8 @@ class SessionSocketsTests {
 	void webSocketValidatedByAStaleReadIsRecheckedAndClosedIfItsSessionIsGone() throws Exception {
 		SimulatedScheduler time = new SimulatedScheduler();
 		SessionStore store = mock(SessionStore.class);
-		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
+		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, SessionRecord.NO_TIMEOUT, "alice",
+				Map.of());
 		given(store.find(any()))
 			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, true))));
 		WebSocketSession socket = connect(new SessionSockets(store, time), new MockHttpServletRequest());
@@ -53,8 +55,8 @@ class SessionSocketsTests {
 		SessionStore store = mock(SessionStore.class);
 		MockHttpServletRequest handshake = new MockHttpServletRequest();
 		Instant created = Instant.ofEpochMilli(handshake.getSession().getCreationTime());
-		SessionRecord login = new SessionRecord("id", created, created, Duration.ZERO, "alice", Map.of());
-		SessionRecord ended = new SessionRecord("other", created, created, Duration.ZERO, "bob", Map.of());
+		SessionRecord login = new SessionRecord("id", created, created, SessionRecord.NO_TIMEOUT, "alice", Map.of());
+		SessionRecord ended = new SessionRecord("other", created, created, SessionRecord.NO_TIMEOUT, "bob", Map.of());
 		given(store.decode(any())).willReturn(Optional.of(ended));
 		given(store.find(any()))
 			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
@@ -78,7 +80,8 @@ class SessionSocketsTests {
 		SessionStore store = mock(SessionStore.class);
 		MockHttpServletRequest handshake = new MockHttpServletRequest();
 		Instant created = Instant.ofEpochMilli(handshake.getSession().getCreationTime());
-		SessionRecord unrelated = new SessionRecord("other", created, created, Duration.ZERO, null, Map.of());
+		SessionRecord unrelated = new SessionRecord("other", created, created, SessionRecord.NO_TIMEOUT, null,
+				Map.of());
 		given(store.decode(any())).willReturn(Optional.of(unrelated));
 		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
 		givenSessionsOfAlice(store, created);
@@ -94,7 +97,8 @@ class SessionSocketsTests {
 	void webSocketIsClosedWithinAMinuteIfTheEventOfItsLogoutIsLost() throws Exception {
 		SimulatedScheduler time = new SimulatedScheduler();
 		SessionStore store = mock(SessionStore.class);
-		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
+		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, SessionRecord.NO_TIMEOUT, "alice",
+				Map.of());
 		given(store.find(any()))
 			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
 		WebSocketSession socket = connect(new SessionSockets(store, time), new MockHttpServletRequest());
@@ -107,9 +111,45 @@ class SessionSocketsTests {
 		verify(socket).close(argThat((status) -> status.getCode() == 1008));
 	}
 
+	@Test
+	void webSocketIsClosedIfItsSessionHasExpiredButIsStillStored() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
+		Instant now = time.clock().instant();
+		SessionRecord login = new SessionRecord("id", now, now, Duration.ofSeconds(90), "alice", Map.of());
+		given(store.find(any()))
+			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
+		WebSocketSession socket = connect(new SessionSockets(store, time), new MockHttpServletRequest());
+		time.advance(Duration.ofSeconds(70));
+		verify(socket, never()).close(any());
+		time.advance(Duration.ofMinutes(1));
+		verify(socket).close(argThat((status) -> status.getCode() == 1008));
+	}
+
+	@Test
+	void outageClosesAllConnectionsAfterOneFailedRead() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
+		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, SessionRecord.NO_TIMEOUT, "alice",
+				Map.of());
+		given(store.find(any()))
+			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, false))));
+		SessionSockets sockets = new SessionSockets(store, time);
+		List<WebSocketSession> open = List.of(connect(sockets, new MockHttpServletRequest()),
+				connect(sockets, new MockHttpServletRequest()));
+		time.advance(Duration.ofSeconds(5));
+		given(store.find(any())).willReturn(CompletableFuture.failedFuture(new IllegalStateException("outage")));
+		clearInvocations(store);
+		time.advance(Duration.ofMinutes(1));
+		verify(store).find(any());
+		for (WebSocketSession socket : open) {
+			verify(socket).close(argThat((status) -> status.getCode() == 1013));
+		}
+	}
+
 	private static void givenSessionsOfAlice(SessionStore store, Instant... creationTimes) {
 		List<StoredSession> sessions = Stream.of(creationTimes)
-			.map((created) -> new SessionRecord("new", created, created, Duration.ZERO, "alice", Map.of()))
+			.map((created) -> new SessionRecord("new", created, created, SessionRecord.NO_TIMEOUT, "alice", Map.of()))
 			.map((session) -> new StoredSession(session, 1, false))
 			.toList();
 		given(store.findByIndex(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice"))

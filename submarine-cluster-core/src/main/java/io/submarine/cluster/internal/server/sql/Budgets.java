@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.protocol.Command;
@@ -36,10 +37,12 @@ final class Budgets {
 
 	Budgets(Clock clock) {
 		for (Quota quota : List.of(Quota.ANONYMOUS_SESSIONS, Quota.RATE_LIMITS)) {
-			this.all.put(quota, new Budget(BYTES_PER_SECOND, clock));
-			this.created.put(quota, new Budget(BYTES_PER_SECOND / 2, clock));
+			// One guest's largest session must not exhaust the budget of all guests.
+			long reserve = (quota == Quota.ANONYMOUS_SESSIONS) ? RequestLimits.VALUE_BYTES : 0;
+			this.all.put(quota, new Budget(BYTES_PER_SECOND, reserve, clock));
+			this.created.put(quota, new Budget(BYTES_PER_SECOND / 2, reserve, clock));
 		}
-		this.topics = new Budget(BYTES_PER_SECOND, clock);
+		this.topics = new Budget(BYTES_PER_SECOND, 0, clock);
 	}
 
 	void applied(AppliedRow row) {
@@ -88,7 +91,7 @@ final class Budgets {
 		return exists ? List.of(budget) : List.of(budget, Objects.requireNonNull(this.created.get(put.getQuota())));
 	}
 
-	/** A leaky bucket that allows a burst of one second. */
+	/** A leaky bucket that allows a burst of one second plus a reserve. */
 	private static final class Budget {
 
 		/**
@@ -98,14 +101,17 @@ final class Budgets {
 
 		private final long bytesPerSecond;
 
+		private final long reserve;
+
 		private final Clock clock;
 
 		private double debt;
 
 		private long updatedNanos;
 
-		Budget(long bytesPerSecond, Clock clock) {
+		Budget(long bytesPerSecond, long reserve, Clock clock) {
 			this.bytesPerSecond = bytesPerSecond;
+			this.reserve = reserve;
 			this.clock = clock;
 			this.updatedNanos = clock.nanoTime();
 		}
@@ -120,7 +126,7 @@ final class Budgets {
 
 		synchronized boolean isSpent() {
 			spend(0);
-			return this.debt > this.bytesPerSecond;
+			return this.debt > this.bytesPerSecond + this.reserve;
 		}
 
 	}

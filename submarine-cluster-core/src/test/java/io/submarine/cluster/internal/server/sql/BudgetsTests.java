@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LostNames;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.junit.jupiter.api.Test;
 
 import io.submarine.cluster.internal.protocol.Command;
@@ -22,7 +25,7 @@ class BudgetsTests extends LogTestSupport {
 	void newEntriesOfAllInstancesMayUseHalfOfTheBudgetOfTheirQuota() {
 		LogInstance first = start("a");
 		LogInstance second = start("b");
-		for (int i = 0; i < 8; i++) {
+		for (int i = 0; i < 18; i++) {
 			write(first, put("guest" + i, Quota.ANONYMOUS_SESSIONS));
 		}
 		await(second.read("k"));
@@ -32,6 +35,19 @@ class BudgetsTests extends LogTestSupport {
 		assertThat(second.server.local().budgetRefusal(put("new", Quota.RATE_LIMITS))).isNull();
 		advance(1);
 		assertThat(second.server.local().budgetRefusal(put("new", Quota.ANONYMOUS_SESSIONS))).isNull();
+	}
+
+	@Test
+	void largestSessionOfOneGuestLeavesRoomForOtherGuests() {
+		LogInstance first = start("a");
+		Command.Builder largest = put("large", Quota.ANONYMOUS_SESSIONS).toBuilder();
+		largest.getTransactionBuilder()
+			.getSuccessBuilder(0)
+			.getPutBuilder()
+			.setKey(Keys.HTTP_SESSIONS + "shop/large")
+			.setValue(ByteString.copyFrom(new byte[RequestLimits.VALUE_BYTES]));
+		write(first, largest.build());
+		assertThat(first.server.local().budgetRefusal(put("new", Quota.ANONYMOUS_SESSIONS))).isNull();
 	}
 
 	@Test
@@ -78,6 +94,24 @@ class BudgetsTests extends LogTestSupport {
 		publisher.publishBytes("t", ByteString.copyFromUtf8("2"));
 		advance(3);
 		assertThat(received).containsExactly("1", "2");
+	}
+
+	@Test
+	void reportedLossReachesOtherInstancesInOrderAndNamesItsDestination() {
+		Topics publisher = startWithTopics(create("a"));
+		List<String> local = new ArrayList<>();
+		publisher.subscribeBytes("t", (message) -> local.add(message.toStringUtf8()), local::addAll);
+		List<String> received = new ArrayList<>();
+		startWithTopics(create("b")).subscribeBytes("t", (message) -> received.add(message.toStringUtf8()),
+				received::addAll);
+		advance(1);
+		publisher.publishLoss("t", "/first");
+		publisher.publishToOthers("t", "/chat", ByteString.copyFromUtf8("1"));
+		advance(1);
+		publisher.publishLoss("t", "/last");
+		advance(1);
+		assertThat(received).containsExactly("/first" + LostNames.END, "1", "/last" + LostNames.END);
+		assertThat(local).isEmpty();
 	}
 
 	@Test
