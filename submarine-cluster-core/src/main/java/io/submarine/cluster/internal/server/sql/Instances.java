@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,10 @@ final class Instances {
 			this.known.remove(writer);
 		}
 		else if (row.content().hasReport()) {
-			Instance seen = new Instance(writer, row.content().getReport(), this.newestMillis, this.coveredMillis);
+			InstanceReport report = row.content().getReport();
+			// Each status check lists all servers, on the thread that also renews leases.
+			ServerAddress address = report.getAddress().isEmpty() ? null : ServerAddress.parse(report.getAddress());
+			Instance seen = new Instance(writer, report, address, this.newestMillis, this.coveredMillis);
 			if (this.known.put(writer, seen) == null) {
 				this.known.values().removeIf((instance) -> !isRemembered(instance));
 			}
@@ -179,14 +183,15 @@ final class Instances {
 			.orElse(0);
 	}
 
-	private record Instance(long writer, InstanceReport report, long seenMillis, long coveredMillis) {
+	private record Instance(long writer, InstanceReport report, @Nullable ServerAddress parsed, long seenMillis,
+			long coveredMillis) {
 
 		boolean isClient() {
-			return this.report.getAddress().isEmpty();
+			return this.parsed == null;
 		}
 
 		ServerAddress address() {
-			return ServerAddress.parse(this.report.getAddress());
+			return Objects.requireNonNull(this.parsed);
 		}
 
 	}

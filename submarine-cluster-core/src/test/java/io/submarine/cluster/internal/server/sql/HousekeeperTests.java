@@ -19,6 +19,12 @@ class HousekeeperTests extends LogTestSupport {
 	private static final int NEXT_LEVEL = FormatLevel.NEWEST + 1;
 
 	@Test
+	void statusChecksDoNotParseTheAddressesAgain() {
+		Instances instances = runtime(start("parsed")).instances();
+		assertThat(instances.servers().get(0)).isSameAs(instances.servers().get(0));
+	}
+
+	@Test
 	void oldestServerIsTheHousekeeperUntilItFallsSilent() {
 		LogInstance client = start("c", (options) -> options.client = true);
 		LogInstance first = start("b");
