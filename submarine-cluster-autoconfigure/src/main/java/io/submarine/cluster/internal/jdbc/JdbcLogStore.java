@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -152,28 +153,40 @@ public final class JdbcLogStore implements LogStore {
 	@Override
 	public boolean append(RowId anchor, long tag, long writer, ByteString content) {
 		Statements writes = connections().writes;
-		if (this.appendFailed) {
-			call(writes, false, (sql) -> terminateStalledAppends(writes, sql));
-		}
+		boolean blocked = this.appendFailed && call(writes, false, (sql) -> remainsBlocked(writes, sql));
 		return call(writes, true, (sql) -> {
 			this.appendFailed = true;
-			boolean inserted = writes.tryInsert(sql.append,
-					sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
-			this.appendFailed = false;
-			return inserted;
+			try {
+				boolean inserted = writes.tryInsert(sql.append,
+						sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
+				this.appendFailed = false;
+				return inserted;
+			}
+			catch (SQLException ex) {
+				throw (blocked && SqlFailure.of(ex) == SqlFailure.TIMEOUT) ? SqlFailure.headLocked(ex) : ex;
+			}
 		});
 	}
 
-	private boolean terminateStalledAppends(Statements writes, LogSql sql) throws SQLException {
+	/**
+	 * Terminates the stalled appends on PostgreSQL, and returns whether another session
+	 * holds the head row on MySQL, where the timeout of an append does not name its
+	 * cause.
+	 */
+	private boolean remainsBlocked(Statements writes, LogSql sql) throws SQLException {
 		// A user who may not terminate sessions must still be able to append.
 		this.appendFailed = false;
-		boolean terminated = sql.schema.isPostgres()
-				&& !writes.query(Postgres.TERMINATE_STALLED_APPENDS, ResultSet::getRow).isEmpty();
-		if (terminated) {
+		if (sql.schema.isPostgres() && !writes.query(Postgres.TERMINATE_STALLED_APPENDS, ResultSet::getRow).isEmpty()) {
 			logger.warn("Cluster '{}' has terminated the database session of a frozen or unreachable instance, "
 					+ "because its unfinished write blocked all other instances.", displayName(this.name));
 		}
-		return terminated;
+		try {
+			return sql.schema.isMySql() && writes.query(LogSql.UNLOCKED_HEAD, ResultSet::getRow, this.name).isEmpty();
+		}
+		catch (SQLSyntaxErrorException ex) {
+			// MySQL demands a privilege for this query that the append does not need.
+			return false;
+		}
 	}
 
 	@Override

@@ -12,6 +12,8 @@ final class LogSql {
 
 	static final String HEAD = "SELECT 1 FROM submarine_head WHERE name = ?";
 
+	static final String UNLOCKED_HEAD = HEAD + " FOR UPDATE SKIP LOCKED";
+
 	static final String CONTENT = "SELECT content FROM submarine_log WHERE name = ? AND idx = ? AND tag = ?";
 
 	static final String CHUNK = "SELECT content FROM submarine_snapshot WHERE name = ? AND idx = ? AND tag = ? AND chunk = ?";
@@ -42,8 +44,10 @@ final class LogSql {
 	final String insertHead;
 
 	/**
-	 * Locks the head row so that appends take turns. The primary key alone keeps the
-	 * indexes unique. MySQL lets an administrator write to a replica, so the statement
+	 * Takes a lock so that appends take turns. The primary key alone keeps the indexes
+	 * unique. PostgreSQL uses an advisory lock, which a forgotten transaction cannot hold
+	 * by accident. Its key contains the table's ID, because all schemas of a database
+	 * share these locks. MySQL lets an administrator write to a replica, so the statement
 	 * checks for one.
 	 */
 	final String append;
@@ -67,17 +71,18 @@ final class LogSql {
 		String logConflict = schema.onConflict("name, idx");
 		String snapshotConflict = schema.onConflict("name, idx, tag, chunk");
 		this.insertHead = "INSERT INTO submarine_head (name) VALUES (?)" + schema.onConflict("name");
-		this.append = INTO_LOG + (schema.isPostgres() ? """
+		String postgresRow = """
 				SELECT name, n, ?, ?, %s, ?
-				FROM (SELECT name FROM submarine_head WHERE name = ? FOR UPDATE) h, submarine_next(name, ?, ?, ?) n
-				WHERE n > 0""".formatted(now)
-				: """
-						SELECT MAX(h.name), MAX(idx + 1), ?, ?, %s, ?
-						FROM submarine_head h %s submarine_log l ON l.name = h.name WHERE h.name = ? AND idx >= ?
-						HAVING SUM(CASE WHEN idx = ? AND tag = ? THEN 1 WHEN writer = ? THEN 2 ELSE 0 END) = 1%s"""
-					.formatted(now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN",
-							schema.isMySql() ? " AND NOT %s FOR UPDATE".formatted(this.replica) : ""))
-				+ logConflict;
+				FROM (SELECT name, pg_advisory_xact_lock(tableoid::int, hashtext(name))
+					FROM submarine_head WHERE name = ?) h, submarine_next(name, ?, ?, ?) n
+				WHERE n > 0""".formatted(now);
+		String otherRow = """
+				SELECT MAX(h.name), MAX(idx + 1), ?, ?, %s, ?
+				FROM submarine_head h %s submarine_log l ON l.name = h.name WHERE h.name = ? AND idx >= ?
+				HAVING SUM(CASE WHEN idx = ? AND tag = ? THEN 1 WHEN writer = ? THEN 2 ELSE 0 END) = 1%s""".formatted(
+				now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN",
+				schema.isMySql() ? " AND NOT %s FOR UPDATE".formatted(this.replica) : "");
+		this.append = INTO_LOG + (schema.isPostgres() ? postgresRow : otherRow) + logConflict;
 		// The rows are sorted by the caller, because MySQL would sort them on disk.
 		this.poll = """
 				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ? AND OCTET_LENGTH(content) <= %s THEN content END

@@ -29,13 +29,15 @@ final class Postgres {
 	/**
 	 * Ends the appends that hold their lock while they wait for a frozen or unreachable
 	 * client. The commit needs the client's last message, and the server has no timeout
-	 * for that wait. Without further privileges, the statement sees only the sessions of
+	 * for that wait. An append that has inserted nothing holds the lock without a
+	 * transaction ID. Without further privileges, the statement sees only the sessions of
 	 * the same user.
 	 */
 	static final String TERMINATE_STALLED_APPENDS = """
 			SELECT pg_terminate_backend(pid) FROM pg_stat_activity
 			WHERE datname = current_database() AND state = 'active'
-				AND wait_event = 'ClientRead' AND backend_xid IS NOT NULL AND query LIKE 'INSERT INTO submarine_log %'
+				AND wait_event = 'ClientRead' AND query LIKE 'INSERT INTO submarine_log %'
+				AND (backend_xid IS NOT NULL OR pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory'))
 				AND query_start < clock_timestamp() - INTERVAL '2 seconds'""";
 
 	private static final String DRIVER_CONNECTION = "org.postgresql.PGConnection";

@@ -12,7 +12,8 @@ import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 enum SqlFailure {
 
 	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
-	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, DISK_FULL, PACKET_LIMIT, OTHER;
+	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, HEAD_LOCKED, DISK_FULL,
+	PACKET_LIMIT, OTHER;
 
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
@@ -24,6 +25,10 @@ enum SqlFailure {
 
 	static SQLException connectionLimit(String detail, SQLException cause) {
 		return new SQLException(detail, "53300", cause);
+	}
+
+	static SQLException headLocked(SQLException timeout) {
+		return new SQLException(timeout.getMessage(), "55L01", timeout);
 	}
 
 	static SQLException readOnly(String detail) {
@@ -69,6 +74,7 @@ enum SqlFailure {
 				case "23505" -> DUPLICATE_KEY;
 				case "40001", "40P01", "90131" -> ROLLED_BACK;
 				case "53100" -> DISK_FULL;
+				case "55L01" -> HEAD_LOCKED;
 				case "55006" -> RESTORING;
 				case "57014", "55P03", "HYT00" -> TIMEOUT;
 				case "42P01", "42883", "42S02", "42S03", "42S04" -> NO_TABLE;
@@ -118,6 +124,7 @@ enum SqlFailure {
 			case NO_TABLE -> "A table or function of the cluster does not exist, or has been emptied";
 			case RESTORING -> "The database is being restored";
 			case TIMEOUT -> "The database did not complete a statement in time";
+			case HEAD_LOCKED -> "Another database session has locked the cluster's row in submarine_head";
 			case DISK_FULL -> "The disk of the database is full";
 			case PACKET_LIMIT -> "A statement is larger than the database allows";
 			case NO_COLUMN -> "A table of the cluster does not have the expected columns";
@@ -155,6 +162,8 @@ enum SqlFailure {
 					+ "submarine_head, submarine_log, submarine_snapshot and submarine_outbox. On PostgreSQL, also "
 					+ "grant EXECUTE on the function submarine_next." + (running ? "" : " " + SELECT_SCHEMA);
 			case RESTORING -> "Wait until the restore has finished.";
+			case HEAD_LOCKED -> "No instance can write until that session's transaction ends. Find the oldest "
+					+ "transaction in information_schema.innodb_trx, and end it.";
 			case DISK_FULL -> "Free or add disk space on the database server.";
 			case PACKET_LIMIT -> "Set max_allowed_packet to at least 16M on the database server.";
 			case READ_ONLY -> "Connect to the writable primary database, for example with a DataSource bean that is "

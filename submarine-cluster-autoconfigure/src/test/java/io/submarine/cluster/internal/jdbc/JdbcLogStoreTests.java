@@ -65,6 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -92,6 +93,8 @@ import static org.mockito.Mockito.mock;
 class JdbcLogStoreTests extends LogStoreContract {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
+
+	private static final String TAKE_TURN = "SELECT pg_advisory_xact_lock(tableoid::int, hashtext(name)) FROM submarine_head";
 
 	private static final Deque<AutoCloseable> servers = new ArrayDeque<>();
 
@@ -376,10 +379,6 @@ class JdbcLogStoreTests extends LogStoreContract {
 			assertStartFails(true, limited, "lacks a privilege", "Grant SELECT");
 			this.admin.execute("GRANT DELETE ON submarine_%s TO limited".formatted(table));
 		}
-		if (postgres) {
-			assertStartFails(true, limited, "lacks a privilege", "Grant SELECT");
-			this.admin.execute("GRANT UPDATE ON submarine_head TO limited");
-		}
 		LogStore store = created(open("shop", true, pool(limited)));
 		RowId last = append(store, FIRST, 1);
 		snapshot(store, last);
@@ -453,18 +452,43 @@ class JdbcLogStoreTests extends LogStoreContract {
 	void blockedAppendTimesOutWithoutDelayingPollsAndSnapshots() throws SQLException {
 		assumeOneServerForEachDriver();
 		LogStore store = created(prepared());
-		Connection blocker = uncommitted("SELECT * FROM submarine_head FOR UPDATE");
+		Connection blocker = uncommitted(is("postgresql") ? TAKE_TURN : "SELECT * FROM submarine_head FOR UPDATE");
 		Future<?> append = this.threads
 			.submit(() -> assertFails(() -> append(store, FIRST, 1), Problem.UNAVAILABLE, true, "in time"));
 		store.writeChunk(new RowId(2, 2), 0, DATA);
 		assertThat(store.poll(1)).hasSize(1);
 		assertThat(append).isNotDone().succeedsWithin(LIMIT);
+		if (!is("postgresql")) {
+			assertFails(() -> append(store, FIRST, 1), Problem.UNAVAILABLE, true,
+					"has locked the cluster's row in submarine_head");
+		}
 		blocker.rollback();
 		append(store, FIRST, 1);
 	}
 
 	@Test
-	void instanceThatFreezesDuringAnAppendCannotBlockTheOthers() {
+	void forgottenRowLocksDoNotBlockAppendsOnPostgres() throws SQLException {
+		assumeTrue(is("postgresql", "pgbouncer"), "MySQL has no other lock that ends with the transaction");
+		LogStore store = created(prepared());
+		uncommitted("UPDATE submarine_head SET name = name; SELECT * FROM submarine_head, submarine_log FOR UPDATE");
+		append(store, FIRST, 1);
+		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L);
+	}
+
+	@Test
+	void otherClustersAndSchemasDoNotWaitForATurnOnPostgres() throws SQLException {
+		assumeTrue(is("postgresql"), "PgBouncer does not preserve the schema");
+		open("shop");
+		uncommitted(TAKE_TURN);
+		assertWorks(open("billing"));
+		this.admin.execute("CREATE SCHEMA staging");
+		assertWorks(open("shop", true, pool(this.url + "&currentSchema=staging")));
+	}
+
+	/** An append with an outdated anchor inserts nothing, but still takes its turn. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void instanceThatFreezesDuringAnAppendCannotBlockTheOthers(boolean inserts) {
 		assumeTrue(!is("h2", "mysql"), "The driver must accept a standard socket factory");
 		LogStore store = created(prepared());
 		LogStore frozen = open("shop", true, pool(this.url + "&socketFactory=" + FreezingSockets.class.getName()));
@@ -477,15 +501,16 @@ class JdbcLogStoreTests extends LogStoreContract {
 				freeze.complete(null);
 				thaw.join();
 			});
-			return frozen.append(last, 99, 7, DATA);
+			return frozen.append(inserts ? last : FIRST, 99, 7, DATA);
 		});
 		assertThat(freeze).succeedsWithin(LIMIT);
 		// MySQL's protocol needs no further message after a statement has begun.
 		if (!is("mariadb")) {
 			await().atMost(LIMIT)
 				.until(() -> !this.admin
-					.queryForList("SELECT 1 FROM pg_stat_activity WHERE backend_xid IS NOT NULL "
-							+ "AND query LIKE 'INSERT INTO submarine_log%'")
+					.queryForList(
+							"SELECT 1 FROM pg_stat_activity JOIN pg_locks USING (pid) WHERE locktype = 'advisory' "
+									+ "AND query LIKE 'INSERT INTO submarine_log%'")
 					.isEmpty());
 			assertFails(() -> append(store, last, 1), Problem.UNAVAILABLE, true, "in time");
 		}
