@@ -136,6 +136,7 @@
 				<configuration>
 					<!-- Like an application, the tests obtain these libraries through starters. -->
 					<ignoredUsedUndeclaredDependencies>
+						<dependency>jakarta.annotation:jakarta.annotation-api</dependency>
 						<dependency>org.assertj:assertj-core</dependency>
 						<dependency>org.awaitility:awaitility</dependency>
 						<dependency>org.junit.jupiter:junit-jupiter-params</dependency>

@@ -25,6 +25,11 @@
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>

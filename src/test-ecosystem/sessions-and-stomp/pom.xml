@@ -19,6 +19,11 @@
 	<dependencies>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
@@ -97,7 +102,7 @@
 					<execution>
 						<id>default-testCompile</id>
 						<!-- Shares the browser with the integration tests, whose processes must not find web frameworks on their class path.
-						     Shares the WebSocket client and the instances with the tests of the topics guide. -->
+						     Shares the WebSocket client and the login with the tests of the topics guide. -->
 						<configuration>
 							<compileSourceRoots>
 								<root>${project.basedir}/src/test/java</root>
@@ -112,7 +117,7 @@
 								<include>**/browser/package-info.java</include>
 								<include>**/stomp/*.java</include>
 								<include>**/topics/BrowserSocket.java</include>
-								<include>**/topics/WebInstances.java</include>
+								<include>**/topics/OptionalLogin.java</include>
 							</testIncludes>
 						</configuration>
 					</execution>

@@ -2,40 +2,33 @@ package io.submarine.examples;
 
 import java.time.Duration;
 
+import io.submarine.cluster.test.TestCluster;
 import io.submarine.examples.settings.SettingsApplication;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
-import org.springframework.context.ApplicationContext;
-import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@SpringBootTest(classes = SettingsApplication.class, webEnvironment = WebEnvironment.RANDOM_PORT)
-@DirtiesContext
 class SettingsApplicationTests {
 
-	@Autowired
-	private ApplicationContext application;
+	@RegisterExtension
+	final TestCluster cluster = TestCluster.serverList(SettingsApplication.class).size(1);
 
 	@Test
 	void newInstanceLoadsExistingSettingsAndBothInstancesSeeLaterChanges() {
-		RestClient first = Instances.clientOf(this.application);
+		RestClient first = RestClient.create(this.cluster.instance(0).uri("/"));
 		first.put().uri("/settings/colour?value=red").retrieve().toBodilessEntity();
-		try (var joined = Instances.join(this.application, SettingsApplication.class)) {
-			RestClient second = Instances.clientOf(joined);
-			assertThat(settingsOf(second)).isEqualTo("{\"colour\":\"red\"}");
+		RestClient second = RestClient.create(this.cluster.add().uri("/"));
+		assertThat(settingsOf(second)).isEqualTo("{\"colour\":\"red\"}");
 
-			second.put().uri("/settings/colour?value=blue").retrieve().toBodilessEntity();
-			awaitSettings(first, "{\"colour\":\"blue\"}");
+		second.put().uri("/settings/colour?value=blue").retrieve().toBodilessEntity();
+		awaitSettings(first, "{\"colour\":\"blue\"}");
 
-			first.delete().uri("/settings/colour").retrieve().toBodilessEntity();
-			awaitSettings(second, "{}");
-		}
+		first.delete().uri("/settings/colour").retrieve().toBodilessEntity();
+		awaitSettings(second, "{}");
 	}
 
 	private static void awaitSettings(RestClient instance, String expected) {

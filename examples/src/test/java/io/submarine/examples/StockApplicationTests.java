@@ -5,14 +5,14 @@ import java.util.stream.IntStream;
 import io.submarine.examples.fencing.StockApplication;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
-import org.springframework.context.ApplicationContext;
+import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -23,8 +23,8 @@ import static org.mockito.BDDMockito.willAnswer;
 @DirtiesContext
 class StockApplicationTests {
 
-	@Autowired
-	private ApplicationContext application;
+	@LocalServerPort
+	private int port;
 
 	@MockitoSpyBean
 	private JdbcClient jdbc;
@@ -55,7 +55,7 @@ class StockApplicationTests {
 	}
 
 	private Integer restock(long item) {
-		return Instances.clientOf(this.application)
+		return RestClient.create("http://127.0.0.1:" + this.port)
 			.post()
 			.uri("/stock/{item}?amount=1", item)
 			.retrieve()

@@ -1,6 +1,7 @@
 package io.submarine.example;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.Cluster;
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,8 +115,27 @@ class FailoverTests {
 		}
 	}
 
-	private static TestCluster cluster(boolean database) {
-		return (database ? TestCluster.database(Shop.class) : TestCluster.serverList(Shop.class))
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void crashEndsARunningJobAndAnotherInstanceTakesItOver(boolean database) {
+		try (TestCluster cluster = cluster(database, EndlessJob.class).start()) {
+			await().atMost(WAIT).until(() -> runners(cluster).size() == 1);
+			ApplicationInstance runner = runners(cluster).get(0);
+			EndlessJob job = runner.bean(EndlessJob.class);
+
+			runner.crash();
+
+			assertThat(job.running).isFalse();
+			await().atMost(WAIT).until(() -> runners(cluster).size() == 1);
+		}
+	}
+
+	private static List<ApplicationInstance> runners(TestCluster cluster) {
+		return cluster.running().stream().filter((instance) -> instance.bean(EndlessJob.class).running).toList();
+	}
+
+	private static TestCluster cluster(boolean database, Class<?>... more) {
+		return (database ? TestCluster.database(Shop.class, more) : TestCluster.serverList(Shop.class, more))
 			.properties("submarine.cluster.heartbeat-timeout=3s");
 	}
 
@@ -128,6 +150,24 @@ class FailoverTests {
 
 	private static String nameOf(ApplicationInstance instance) {
 		return RestClient.create().get().uri(instance.uri("/name")).retrieve().body(String.class);
+	}
+
+	@EnableScheduling
+	static class EndlessJob {
+
+		volatile boolean running;
+
+		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
+		void run() throws InterruptedException {
+			this.running = true;
+			try {
+				Thread.sleep(Duration.ofMinutes(5).toMillis());
+			}
+			finally {
+				this.running = false;
+			}
+		}
+
 	}
 
 }

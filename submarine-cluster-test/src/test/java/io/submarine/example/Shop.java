@@ -37,7 +37,6 @@ class Shop implements ApplicationRunner {
 		this.store = store;
 		this.jdbc = jdbc;
 		this.environment = environment;
-		jdbc.execute("CREATE TABLE IF NOT EXISTS orders (id INT)");
 		// A bean that needs a quorum must not block the startup of the other servers.
 		store.put("started", true);
 	}

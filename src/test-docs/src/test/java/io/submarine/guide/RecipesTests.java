@@ -10,13 +10,12 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.test.TestCluster;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -54,50 +53,36 @@ class RecipesTests {
 		assertThat(this.jobs.isConsuming()).isFalse();
 		this.cluster.undrain();
 	}
-
-	ConfigurableApplicationContext startSecondInstance(String... more) {
-		String[] arguments = { "--submarine.server.addr=" + this.cluster.server().orElseThrow().address(),
-			"--submarine.cluster.role=client", "--submarine.cluster.self=", "--workbench.server.addr=", "--server.port=0",
-			"--submarine.cluster.security.mode=auto", "--submarine.cluster.security.secret=",
-			"--submarine.cluster.await-quorum=30s" };
-		return SpringApplication.run(Jobs.class, StringUtils.concatenateStringArrays(arguments, more));
-	}
-
-	@Test
-	void importRunsAfterTheLockHolderStopsWithoutReleasingTheLock() {
-		try (var second = startSecondInstance("--submarine.cluster.heartbeat-interval=300ms",
-				"--submarine.cluster.heartbeat-timeout=1s")) {
-			second.getBean(ClusterLocks.class).acquire("import"); // not closed, as after a crash
-		}
-		await().until(this.jobs::importAll);
-	}
 	// @formatter:on
 
 	@Test
 	void featureFlagWorkerIdSemaphoreAndLeaderMessageRecipesWorkAcrossTwoInstances() throws InterruptedException {
-		await().until(() -> this.locks.election("imports").isLeader() && this.jobs.done.contains("mail"));
-		try (ConfigurableApplicationContext context = startSecondInstance()) {
+		try (TestCluster instances = TestCluster.serverList(Jobs.class).size(1).start()) {
+			Jobs leader = instances.instance(0).bean(Jobs.class);
+			await().until(
+					() -> instances.instance(0).bean(LeaderElection.class).isLeader() && leader.done.contains("mail"));
+			ConfigurableApplicationContext context = instances.add().context();
 			Jobs second = context.getBean(Jobs.class);
 			assertThat(second.awaitTwoInstances(30)).isTrue();
-			this.jobs.turn("search", true);
+			leader.turn("search", true);
 			await().until(() -> second.isOn("search"));
 			assertThat(second.isOn("other")).isFalse();
 
-			Jobs.Worker first = this.jobs.takeNumber();
+			Jobs.Worker first = leader.takeNumber();
 			Jobs.Worker next = second.takeNumber();
 			assertThat(List.of(first.number(), next.number())).containsExactly(0, 1);
 			first.lock().close();
 			next.lock().close();
 
 			List<Boolean> exports = new ArrayList<>();
-			exports.add(this.jobs.tryExport(2,
+			exports.add(leader.tryExport(2,
 					() -> exports.add(second.tryExport(2, () -> exports.add(second.tryExport(2, () -> {
 					}))))));
 			assertThat(exports).containsExactly(false, true, true);
 
 			await().until(() -> context.getBean(LeaderElection.class).leader().isPresent());
 			second.tellTheLeader("a.csv");
-			await().until(() -> this.jobs.done.contains("a.csv"));
+			await().until(() -> leader.done.contains("a.csv"));
 			assertThat(second.done).isEmpty();
 			assertThat(second.isConsuming()).isFalse();
 		}

@@ -33,7 +33,7 @@ final class Deployment {
 
 	private final String name = "test-" + UUID.randomUUID();
 
-	final DatabaseCleanup cleanup = new DatabaseCleanup(this.name);
+	final SharedDatabase data = new SharedDatabase(this.name);
 
 	private final String secret = UUID.randomUUID().toString();
 
@@ -92,7 +92,7 @@ final class Deployment {
 			if (this.database) {
 				context.addApplicationListener((event) -> {
 					if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
-						this.cleanup.remember(context);
+						this.data.remember(context);
 					}
 				});
 			}
@@ -116,9 +116,7 @@ final class Deployment {
 		}
 		properties.put("submarine.cluster.member.id", "");
 		properties.put("submarine.cluster.member.host", HOST);
-		// Spring Boot would give each instance an embedded database of its own.
-		properties.put("spring.datasource.generate-unique-name", false);
-		properties.put("spring.datasource.name", this.name);
+		this.data.share(environment, properties);
 		properties.put("spring.jmx.unique-names", true);
 		properties.put("server.address", HOST);
 		properties.put("server.port", 0);

@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.SpringApplication;
@@ -84,11 +85,17 @@ final class Incarnation {
 
 	private void awaitStartup(BooleanSupplier farEnough) {
 		await(() -> farEnough.getAsBoolean() || !this.main.isAlive(), TIMEOUT, () -> "is still starting");
-		if (this.failure != null) {
+		Throwable thrown = this.failure;
+		if (thrown != null) {
 			throw new IllegalStateException(
-					"The application failed to start as %s. Cause: %s".formatted(this.name, this.failure),
-					this.failure);
+					"The application failed to start as %s. Cause: %s".formatted(this.name, reason(thrown)), thrown);
 		}
+	}
+
+	/** Skips the exceptions in which Spring wraps the cause. */
+	private static Throwable reason(Throwable thrown) {
+		Throwable cause = thrown.getCause();
+		return (thrown instanceof BeansException && cause != null) ? reason(cause) : thrown;
 	}
 
 	/** Returns the context from the end of the startup until it is closed. */

@@ -1,10 +1,12 @@
 package io.submarine.cluster.test;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -53,6 +55,8 @@ public final class TestCluster
 	private final List<Class<?>> sources = new ArrayList<>();
 
 	private final Map<String, Supplier<?>> properties = new LinkedHashMap<>();
+
+	private final Map<Integer, Map<String, Object>> instanceProperties = new HashMap<>();
 
 	private final List<ApplicationContextInitializer<ConfigurableApplicationContext>> initializers = new ArrayList<>();
 
@@ -118,6 +122,18 @@ public final class TestCluster
 	}
 
 	/**
+	 * Sets properties of one initial instance, which override those of all instances.
+	 * @param index the position of the instance, starting at 0
+	 * @param pairs the properties in the form {@code name=value}
+	 * @return this cluster
+	 */
+	public TestCluster propertiesOf(int index, String... pairs) {
+		requireNotStarted();
+		this.instanceProperties.computeIfAbsent(index, (key) -> new HashMap<>()).putAll(parse(pairs));
+		return this;
+	}
+
+	/**
 	 * Sets a property of all instances whose value is not known yet, such as the URL of a
 	 * database in a container.
 	 * @param name the name of the property
@@ -156,10 +172,14 @@ public final class TestCluster
 			this.instances.forEach(ApplicationInstance::awaitJoined);
 			return this;
 		}
+		this.instanceProperties.keySet()
+			.forEach((index) -> Assert.state(index >= 0 && index < this.size,
+					() -> "The test sets properties of instance %s, but the size of the cluster is %s.".formatted(index,
+							this.size)));
 		this.deployment = new Deployment(this.database, this.size);
 		try {
 			while (this.instances.size() < this.size) {
-				define(Map.of());
+				define(this.instanceProperties.getOrDefault(this.instances.size(), Map.of()));
 			}
 			start(this.instances);
 			return this;
@@ -179,7 +199,14 @@ public final class TestCluster
 	 */
 	public ApplicationInstance add(String... pairs) {
 		ApplicationInstance instance = define(parse(pairs));
-		start(List.of(instance));
+		try {
+			start(List.of(instance));
+		}
+		finally {
+			if (!instance.isRunning()) {
+				this.instances.remove(instance);
+			}
+		}
 		return instance;
 	}
 
@@ -225,8 +252,14 @@ public final class TestCluster
 		boolean interrupted = Thread.interrupted();
 		// Otherwise, the survivors would take over work only to be interrupted.
 		all.forEach((incarnation) -> incarnation.links.cut());
-		all.forEach((incarnation) -> attempt(incarnation::crash, problems));
-		attempt(ending.cleanup::run, problems);
+		// A disconnected instance spends most of its shutdown waiting for timeouts.
+		CompletableFuture
+			.allOf(all.stream()
+				.map((incarnation) -> CompletableFuture.runAsync(() -> attempt(incarnation::crash, problems),
+						(task) -> new Thread(task, "test-cluster-close").start()))
+				.toArray(CompletableFuture<?>[]::new))
+			.join();
+		attempt(ending.data::cleanUp, problems);
 		attempt(ending::deleteFiles, problems);
 		this.instances.clear();
 		this.deployment = null;

@@ -6,9 +6,12 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.context.annotation.Import;
 
 /** The application that the complete example of {@code docs/testing.md} tests. */
 @SpringBootApplication
+@Import(DataSourceAutoConfiguration.class)
 class Jobs {
 
 	private final ClusterLocks locks;

@@ -1,5 +1,6 @@
 package io.submarine.docs.topics;
 
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,8 @@ public final class BrowserSocket implements WebSocket.Listener, AutoCloseable {
 			builder.header("Authorization",
 					"Basic " + Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8)));
 		}
-		this.socket = builder.buildAsync(WebInstances.uri(instance, "ws", path), this).join();
+		String port = instance.getEnvironment().getProperty("local.server.port");
+		this.socket = builder.buildAsync(URI.create("ws://127.0.0.1:" + port + path), this).join();
 	}
 
 	public void send(String text) {

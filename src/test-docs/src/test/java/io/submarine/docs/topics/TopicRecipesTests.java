@@ -2,7 +2,6 @@ package io.submarine.docs.topics;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -11,11 +10,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.topic.Topics;
-import org.junit.jupiter.api.AfterAll;
+import io.submarine.cluster.test.TestCluster;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -30,34 +29,31 @@ import static org.awaitility.Awaitility.await;
 @Timeout(60)
 class TopicRecipesTests {
 
-	private static WebInstances instances;
+	@RegisterExtension
+	static final TestCluster cluster = TestCluster.serverList(Application.class, OptionalLogin.class)
+		.size(1)
+		.properties("spring.config.name=none", "spring.application.name=chat",
+				"submarine.cluster.sessions.enabled=false");
 
 	private static ApplicationContext first;
 
 	private static ApplicationContext second;
 
 	@BeforeAll
-	static void start(@TempDir Path directory) {
-		instances = new WebInstances(directory);
-		first = instances.start(Application.class);
-		second = instances.start(Application.class);
-	}
-
-	@AfterAll
-	static void stop() {
-		instances.close();
+	static void start() {
+		first = cluster.instance(0).context();
+		second = cluster.add().context();
 	}
 
 	@Test
 	void sseStreamReceivesMessagesFromAnotherInstanceAndClosesAfterMissedMessages() throws Exception {
 		try (Stream<String> lines = BrowserSocket.HTTP
-			.send(HttpRequest.newBuilder(WebInstances.uri(second, "http", "/news")).build(),
-					HttpResponse.BodyHandlers.ofLines())
+			.send(HttpRequest.newBuilder(cluster.instance(1).uri("/news")).build(), HttpResponse.BodyHandlers.ofLines())
 			.body()) {
 			Iterator<String> events = lines.filter((line) -> line.startsWith("data:")).iterator();
 			RestClient.create()
 				.post()
-				.uri(WebInstances.uri(first, "http", "/news"))
+				.uri(cluster.instance(0).uri("/news"))
 				.body("Hello\nWorld")
 				.retrieve()
 				.toBodilessEntity();

@@ -1,6 +1,5 @@
 package io.submarine.cluster.integration.stomp;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +9,12 @@ import javax.sql.DataSource;
 
 import io.submarine.cluster.autoconfigure.ClusterDataSource;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.test.TestCluster;
 import io.submarine.docs.topics.BrowserSocket;
-import io.submarine.docs.topics.WebInstances;
+import io.submarine.docs.topics.OptionalLogin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -60,7 +59,7 @@ import static org.awaitility.Awaitility.await;
 @ValueSource(booleans = { false, true })
 class StompBridgeTests {
 
-	private static WebInstances instances;
+	private static TestCluster cluster;
 
 	private static ApplicationContext first;
 
@@ -84,17 +83,22 @@ class StompBridgeTests {
 	private Tab anonymous;
 
 	@BeforeParameterizedClassInvocation
-	static void start(boolean databaseMode, @TempDir Path directory) {
-		instances = databaseMode ? new WebInstances(directory, "submarine.server.addr=database:chat",
-				"submarine.cluster.role=server", "submarine.cluster.self=127.0.0.1") : new WebInstances(directory);
-		first = instances.start(Application.class, "submarine.cluster.web.namespace=");
-		second = instances.start(Application.class, "submarine.cluster.stomp.close-on-gap=false");
-		third = instances.start(Application.class, "spring.main.lazy-initialization=true", "ordered=true");
+	static void start(boolean databaseMode) {
+		cluster = databaseMode ? TestCluster.database(Application.class, OptionalLogin.class)
+				: TestCluster.serverList(Application.class, OptionalLogin.class);
+		cluster.size(1)
+			.properties("spring.config.name=none", "spring.application.name=chat",
+					"submarine.cluster.sessions.enabled=false")
+			.propertiesOf(0, "submarine.cluster.web.namespace=")
+			.start();
+		first = cluster.instance(0).context();
+		second = cluster.add("submarine.cluster.stomp.close-on-gap=false").context();
+		third = cluster.add("spring.main.lazy-initialization=true", "ordered=true").context();
 	}
 
 	@AfterParameterizedClassInvocation(injectArguments = false)
 	static void stop() {
-		instances.close();
+		cluster.close();
 	}
 
 	@BeforeEach
@@ -264,7 +268,7 @@ class StompBridgeTests {
 	@ValueSource(strings = { "spring.application.name=other", "submarine.cluster.stomp.enabled=false" })
 	void messageIsNotForwardedFromAnotherApplicationOrWhenTheBridgeIsDisabled(String property)
 			throws InterruptedException {
-		try (ConfigurableApplicationContext other = instances.start(Application.class, property)) {
+		try (ConfigurableApplicationContext other = cluster.add(property).context()) {
 			template(other).convertAndSend("/topic/chat", "Hello");
 		}
 		assertReceivedOnlyBy();

@@ -6,6 +6,8 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
@@ -17,21 +19,57 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.util.ClassUtils;
 
-/** Removes what a test cluster has left in databases after all instances have ended. */
-final class DatabaseCleanup {
+/** The application's database, which all instances of a test cluster share. */
+final class SharedDatabase {
 
 	private static final List<String> TABLES = List.of("submarine_log", "submarine_snapshot", "submarine_outbox",
 			"submarine_head");
 
+	private static final String DDL_AUTO = "spring.jpa.hibernate.ddl-auto";
+
 	private final String name;
+
+	private final AtomicBoolean initialized = new AtomicBoolean();
 
 	private volatile @Nullable DataSource database;
 
-	DatabaseCleanup(String name) {
+	SharedDatabase(String name) {
 		this.name = name;
+	}
+
+	/**
+	 * Adds the properties of a starting instance. Spring Boot assumes that an embedded
+	 * database belongs to one application context. It would create a database for each
+	 * instance, and initialize and drop the tables with each of them.
+	 */
+	void share(Environment environment, Map<String, Object> properties) {
+		boolean first = !this.initialized.getAndSet(true);
+		properties.put("spring.datasource.generate-unique-name", false);
+		properties.put("spring.datasource.name", this.name);
+		if (!first && environment.getProperty("spring.sql.init.mode", "embedded").equalsIgnoreCase("embedded")) {
+			properties.put("spring.sql.init.mode", "never");
+		}
+		String ddl = environment.getProperty(DDL_AUTO, "");
+		if (ddl.equals("create") || ddl.equals("create-drop")) {
+			properties.put(DDL_AUTO, first ? "create" : "none");
+		}
+		else if (ddl.isEmpty() && dropsTablesByDefault(environment)) {
+			properties.put(DDL_AUTO, "update");
+		}
+	}
+
+	private static boolean dropsTablesByDefault(Environment environment) {
+		String url = environment.getProperty("spring.datasource.url");
+		boolean embedded = (url != null) ? url.startsWith("jdbc:h2:mem:") : isPresent("org.h2.Driver");
+		return embedded && !isPresent("org.flywaydb.core.Flyway") && !isPresent("liquibase.Liquibase");
+	}
+
+	private static boolean isPresent(String type) {
+		return ClassUtils.isPresent(type, null);
 	}
 
 	/**
@@ -39,13 +77,14 @@ final class DatabaseCleanup {
 	 * pool is closed before the rows can be deleted.
 	 */
 	void remember(ConfigurableApplicationContext instance) {
-		if (this.database == null && ClassUtils.isPresent("org.springframework.boot.jdbc.DataSourceBuilder", null)) {
+		if (this.database == null && isPresent("org.springframework.boot.jdbc.DataSourceBuilder")) {
 			this.database = Copy
 				.of(new ApplicationDatabase(ClusterName.SUBMARINE, instance, ClusterDataSource.class).dataSource());
 		}
 	}
 
-	void run() {
+	/** Removes the cluster's data after all instances have ended. */
+	void cleanUp() {
 		DataSource source = this.database;
 		try {
 			if (source != null) {
