@@ -224,14 +224,16 @@ final class SharedFeed {
 
 	/**
 	 * Returns a key that is equal for readers that can share a catch-up stream. A local
-	 * stream is cheap, so the local server checks each position separately.
+	 * stream is cheap, so the local server checks each position separately. A stream from
+	 * the first revision is always valid, and would hide the positions of an earlier
+	 * history.
 	 */
 	private Object groupKey(FeedReader reader, boolean local) {
 		if (reader.isFull()) {
 			return reader;
 		}
 		return List.of(reader.history,
-				(local || reader.next == 0) ? reader.next : reader.next >= this.live.next - NEAR);
+				(local || reader.next <= 1) ? reader.next : reader.next >= this.live.next - NEAR);
 	}
 
 	/**

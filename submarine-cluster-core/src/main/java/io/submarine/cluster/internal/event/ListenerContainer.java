@@ -93,7 +93,7 @@ final class ListenerContainer implements Lifecycle {
 			return 0;
 		}
 		// Only an instance with a server list can lack a local server, and its revisions
-		// are consecutive.
+		// are consecutive after the first change.
 		LocalServer local = this.events.client.localServer();
 		return (local != null) ? local.localChangesAfter(next - 1)
 				: Math.max(0, this.events.client.view().revision() + 1 - next);

@@ -44,8 +44,8 @@ record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports
 					this.reports.minimum(servers, (report) -> report.getStoreBytes() / ClusterLimits.STORE_PER_FEED,
 							limits.getFeedMaxBytes())));
 		}
-		int level = Math.max(state.formatLevel(),
-				(int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));
+		int level = Math.max(state.formatLevel(), (state.history() == 0) ? this.reports.firstFormatLevel(servers)
+				: (int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));
 		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)

@@ -91,9 +91,11 @@ final class RoleChanges {
 			this.liveness.startLeading(term);
 			this.node.leaderStarted(term);
 			this.commits.startLeading(term);
+			// The format level determines the first revision of a new cluster, so it must
+			// precede the writes of clients.
+			this.configurer.configure();
 			this.status.becameLeader(term);
 			this.reader.advanced();
-			this.configurer.configure();
 		}
 	}
 

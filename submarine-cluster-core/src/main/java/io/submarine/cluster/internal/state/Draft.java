@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import com.google.protobuf.MessageLite;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Incident;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
@@ -298,8 +299,15 @@ final class Draft {
 		this.reservedLeases = source.reservedLeases;
 	}
 
+	/**
+	 * Returns the revision of the next change. Revisions that are far behind the clock
+	 * skip ahead to it once, so that a cluster that has started empty does not reuse the
+	 * fencing tokens of an earlier history.
+	 */
 	long nextRevision() {
-		return Math.max(this.revision + 1, this.minRevision);
+		long clock = micros(this.timeMillis + Math.max(0, this.wallOffsetMillis));
+		boolean skip = this.revision < clock / 2 && FormatLevel.SECOND.appliesAt(this.formatLevel);
+		return Math.max(skip ? clock : this.revision + 1, this.minRevision);
 	}
 
 	/**

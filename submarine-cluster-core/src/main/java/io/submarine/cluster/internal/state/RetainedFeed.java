@@ -15,10 +15,10 @@ import org.pcollections.TreePMap;
  * revisions are after {@link #trimmedTo()}, up to and including {@link #last()}. This
  * record is immutable.
  * <p>
- * Revisions are not consecutive in database mode, so items are addressed by consecutive
+ * Revisions can skip ahead to the clock, so items are addressed by consecutive
  * <em>positions</em>. Positions are not replicated. They start at the revision of the
- * empty change feed, so they equal the revisions until a revision is skipped, and a
- * server list never has to search for an item.
+ * empty change feed, so they equal the revisions until a revision is skipped. Only the
+ * items before the latest skip have to be searched for.
  * <p>
  * Items are grouped into {@linkplain FeedBlock blocks} by position. A block is only
  * released once all of its items have been trimmed, so up to 63 trimmed items can remain
@@ -83,7 +83,8 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 		if (revision >= this.last) {
 			return 0;
 		}
-		if (this.end == this.last) {
+		long consecutive = this.end - (this.last - revision);
+		if (this.end == this.last || (consecutive > this.start && revision(consecutive) == revision)) {
 			return this.last - revision;
 		}
 		// Search for the last position whose revision is not above the given revision.

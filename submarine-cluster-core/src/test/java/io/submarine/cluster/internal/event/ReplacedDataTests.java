@@ -165,14 +165,14 @@ class ReplacedDataTests {
 	}
 
 	@Test
-	void lockAcquiredAfterADataWipeHasADifferentKeyEvenIfItsFencingTokenRepeats() throws IOException {
+	void lockAcquiredAfterADataWipeHasAHigherFencingTokenAndADifferentKey() throws IOException {
 		ClusterLock old;
 		try (RoutedClusterClient client = client("old", null)) {
 			old = lock(client, "x");
 		}
 		replaceData();
 		ClusterLock present = lock(client("new", null), "x");
-		assertThat(present.token()).isEqualTo(old.token());
+		assertThat(present.token()).isGreaterThan(old.token());
 		assertThat(present.key()).isNotEqualTo(old.key());
 	}
 
@@ -187,9 +187,24 @@ class ReplacedDataTests {
 		Copy copy = new Copy();
 		Watch watch = closing(metadata.watch("notes/", String.class, copy, WatchOptions.after(500)));
 		TestListeners.await().until(() -> copy.gaps.equals(List.of(new FeedGap(1, 0, FeedGap.Cause.DATA_REPLACED))));
-		metadata.put("notes/a", "new");
-		TestListeners.await().until(() -> watch.revision() == 1);
+		long revision = metadata.put("notes/a", "new").modRevision();
+		TestListeners.await().until(() -> watch.revision() == revision);
 		assertThat(copy.entries).containsOnlyKeys("notes/a");
+	}
+
+	@Test
+	void watchFromARevisionOfWipedDataReportsAGap() throws IOException {
+		long old;
+		try (RoutedClusterClient client = client("old", null)) {
+			old = metadata(client).put("notes/a", "old").modRevision();
+		}
+		replaceData();
+		ClusterMetadataTemplate metadata = metadata(client("new", null));
+		metadata.put("notes/b", "new");
+		Copy copy = new Copy();
+		closing(metadata.watch("notes/", String.class, copy, WatchOptions.after(old)));
+		TestListeners.await().until(() -> !copy.gaps.isEmpty());
+		assertThat(copy.gaps).extracting(FeedGap::cause).containsExactly(FeedGap.Cause.DATA_REPLACED);
 	}
 
 	/**

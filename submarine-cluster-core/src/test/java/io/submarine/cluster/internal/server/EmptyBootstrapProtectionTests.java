@@ -28,7 +28,7 @@ class EmptyBootstrapProtectionTests {
 	@Test
 	void wipedServersDoNotBootstrapWhileOneRemembersThatTheClusterHadData() {
 		this.cluster.bootstrap("ab");
-		this.cluster.put("k");
+		long before = this.cluster.put("k");
 		// Without a majority, there is no leader that could copy the data to server b.
 		this.cluster.wipe("b");
 		this.cluster.start("b", "ab");
@@ -41,6 +41,7 @@ class EmptyBootstrapProtectionTests {
 
 		this.cluster.wipe("ab");
 		this.cluster.bootstrap("ab");
+		assertThat(this.cluster.put("k")).as("the first revision of the new cluster").isGreaterThan(before);
 	}
 
 	@Test

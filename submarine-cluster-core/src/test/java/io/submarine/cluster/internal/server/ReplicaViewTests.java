@@ -105,7 +105,7 @@ class ReplicaViewTests {
 		assertThat(view().recentChanges(3, changes.get(5).revision())).isEqualTo(changes.subList(2, 5));
 		assertThat(view().recentChanges(3, 1)).isEmpty();
 		assertThat(view().recentChanges(1000, Long.MAX_VALUE)).endsWith(changes.toArray(ReplicaView.Change[]::new));
-		assertThat(view().feedFirstRevision()).isEqualTo(1);
+		assertThat(view().feedFirstRevision()).isEqualTo(view().recentChanges(1000, Long.MAX_VALUE).get(0).revision());
 	}
 
 	@Test

@@ -120,7 +120,7 @@ class ThreeServersTests {
 	@Test
 	void readOfAFutureRevisionTimesOut() {
 		CallRequest.Builder request = TestClient.get("local", Query.Consistency.LOCAL).setTimeoutMillis(100);
-		request.getQueryBuilder().setMinRevision(1_000_000);
+		request.getQueryBuilder().setMinRevision(1L << 53);
 		assertThat(TestClient.of(cluster.leader()).call(request).getRefusal().getCode())
 			.isEqualTo(Refusal.Code.TIMED_OUT);
 	}

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,14 +45,12 @@ class AllDataLostTests extends ClusterUnderLoad {
 		startLoad();
 		finishChange(0, 1, 2);
 		// Each revision incremented the version of one key, so the versions must add up
-		// to the revision of the backup.
-		long versions = this.client.list(old.prefix(), String.class)
-			.entries()
-			.stream()
-			.mapToLong(MetadataEntry::version)
-			.sum();
+		// to the number of revisions in the backup.
+		List<MetadataEntry<String>> entries = this.client.list(old.prefix(), String.class).entries();
+		long versions = entries.stream().mapToLong(MetadataEntry::version).sum();
+		long last = entries.stream().mapToLong(MetadataEntry::createRevision).min().orElseThrow() + versions - 1;
 		assertThat(versions).isGreaterThanOrEqualTo(acknowledged);
-		assertThat(this.cluster.log(0)).containsPattern("Restoring cluster .* \\(revision " + versions + "\\)\\R");
+		assertThat(this.cluster.log(0)).containsPattern("Restoring cluster .* \\(revision " + last + "\\)\\R");
 
 		this.cluster.wipe(0);
 		this.cluster.launch(0, 1, 2);

@@ -168,7 +168,10 @@ final class FeedStreams {
 		boolean isUnknownTo(ClusterState state) {
 			long fromHistory = this.request.getFromHistory();
 			long from = this.request.getFromRevision();
-			if (from > state.revision() + 1) {
+			// A revision before the first change of this history stems from an earlier
+			// one.
+			if (from > state.revision() + 1
+					|| (from > 1 && from < state.feedFirstRevision() && state.lacksRevision(1))) {
 				return true;
 			}
 			return fromHistory != 0 && (fromHistory != this.history.getAsLong()

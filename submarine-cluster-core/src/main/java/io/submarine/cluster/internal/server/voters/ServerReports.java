@@ -350,6 +350,19 @@ public final class ServerReports {
 	}
 
 	/**
+	 * Returns the format level that the first voters of a new cluster support. Their
+	 * latest reports may date from before they became voters.
+	 */
+	public int firstFormatLevel(Collection<ServerAddress> servers) {
+		int level = own().getFormatLevel();
+		for (ServerAddress server : servers) {
+			Received received = this.others.get(server);
+			level = Math.min(level, (received != null) ? received.report.getFormatLevel() : 0);
+		}
+		return level;
+	}
+
+	/**
 	 * Returns the highest log index that another server of the given data set has
 	 * recently reported as committed, or 0 if there is no such report.
 	 */

@@ -44,7 +44,9 @@ class FeedStreamsTests {
 			7, 3001, false,
 			7, 3002, true,
 			8, 1001, true,
-			0, 500,  false, 1000
+			0, 1,    false, 1000
+			0, 500,  true,
+			0, 1000, false, 1000
 			0, 2001, false, 3000
 			""")
 	void onlyAPositionThatARestoreHasRemovedIsReportedAsReplaced(long history, long from, boolean replaced,
