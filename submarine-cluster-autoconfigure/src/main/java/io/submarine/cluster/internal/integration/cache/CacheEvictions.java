@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
@@ -92,8 +91,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final LogLimiter keyWarning = new LogLimiter();
 
-	/** The members that have joined and not left. */
-	private final Set<List<Object>> members = ConcurrentHashMap.newKeySet();
+	private final LostMembers lostMembers;
 
 	private volatile @Nullable ClusterEventTemplate publisher;
 
@@ -101,6 +99,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		this.names = names;
 		this.events = events;
 		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
+		// Instances that start later do not know that a member is missing.
+		this.lostMembers = new LostMembers(Scheduler.SYSTEM, this::clearAll,
+				() -> names.stream().map(Eviction::ofAll).forEach(this::evictEverywhere));
 	}
 
 	/**
@@ -154,6 +155,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	@Override
 	public void destroy() {
+		this.lostMembers.stop();
 		this.outgoing.stop();
 		this.inboxes.values().forEach(EvictionQueue::stop);
 	}
@@ -172,8 +174,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		if (!isLocalOnly()) {
 			if (!CallingThread.isInTransaction()) {
 				// The change may belong to any of the open reactive transactions.
-				ReactiveTransactions.afterEach(new Repeat(this, eviction),
-						new Repeat(this, Eviction.ofAll(eviction.cache())));
+				ReactiveTransactions.afterEach(new Repeat(this, eviction, false),
+						new Repeat(this, Eviction.ofAll(eviction.cache()), false));
 			}
 			this.outgoing.add(eviction);
 			// Send the eviction again after the transaction, because other instances can
@@ -187,6 +189,17 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 					this.outgoing.add(eviction);
 				}
 			});
+		}
+	}
+
+	/**
+	 * Evicts a loaded value if any of the open reactive transactions is rolled back,
+	 * because the value may contain that transaction's changes.
+	 */
+	void loaded(String cache, Object key) {
+		if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()) {
+			ReactiveTransactions.afterEach(new Repeat(this, Eviction.of(cache, key), true),
+					new Repeat(this, Eviction.ofAll(cache), true));
 		}
 	}
 
@@ -250,21 +263,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		clearAll();
 	}
 
-	/**
-	 * Clears the caches when a member has crashed, because it may have changed data
-	 * without sending the eviction. A member that joins twice has been restarted before
-	 * the cluster noticed its crash.
-	 */
 	@EventListener
 	void onMember(MemberEvent event) {
-		List<Object> member = List.of(event.member().cluster(), event.member().kind(), event.member().id());
-		if (event.kind() == MemberEvent.Kind.LOST || event.kind() == MemberEvent.Kind.LEFT) {
-			this.members.remove(member);
-		}
-		if (event.kind() == MemberEvent.Kind.LOST
-				|| (event.kind() == MemberEvent.Kind.JOINED && !this.members.add(member))) {
-			clearAll();
-		}
+		this.lostMembers.onMember(event);
 	}
 
 	private void clearAll() {
@@ -313,12 +314,21 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		}
 	}
 
-	private record Repeat(CacheEvictions evictions, Eviction eviction) implements Runnable {
+	private void evictEverywhere(Eviction eviction) {
+		receive(eviction);
+		this.outgoing.add(eviction);
+	}
+
+	private record Repeat(CacheEvictions evictions, Eviction eviction, boolean load) implements Consumer<Boolean> {
 
 		@Override
-		public void run() {
-			this.evictions.receive(this.eviction);
-			this.evictions.outgoing.add(this.eviction);
+		public void accept(Boolean committed) {
+			if (!this.load) {
+				this.evictions.evictEverywhere(this.eviction);
+			}
+			else if (!committed) {
+				this.evictions.receive(this.eviction);
+			}
 		}
 
 	}

@@ -137,6 +137,7 @@ final class SharedCache implements Cache {
 	private void endLoad(@Nullable Load load) {
 		if (load != null) {
 			evictIfChanged(load);
+			this.evictions.loaded(getName(), load.key());
 			// Check again after the transaction, because a transaction-aware cache does
 			// not store the value until the commit. After a rollback, the value may
 			// contain changes that were never committed.

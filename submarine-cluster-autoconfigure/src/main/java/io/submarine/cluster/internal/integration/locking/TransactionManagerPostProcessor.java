@@ -92,12 +92,12 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartI
 
 		@Override
 		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-			ReactiveTransactions.closed(transaction);
+			ReactiveTransactions.closed(transaction, failure == null);
 		}
 
 		@Override
 		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-			ReactiveTransactions.closed(transaction);
+			ReactiveTransactions.closed(transaction, false);
 		}
 
 	}

@@ -360,9 +360,41 @@ class SharedCacheTests {
 			Stream.of(a, b).forEach((each) -> each.prices().find("tea", () -> 1));
 		}
 		finally {
-			ReactiveTransactions.closed(transaction);
+			ReactiveTransactions.closed(transaction, true);
 		}
 		await().until(() -> a.keys("prices").isEmpty() && b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void tooManyEvictionsDuringAReactiveTransactionClearTheCache() {
+		Instance a = start(Prices.class);
+		a.prices().find("tea", () -> 1);
+		Object transaction = new Object();
+		ReactiveTransactions.opened(transaction);
+		try {
+			IntStream.rangeClosed(0, 1000).forEach(a.cache("prices")::evict);
+			assertThat(a.keys("prices")).containsOnly("tea");
+		}
+		finally {
+			ReactiveTransactions.closed(transaction, true);
+		}
+		await().until(() -> a.keys("prices").isEmpty());
+	}
+
+	@Test
+	void valueLoadedDuringAReactiveTransactionIsEvictedOnlyByARollback() {
+		Instance a = start(Prices.class);
+		for (boolean committed : List.of(true, false)) {
+			Object transaction = new Object();
+			ReactiveTransactions.opened(transaction);
+			try {
+				a.prices().find(committed ? "tea" : "milk", () -> 1);
+			}
+			finally {
+				ReactiveTransactions.closed(transaction, committed);
+			}
+		}
+		await().untilAsserted(() -> assertThat(a.keys("prices")).containsOnly("tea"));
 	}
 
 	@Test

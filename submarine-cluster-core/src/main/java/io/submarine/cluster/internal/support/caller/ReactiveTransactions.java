@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Consumer;
 
 /**
  * Tracks the open reactive transactions of this JVM. A reactive transaction is stored in
@@ -18,7 +19,7 @@ public final class ReactiveTransactions {
 	 * The tasks to run after each transaction. The keys are weak, because Spring does not
 	 * report the end of a transaction whose commit is canceled. Guarded by itself.
 	 */
-	private static final Map<Object, Set<Runnable>> OPEN = new WeakHashMap<>();
+	private static final Map<Object, Set<Consumer<Boolean>>> OPEN = new WeakHashMap<>();
 
 	private ReactiveTransactions() {
 	}
@@ -29,13 +30,13 @@ public final class ReactiveTransactions {
 		}
 	}
 
-	public static void closed(Object transaction) {
-		Set<Runnable> tasks;
+	public static void closed(Object transaction, boolean committed) {
+		Set<Consumer<Boolean>> tasks;
 		synchronized (OPEN) {
 			tasks = OPEN.remove(transaction);
 		}
 		if (tasks != null) {
-			tasks.forEach(Runnable::run);
+			tasks.forEach((task) -> task.accept(committed));
 		}
 	}
 
@@ -46,11 +47,12 @@ public final class ReactiveTransactions {
 	}
 
 	/**
-	 * Runs a non-blocking task after each transaction that is open now. Equal tasks run
-	 * only once for each transaction.
+	 * Runs a non-blocking task after each transaction that is open now, and passes it
+	 * whether the transaction was committed. Equal tasks run only once for each
+	 * transaction.
 	 * @param overflow replaces the task for a transaction that has too many tasks
 	 */
-	public static void afterEach(Runnable task, Runnable overflow) {
+	public static void afterEach(Consumer<Boolean> task, Consumer<Boolean> overflow) {
 		synchronized (OPEN) {
 			OPEN.values().forEach((tasks) -> tasks.add((tasks.size() < MAX_TASKS) ? task : overflow));
 		}
