@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Implementations must be thread-safe and must be able to read the bytes written by
  * earlier versions of the application. They must never use a class name found in the
- * stored bytes to decide which class to instantiate. With another implementation than the
- * default one, an update stores exactly what the serializer returns, so the value's class
- * itself has to keep any fields that it does not know.
+ * stored bytes to decide which class to instantiate. If the bytes are JSON, an update
+ * keeps the stored properties that the serializer ignores. With any other format, the
+ * value's class itself has to keep the fields that it does not know.
  */
 public interface MetadataSerializer {
 

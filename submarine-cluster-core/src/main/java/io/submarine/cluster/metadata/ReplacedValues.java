@@ -38,7 +38,7 @@ final class ReplacedValues {
 	ReplacedValues(MetadataCalls calls, String what, Transaction transaction) {
 		this.calls = calls;
 		this.what = what;
-		for (int i = 0; i < transaction.thenSteps.size() && calls.codec.keepsUnknown(); i++) {
+		for (int i = 0; i < transaction.thenSteps.size(); i++) {
 			Step step = transaction.thenSteps.get(i);
 			ResolvableType type = (step.kind() == Step.Kind.PUT) ? typeWithProperties(step.value()) : null;
 			for (KeyCondition condition : transaction.conditions) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -35,10 +36,14 @@ final class ValueCodec {
 
 	private final MetadataSerializer serializer;
 
+	/** Merges JSON, also on behalf of another serializer. */
+	private final JsonMetadataSerializer standard;
+
 	private volatile boolean countersChecked;
 
 	ValueCodec(MetadataSerializer serializer) {
 		this.serializer = serializer;
+		this.standard = (serializer instanceof JsonMetadataSerializer json) ? json : new JsonMetadataSerializer();
 	}
 
 	ByteString write(String what, @Nullable Object value) {
@@ -85,21 +90,20 @@ final class ValueCodec {
 				null);
 	}
 
-	boolean keepsUnknown() {
-		return this.serializer instanceof JsonMetadataSerializer;
-	}
-
 	/**
 	 * Returns the changed value together with the properties of the stored value that the
 	 * type does not know.
 	 */
 	ByteString keepUnknown(String what, ByteString stored, ByteString changed, Type type) {
-		if (type == byte[].class || !(this.serializer instanceof JsonMetadataSerializer standard)) {
+		if (type == byte[].class) {
 			return changed;
 		}
 		try {
-			return UnsafeByteOperations
-				.unsafeWrap(standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(), type));
+			return UnsafeByteOperations.unsafeWrap(this.standard.equals(this.serializer)
+					? this.standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(), type)
+					: this.standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(),
+							(bytes) -> this.serializer
+								.serialize(Objects.requireNonNull(this.serializer.deserialize(bytes, type)), type)));
 		}
 		catch (RuntimeException ex) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,

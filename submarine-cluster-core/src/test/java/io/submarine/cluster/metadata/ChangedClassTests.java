@@ -1,7 +1,9 @@
 package io.submarine.cluster.metadata;
 
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -27,6 +29,8 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -52,6 +56,39 @@ class ChangedClassTests {
 	@AfterEach
 	void stop() {
 		this.client.stop();
+	}
+
+	@Test
+	void customJsonSerializerKeepsUnknownProperties() {
+		JsonMapper mapper = JsonMapper.builder()
+			.propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
+			.build();
+		ClusterMetadataTemplate custom = MetadataTemplates.of(this.client, new MetadataSerializer() {
+
+			@Override
+			public byte[] serialize(Object value) {
+				return mapper.writeValueAsBytes(value);
+			}
+
+			@Override
+			public Object deserialize(byte[] bytes, Type type) {
+				return mapper.readValue(bytes, mapper.constructType(type));
+			}
+
+		}, Duration.ofSeconds(5));
+		custom.put("line", Map.of("Sku", "tea", "Count", 1, "Blocked", true));
+		MetadataEntry<OldLine> updated = custom.update("line", OldLine.class, (old) -> new OldLine("tea", 2));
+		assertThat(custom.get("line", UNTYPED)).contains(Map.of("Sku", "tea", "Count", 2, "Blocked", true));
+		custom.put("line", new OldLine("tea", 3), WriteOptions.ifUnchanged(updated));
+		assertThat(custom.get("line", UNTYPED)).contains(Map.of("Sku", "tea", "Count", 3, "Blocked", true));
+	}
+
+	@Test
+	void classThatSharesOnlyOnePropertyErasesNothing() {
+		this.metadata.put("shelf", Map.of("count", 1, "aisle", "B", "level", 4));
+		this.metadata.update("shelf", OldLine.class, (old) -> new OldLine("tea", old.count() + 1));
+		assertThat(this.metadata.get("shelf", UNTYPED))
+			.contains(Map.of("sku", "tea", "count", 2, "aisle", "B", "level", 4));
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -112,6 +113,34 @@ public final class CheckedJson {
 		byte[] merged = after.equals(before) ? stored : this.mapper.writeValueAsBytes(after);
 		// An object whose class has changed may read a property that it has inherited.
 		check(Objects.requireNonNull(read(changed, type)), merged, type, false);
+		return merged;
+	}
+
+	/**
+	 * Variant of {@link #keepUnknown(byte[], byte[], Type)} for another serializer, whose
+	 * format may or may not be JSON.
+	 * @param rewrite deserializes a value with that serializer, and serializes the result
+	 */
+	public byte[] keepUnknown(byte[] stored, byte[] changed, UnaryOperator<byte[]> rewrite) {
+		JsonNode before;
+		JsonNode after;
+		UnknownProperties unknown;
+		try {
+			before = tree(stored);
+			after = tree(changed);
+			unknown = new UnknownProperties(before, (json) -> tree(rewrite.apply(this.mapper.writeValueAsBytes(json))));
+		}
+		catch (RuntimeException ex) {
+			return changed;
+		}
+		if (unknown.isEmpty()) {
+			return changed;
+		}
+		new JsonMerge(unknown).merge(before, after);
+		byte[] merged = after.equals(before) ? stored : this.mapper.writeValueAsBytes(after);
+		if (!tree(rewrite.apply(merged)).equals(tree(rewrite.apply(changed)))) {
+			throw new IllegalArgumentException("The serializer would read a different value if they were added.");
+		}
 		return merged;
 	}
 
