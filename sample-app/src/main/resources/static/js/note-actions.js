@@ -80,7 +80,7 @@ export function paragraphActions(connection, notebook, drafts, noteView) {
 			toast(`The paragraph was not run because ${connection.canWrite ? 'its text has not been saved' : 'the cluster is unavailable'}.`);
 			return false;
 		}
-		return view.runs || ask('RUN_PARAGRAPH', view);
+		return view.runs || ask('RUN_PARAGRAPH', view, { newId: newId() });
 	};
 	return {
 		run,

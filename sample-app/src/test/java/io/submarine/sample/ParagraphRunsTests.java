@@ -81,6 +81,20 @@ class ParagraphRunsTests {
 	}
 
 	@Test
+	void requestThatIsRepeatedAfterItsRunHasEndedStartsNoSecondRun() {
+		Note note = create("int runs = 0;", "++runs");
+		note.run(0);
+		note.await(0, (one) -> isOver(one));
+		try (NotebookClient browser = NotebookClient.connect(server)) {
+			for (String request : List.of("1", "1", "2")) {
+				browser.ask("RUN_PARAGRAPH", "{\"noteId\":\"%s\",\"paragraphId\":\"%s\",\"newId\":\"%s\"}"
+					.formatted(note.id(), note.paragraphs().get(1), request));
+				assertThat(note.await(1, (one) -> isOver(one)).get("result").asString()).isEqualTo(request + "\n");
+			}
+		}
+	}
+
+	@Test
 	void compileErrorIsStoredAsTheParagraphResult() {
 		Note note = create("int wrong = \"text\";");
 		note.run(0);

@@ -11,6 +11,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.sample.note.Paragraph;
 import io.submarine.sample.note.ParagraphStatus;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Component;
 
@@ -40,13 +41,15 @@ public class ParagraphRuns {
 	 * @param cluster the cluster that stores the note
 	 * @param noteId the note ID
 	 * @param paragraphId the paragraph ID
+	 * @param requestId an ID with which a repeated request starts no second run, or
+	 * {@code null}
 	 * @throws io.submarine.sample.web.NotFoundException if the paragraph does not exist
 	 * @throws io.submarine.sample.web.BadRequestException if the paragraph specifies an
 	 * unsupported language
 	 */
-	public void run(Cluster cluster, String noteId, String paragraphId) {
+	public void run(Cluster cluster, String noteId, String paragraphId, @Nullable String requestId) {
 		try {
-			new Runs(cluster).request(noteId, paragraphId, (paragraph) -> toRun(noteId, paragraph));
+			new Runs(cluster).request(noteId, paragraphId, requestId, (paragraph) -> toRun(noteId, paragraph));
 		}
 		finally {
 			// Check for a waiting run even after an exception, because a request with an

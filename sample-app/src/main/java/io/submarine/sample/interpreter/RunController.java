@@ -33,7 +33,7 @@ class RunController {
 	Callable<Note> run(@PathVariable("id") String noteId, @PathVariable("paragraphId") String paragraphId,
 			Cluster cluster) {
 		return () -> {
-			this.runs.run(cluster, noteId, paragraphId);
+			this.runs.run(cluster, noteId, paragraphId, null);
 			return ParagraphRuns.readAfterChange(paragraphId, () -> new Notes(cluster.metadata()).get(noteId));
 		};
 	}

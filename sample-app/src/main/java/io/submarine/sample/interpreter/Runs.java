@@ -1,5 +1,6 @@
 package io.submarine.sample.interpreter;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.metadata.WriteOptions;
 import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.note.Notes;
 import io.submarine.sample.note.Paragraph;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class Runs {
 
 	private static final String PREFIX = "runs/";
+
+	private static final String REQUESTS = "run-requests/";
 
 	private static final String CLIENTS = "_cluster/interpreters/";
 
@@ -70,16 +74,22 @@ final class Runs {
 
 	/**
 	 * Stores a new waiting run for the paragraph, unless the paragraph already has a run.
+	 * The ID of the request is stored with the run and outlives it, because a browser may
+	 * repeat the request after the run has ended.
 	 */
-	void request(String noteId, String paragraphId, Function<Paragraph, Run> wanted) {
+	void request(String noteId, String paragraphId, @Nullable String requestId, Function<Paragraph, Run> wanted) {
+		String request = (requestId != null) ? REQUESTS + requestId : null;
 		this.steps.take(noteId, paragraphId, (paragraph) -> {
-			if (find(noteId, paragraphId).isPresent()) {
+			if (find(noteId, paragraphId).isPresent()
+					|| (request != null && this.cluster.metadata().get(request, byte[].class).isPresent())) {
 				return Optional.empty();
 			}
 			Run run = wanted.apply(paragraph);
-			Transaction asked = Transaction.when(key(noteId, paragraphId))
-				.isAbsent()
-				.thenPut(key(noteId, paragraphId), run)
+			Transaction first = Transaction.when(key(noteId, paragraphId)).isAbsent();
+			if (request != null) {
+				first = first.thenPut(request, true, WriteOptions.expireAfter(Duration.ofDays(1)));
+			}
+			Transaction asked = first.thenPut(key(noteId, paragraphId), run)
 				.thenPublish(new RunRequested(run.groupId()));
 			return Optional.of(new RunStep(NoteEventType.RUN_PARAGRAPH, ParagraphStatus.PENDING, null, asked));
 		});

@@ -2,7 +2,7 @@ package io.submarine.sample.notebook;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
@@ -43,8 +43,10 @@ final class NotebookOperations {
 		addNotes();
 		addFolders(folders);
 		addParagraphs();
-		run(NoteEventType.RUN_PARAGRAPH, (noteId, paragraphId) -> runs.run(cluster, noteId, paragraphId));
-		run(NoteEventType.CANCEL_PARAGRAPH, (noteId, paragraphId) -> runs.cancel(cluster, noteId, paragraphId));
+		run(NoteEventType.RUN_PARAGRAPH,
+				(request) -> runs.run(cluster, request.requireNote(), request.requireParagraph(), request.newId()));
+		run(NoteEventType.CANCEL_PARAGRAPH,
+				(request) -> runs.cancel(cluster, request.requireNote(), request.requireParagraph()));
 	}
 
 	private void addNotes() {
@@ -120,9 +122,9 @@ final class NotebookOperations {
 		this.byName.put(type.name(), (request) -> Map.of("notes", change.applyAsInt(request)));
 	}
 
-	private void run(NoteEventType type, BiConsumer<String, String> action) {
+	private void run(NoteEventType type, Consumer<NotebookRequest> action) {
 		this.byName.put(type.name(), (request) -> {
-			action.accept(request.requireNote(), request.requireParagraph());
+			action.accept(request);
 			try {
 				NotePart note = this.notes.get(request.requireNote(), request.requireParagraph());
 				return new NoteChanged(note.id(), note.revision(), note, request.paragraphId(), null);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * fields that it needs.
  *
  * @param noteId the note ID
- * @param newId the ID for a new note, which is generated if omitted. Retrying a request
- * with the same ID creates only one note
+ * @param newId the ID for a new note or run. Retrying a request with the same ID creates
+ * only one note or run
  * @param paragraphId the paragraph ID
  * @param name the new name of a note or folder
  * @param folder the name of the folder to change
