@@ -65,6 +65,14 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
+	void namesOfTheClusterAndTheEnvironmentAreLimitedTo255Characters() {
+		assertFails(
+				application().withBean(DataSource.class, () -> h2())
+					.withPropertyValues("submarine.cluster.environment=" + "e".repeat(255)),
+				"longer than 255 characters");
+	}
+
+	@Test
 	void hostNamedDatabaseWithAPortIsParsedAsAServerAddress() {
 		assertThat(ServerAddresses.read(new MockEnvironment().withProperty("addr", "database:6060"), "addr"))
 			.containsExactly(new ServerAddress("database", 6060));

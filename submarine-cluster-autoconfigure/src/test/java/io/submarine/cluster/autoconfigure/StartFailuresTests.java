@@ -50,6 +50,12 @@ class StartFailuresTests {
 	Path directory;
 
 	@Test
+	void environmentNameIsLimitedTo64Characters() {
+		assertThat(fail("submarine.cluster.environment=" + "e".repeat(65)).getDescription())
+			.contains("1 to 64 letters");
+	}
+
+	@Test
 	void reportsThatNoListedAddressIsLocalWhenTheRoleIsServer() {
 		FailureAnalysis analysis = fail("submarine.server.addr=233.252.0.1", "submarine.cluster.role=server");
 		assertThat(analysis.getDescription()).contains("submarine.cluster.role", "'server'", "233.252.0.1:6060")

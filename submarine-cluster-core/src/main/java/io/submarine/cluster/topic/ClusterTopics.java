@@ -31,9 +31,9 @@ public interface ClusterTopics {
 	 * @throws IllegalArgumentException if the topic name is invalid
 	 * @throws io.submarine.cluster.NotAppliedException if the message cannot be
 	 * serialized ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
-	 * {@code submarine.cluster.topics.buffer-size} ({@code LIMIT_EXCEEDED}), or if this
-	 * instance has been stopped ({@code SERVER_UNAVAILABLE}). No subscriber receives the
-	 * message in these cases
+	 * {@code submarine.cluster.topics.buffer-size} or the limit for one database
+	 * transaction ({@code LIMIT_EXCEEDED}), or if this instance has been stopped
+	 * ({@code SERVER_UNAVAILABLE}). No subscriber receives the message in these cases
 	 */
 	void publish(String topic, Object message);
 
@@ -48,6 +48,8 @@ public interface ClusterTopics {
 	 * @param listener the listener that receives the messages
 	 * @return the subscription, which stays active until it is closed
 	 * @throws IllegalArgumentException if the topic name is invalid
+	 * @throws io.submarine.cluster.NotAppliedException if this instance already has
+	 * 50,000 subscriptions
 	 */
 	<T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener);
 

@@ -48,6 +48,21 @@ class WatchTests {
 	}
 
 	@Test
+	void watchBeyondTheLimitIsRejectedUntilAnotherIsClosed() {
+		this.client.openWatches().set(49_999);
+		this.client.failNext(() -> new ReadFailedException("no quorum", null));
+		assertThatExceptionOfType(ReadFailedException.class)
+			.isThrownBy(() -> this.metadata.watch("a", Integer.class, new Recorder()));
+		Watch last = this.metadata.watch("a", Integer.class, new Recorder());
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
+			.isThrownBy(() -> this.metadata.watch("b", Integer.class, new Recorder()))
+			.withMessageContaining("limit of 50000 watches");
+		last.close();
+		last.close();
+		assertThat(this.client.openWatches()).hasValue(49_999);
+	}
+
+	@Test
 	void watchWithFromNowStartsAtTheCurrentRevision() {
 		MetadataEntry<Integer> before = this.metadata.put("a", 1);
 		try (Watch watch = this.metadata.watch("a", Integer.class, new Recorder(), WatchOptions.fromNow())) {

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +38,14 @@ class ClusterSecretsTests {
 	Path directory;
 
 	private long nanos;
+
+	@Test
+	void atMostEightSecretsAreAccepted() {
+		String[] secrets = IntStream.range(0, 9).mapToObj((i) -> i + OLD).toArray(String[]::new);
+		fromProperty(Arrays.copyOf(secrets, 8));
+		assertThatIllegalArgumentException().isThrownBy(() -> fromProperty(secrets))
+			.withMessageContaining("9 secrets are configured, but between 1 and 8");
+	}
 
 	@Test
 	void commentsBlankLinesAndByteOrderMarksInTheFileAreIgnored() throws IOException {

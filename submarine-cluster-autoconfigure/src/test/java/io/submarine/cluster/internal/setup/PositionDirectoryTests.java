@@ -19,6 +19,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PositionDirectoryTests {
 
 	@Test
+	void atMostOneHundredInstancesShareADirectory(@TempDir Path parent) throws Exception {
+		Path positions = parent.resolve("positions");
+		ClusterCloser closer = new ClusterCloser();
+		try {
+			for (int i = 0; i < 100; i++) {
+				assertThat(PositionDirectory.claim(positions, false, closer)).isNotNull();
+			}
+			assertThat(PositionDirectory.claim(positions, false, closer)).isNull();
+		}
+		finally {
+			closer.destroy();
+		}
+	}
+
+	@Test
 	void existingDirectoryIsRestrictedToItsOwnerWithoutFollowingLinks(@TempDir Path parent) throws Exception {
 		Path positions = open(Files.createDirectory(parent.resolve("positions")));
 		Path file = open(Files.createFile(positions.resolve("listener")));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -328,6 +329,12 @@ public interface ClusterClient extends AutoCloseable {
 	 * @return an executor on which a blocking task is allowed but delays other watches
 	 */
 	Executor watchers();
+
+	/**
+	 * Returns the number of watches that are open or being opened.
+	 * @return the counter, which the watches update
+	 */
+	AtomicInteger openWatches();
 
 	/**
 	 * Returns the executor for short internal tasks of the library.

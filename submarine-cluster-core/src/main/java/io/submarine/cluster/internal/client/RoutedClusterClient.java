@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -78,6 +79,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	private final Map<CallbackPool, Pool> reserved = new EnumMap<>(CallbackPool.class);
 
 	private final Pool watchers;
+
+	private final AtomicInteger openWatches = new AtomicInteger();
 
 	private final Pool ownTasks;
 
@@ -443,6 +446,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public Executor watchers() {
 		return this.watchers;
+	}
+
+	@Override
+	public AtomicInteger openWatches() {
+		return this.openWatches;
 	}
 
 	@Override

@@ -58,7 +58,10 @@ final class DeferredEvents {
 
 	/** Adds an event to the current transaction. */
 	void add(EventMessage message, boolean blocking) {
-		AfterCommit.add(new Deferred(this, message, blocking));
+		if (!AfterCommit.add(new Deferred(this, message, blocking), message.bytes().size())) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"Event '%s' was not published because %s".formatted(message.type(), AfterCommit.FULL), null);
+		}
 	}
 
 	private void checkMarker(EventMessage message) {

@@ -43,6 +43,8 @@ final class TopicReceiver {
 
 	private @Nullable RelayStream stream;
 
+	private int size;
+
 	TopicReceiver(Clock clock) {
 		this.clock = clock;
 	}
@@ -55,18 +57,20 @@ final class TopicReceiver {
 
 	synchronized void add(QueuedSubscription subscription) {
 		this.subscriptions.computeIfAbsent(subscription.topic, (topic) -> new LinkedHashSet<>()).add(subscription);
+		this.size++;
 		updateStream();
 	}
 
 	synchronized void remove(QueuedSubscription subscription) {
 		Set<QueuedSubscription> ofTopic = this.subscriptions.get(subscription.topic);
-		if (ofTopic != null && ofTopic.remove(subscription) && ofTopic.isEmpty()) {
-			this.subscriptions.remove(subscription.topic);
+		if (ofTopic != null && ofTopic.remove(subscription)) {
+			this.size--;
+			this.subscriptions.remove(subscription.topic, Set.of());
 		}
 	}
 
 	synchronized int size() {
-		return this.subscriptions.values().stream().mapToInt(Set::size).sum();
+		return this.size;
 	}
 
 	/**

@@ -50,6 +50,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private static final int MAX_NAME_LENGTH = 255;
 
+	private static final int MAX_SUBSCRIPTIONS = 50_000;
+
 	private static final long FLUSH_MILLIS = 1000;
 
 	private static final Duration ERROR_INTERVAL = Duration.ofMinutes(1);
@@ -123,7 +125,12 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		ByteString payload = serialize(topic, message);
 		String type = MessageTypes.describe(message);
 		if (CallingThread.isInTransaction()) {
-			AfterCommit.run("publish a message to topic '" + topic + "'", () -> append(topic, "", type, payload, true));
+			if (!AfterCommit.run("publish a message to topic '" + topic + "'", payload.size(),
+					() -> append(topic, "", type, payload, true))) {
+				throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+						"The message for topic '%s' was not published because %s".formatted(topic, AfterCommit.FULL),
+						null);
+			}
 			return;
 		}
 		if (ReactiveTransactions.isAnyOpen()) {
@@ -266,6 +273,12 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		checkName(topic);
 		Objects.requireNonNull(type, "'type' must not be null");
 		Objects.requireNonNull(listener, "'listener' must not be null");
+		if (subscriptions() >= MAX_SUBSCRIPTIONS) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					"Could not subscribe to topic '%s' because this instance has reached the limit of %s subscriptions. Close those that are no longer needed."
+						.formatted(topic, MAX_SUBSCRIPTIONS),
+					null);
+		}
 		return open(topic, (item) -> deserialize(item, type), listener::onMessage, (lost) -> listener.onGap(),
 				this.executor);
 	}

@@ -74,6 +74,8 @@ public final class StateMachineClient implements ClusterClient {
 
 	private final Pool watchers = Scheduler.SYSTEM.newPool(CALLBACK + "watch", 3);
 
+	private final AtomicInteger openWatches = new AtomicInteger();
+
 	private final Set<StateFeed> feeds = ConcurrentHashMap.newKeySet();
 
 	private final List<StateScan> scans = new CopyOnWriteArrayList<>();
@@ -427,6 +429,11 @@ public final class StateMachineClient implements ClusterClient {
 	@Override
 	public Executor watchers() {
 		return this.watchers;
+	}
+
+	@Override
+	public AtomicInteger openWatches() {
+		return this.openWatches;
 	}
 
 	@Override

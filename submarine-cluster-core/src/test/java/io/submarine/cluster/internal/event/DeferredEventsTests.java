@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.event;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,6 +15,9 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.topic.Topics;
+import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import org.junit.jupiter.api.AutoClose;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -50,6 +55,38 @@ class DeferredEventsTests {
 	private final Transactions manager = new Transactions();
 
 	private final TransactionTemplate transactions = new TransactionTemplate(this.manager);
+
+	@Test
+	void eventsThatWaitForARetryAreLimited(CapturedOutput output) {
+		this.manager.afterCommit = () -> this.client.failNext(DeferredEventsTests::outage);
+		// The monitor keeps a retry from shrinking the backlog in the meantime.
+		synchronized (Objects.requireNonNull(ReflectionTestUtils.getField(this.events, "deferred"))) {
+			this.transactions
+				.executeWithoutResult((status) -> IntStream.rangeClosed(0, 10_000).forEach((i) -> publish("a")));
+		}
+		assertThat(output).containsOnlyOnce("have reached the limit of 10000 events or 16 MiB");
+		this.client.fallSilent(true);
+	}
+
+	@Test
+	void messagesAndEventsOfATransactionAreLimitedInSizeAndNumber() {
+		Topics topics = new Topics(4 << 20, new JsonMetadataSerializer(), new SimulatedScheduler(), Runnable::run);
+		this.transactions.executeWithoutResult((status) -> {
+			for (int count : List.of(32, 100_000)) {
+				Object savepoint = status.createSavepoint();
+				byte[] message = new byte[(count == 32) ? 1 << 20 : 1];
+				for (int i = 0; i < count; i++) {
+					topics.publish("t", message);
+				}
+				assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> topics.publish("t", 1))
+					.withMessageContaining("100,000 messages and events, or 32 MiB");
+				assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> publish("rejected"));
+				status.rollbackToSavepoint(savepoint);
+			}
+			publish("fits");
+		});
+		assertPublished("fits");
+	}
 
 	@Test
 	void eventsArePublishedInOrderAfterTheCommit() {

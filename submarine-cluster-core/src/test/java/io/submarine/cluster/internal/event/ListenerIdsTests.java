@@ -45,6 +45,12 @@ class ListenerIdsTests {
 	}
 
 	@Test
+	void idIsLimitedTo100Characters() {
+		assertThat(ListenerContainer.isId("x".repeat(100))).isTrue();
+		assertThat(ListenerContainer.isId("x".repeat(101))).isFalse();
+	}
+
+	@Test
 	void overloadedMethodsGetDistinctIdsThatAreStableAcrossRestarts() {
 		Set<String> ids = ids(() -> {
 			this.listeners.other.publish(new Note("a"));

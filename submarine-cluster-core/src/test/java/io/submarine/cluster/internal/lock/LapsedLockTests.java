@@ -24,6 +24,19 @@ class LapsedLockTests {
 	private final TicketLocks locks = this.cluster.newInstance("a");
 
 	@Test
+	void waitForALockThatStaysInDoubtEndsAfterTwoMinutes() {
+		ClusterLock lock = this.locks.acquire("x");
+		this.cluster.client.fallSilent(true);
+		this.cluster.pause();
+		CompletableFuture<Boolean> settled = ThreadLocks.whenSettled(lock);
+		this.cluster.advance(Duration.ofSeconds(119));
+		assertThat(settled).isNotDone();
+		this.cluster.advance(Duration.ofSeconds(1));
+		assertThat(settled).succeedsWithin(LONG).isEqualTo(false);
+		this.cluster.client.fallSilent(false);
+	}
+
+	@Test
 	void lockIsInDoubtUntilTheNextRenewal() {
 		ClusterLock lock = this.locks.acquire("x");
 		this.cluster.pause();

@@ -21,7 +21,7 @@ public final class SteppedLocks implements AutoCloseable {
 
 	private static final Duration TTL = Duration.ofHours(1);
 
-	private final StateMachineClient client = new StateMachineClient();
+	final StateMachineClient client = new StateMachineClient();
 
 	private final AtomicLong nanos = new AtomicLong();
 

@@ -51,6 +51,22 @@ class TopicsTests {
 	private final NumberListener listener = new NumberListener().subscribe(this.b.topics, "t");
 
 	@Test
+	void subscriptionBeyondTheLimitIsRejectedUntilAnotherIsClosed() {
+		Topics topics = new Topics(4096, new JsonMetadataSerializer(), new SimulatedScheduler(), Runnable::run);
+		TopicSubscription first = topics.subscribe("first", Integer.class, this.listener);
+		for (int i = 1; i < 50_000; i++) {
+			topics.subscribe("t", Integer.class, this.listener);
+		}
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> topics.subscribe("t", Integer.class, this.listener))
+			.withMessageContaining("limit of 50000 subscriptions");
+		first.close();
+		first.close();
+		topics.subscribe("t", Integer.class, this.listener);
+		assertThat(topics.subscriptions()).isEqualTo(50_000);
+	}
+
+	@Test
 	void unusedTopicsRequestNoThreadTimerOrConnection() {
 		Scheduler scheduler = Mockito.spy(new SimulatedScheduler());
 		Executor executor = Mockito.mock(Executor.class);

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.FeedFollower.Start;
@@ -31,6 +33,8 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	 * expected whenever a server is lost, so it does not justify a warning.
 	 */
 	private static final int FAILURES_TO_WARN = 2;
+
+	private static final int MAX_OPEN = 50_000;
 
 	private final ClusterClient client;
 
@@ -57,6 +61,8 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	private volatile boolean begun;
 
 	private final AtomicInteger failedReads = new AtomicInteger();
+
+	private final AtomicBoolean counted = new AtomicBoolean(true);
 
 	/**
 	 * Creates a watch without opening it.
@@ -115,6 +121,22 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	 * creation, it returns immediately and reading starts when the cluster has started.
 	 */
 	protected final void open() {
+		try {
+			if (this.client.openWatches().incrementAndGet() > MAX_OPEN) {
+				throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+						"Could not open %s because this instance has reached the limit of %s watches and event subscriptions. Close those that are no longer needed."
+							.formatted(this.what, MAX_OPEN),
+						null);
+			}
+			start();
+		}
+		catch (RuntimeException | Error ex) {
+			close();
+			throw ex;
+		}
+	}
+
+	private void start() {
 		if (!this.client.atStart(this.what, this.follower::start)) {
 			this.client.startupWait().await(false);
 			this.follower.startAndWait();
@@ -271,6 +293,9 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	 * Closes this watch, so that the listener receives no further changes.
 	 */
 	public final void close() {
+		if (this.counted.getAndSet(false)) {
+			this.client.openWatches().decrementAndGet();
+		}
 		advance(revision());
 		this.follower.stop();
 	}

@@ -21,29 +21,46 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class AfterCommit implements TransactionSynchronization {
 
+	/** The reason why an action was not added. */
+	public static final String FULL = "its database transaction has reached the limit of 100,000 messages and events, "
+			+ "or 32 MiB, that wait for the commit. Use smaller transactions.";
+
+	private static final int MAX_ACTIONS = 100_000;
+
+	private static final int MAX_BYTES = 32 << 20;
+
 	private static final Logger logger = Loggers.get(AfterCommit.class);
 
 	private final List<Action> actions = new ArrayList<>();
 
-	/** The number of actions that had been collected when each savepoint was created. */
-	private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>();
+	/** What had been collected when each savepoint was created. */
+	private final IdentityHashMap<Object, Mark> savepoints = new IdentityHashMap<>();
+
+	private long bytes;
 
 	private AfterCommit() {
 	}
 
 	/**
-	 * Adds a non-blocking task to the current transaction.
+	 * Variant of {@link #add} for a non-blocking task.
 	 * @param what a description that completes the sentence "Failed to ..."
 	 */
-	public static void run(String what, Runnable task) {
-		add(new Task(what, task));
+	public static boolean run(String what, int bytes, Runnable task) {
+		return add(new Task(what, task), bytes);
 	}
 
 	/**
 	 * Adds an action to the current transaction.
+	 * @param bytes the size of the message that the action holds
+	 * @return {@code false} if the transaction is {@link #FULL}
 	 */
-	public static void add(Action action) {
-		current().actions.add(action);
+	public static boolean add(Action action, int bytes) {
+		AfterCommit current = current();
+		if (current.actions.size() >= MAX_ACTIONS || current.bytes + bytes > MAX_BYTES) {
+			return false;
+		}
+		current.bytes += bytes;
+		return current.actions.add(action);
 	}
 
 	/**
@@ -78,14 +95,15 @@ public final class AfterCommit implements TransactionSynchronization {
 
 	@Override
 	public void savepoint(Object savepoint) {
-		this.savepoints.put(savepoint, this.actions.size());
+		this.savepoints.put(savepoint, new Mark(this.actions.size(), this.bytes));
 	}
 
 	@Override
 	public void savepointRollback(Object savepoint) {
 		// An unknown savepoint was created before the first action.
-		int kept = Math.min(this.savepoints.getOrDefault(savepoint, 0), this.actions.size());
-		this.actions.subList(kept, this.actions.size()).clear();
+		Mark kept = this.savepoints.getOrDefault(savepoint, new Mark(0, 0));
+		this.actions.subList(Math.min(kept.actions(), this.actions.size()), this.actions.size()).clear();
+		this.bytes = Math.min(kept.bytes(), this.bytes);
 	}
 
 	@Override
@@ -132,6 +150,9 @@ public final class AfterCommit implements TransactionSynchronization {
 		 */
 		void outcomeUnknown();
 
+	}
+
+	private record Mark(int actions, long bytes) {
 	}
 
 	private record Task(String what, Runnable task) implements Action {
