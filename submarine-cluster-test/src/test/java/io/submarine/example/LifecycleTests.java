@@ -106,6 +106,17 @@ class LifecycleTests {
 	}
 
 	@Test
+	void separateInMemoryDatabasesAreRejected() {
+		TestCluster cluster = TestCluster.database(Shop.class)
+			.size(2)
+			.properties("spring.sql.init.mode=never")
+			.propertiesOf(0, "spring.datasource.url=jdbc:h2:mem:one")
+			.propertiesOf(1, "spring.datasource.url=jdbc:h2:mem:two");
+		assertThatIllegalStateException().isThrownBy(cluster::start)
+			.withMessageContainingAll("jdbc:h2:mem:one and jdbc:h2:mem:two", "cannot form a cluster");
+	}
+
+	@Test
 	void crashReportsAThreadThatIgnoresInterrupts() {
 		CompletableFuture<Boolean> released = new CompletableFuture<>();
 		try (TestCluster cluster = TestCluster.database(Shop.class)

@@ -7,6 +7,7 @@ import java.net.ConnectException;
 import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -14,10 +15,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.AuthenticationContext;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
@@ -38,7 +36,7 @@ final class Links extends TestHooks {
 	/** The methods of {@link LogStore} that send no statement and must not fail. */
 	private static final Set<String> LOCAL = Set.of("close", "listen", "isListening", "reconnect", "toString");
 
-	private final ChannelGroup sockets = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+	private final Set<ChannelHandlerContext> sockets = ConcurrentHashMap.newKeySet();
 
 	/** Each statement holds the read lock, so that none can commit after the cut. */
 	private final ReadWriteLock statements = new ReentrantReadWriteLock();
@@ -54,7 +52,10 @@ final class Links extends TestHooks {
 		finally {
 			this.statements.writeLock().unlock();
 		}
-		var unused = this.sockets.close().awaitUninterruptibly();
+		// Closing the channel itself would let HTTP/2 finish its open streams first.
+		for (ChannelHandlerContext socket : this.sockets) {
+			var unused = socket.close().awaitUninterruptibly();
+		}
 	}
 
 	void restore() {
@@ -126,7 +127,12 @@ final class Links extends TestHooks {
 
 		@Override
 		public void handlerAdded(ChannelHandlerContext context) {
-			Links.this.sockets.add(context.channel());
+			Links.this.sockets.add(context);
+		}
+
+		@Override
+		public void handlerRemoved(ChannelHandlerContext context) {
+			Links.this.sockets.remove(context);
 		}
 
 		@Override

@@ -8,6 +8,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.sql.DataSource;
 
@@ -21,6 +22,7 @@ import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /** The application's database, which all instances of a test cluster share. */
@@ -34,6 +36,8 @@ final class SharedDatabase {
 	private final String name;
 
 	private final AtomicBoolean initialized = new AtomicBoolean();
+
+	private final AtomicReference<@Nullable String> firstUrl = new AtomicReference<>();
 
 	private volatile @Nullable DataSource database;
 
@@ -77,9 +81,25 @@ final class SharedDatabase {
 	 * pool is closed before the rows can be deleted.
 	 */
 	void remember(ConfigurableApplicationContext instance) {
-		if (this.database == null && isPresent("org.springframework.boot.jdbc.DataSourceBuilder")) {
-			this.database = Copy
-				.of(new ApplicationDatabase(ClusterName.SUBMARINE, instance, ClusterDataSource.class).dataSource());
+		DataSource own = new ApplicationDatabase(ClusterName.SUBMARINE, instance, ClusterDataSource.class).dataSource();
+		requireShared(own);
+		if (this.database == null) {
+			this.database = isPresent("org.springframework.boot.jdbc.DataSourceBuilder") ? Copy.of(own) : own;
+		}
+	}
+
+	/** Each instance would otherwise form a working cluster of its own. */
+	private void requireShared(DataSource own) {
+		try (Connection connection = own.getConnection()) {
+			String url = connection.getMetaData().getURL();
+			String first = this.firstUrl.updateAndGet((known) -> (known != null) ? known : url);
+			Assert.state(url == null || !url.contains(":mem:") || url.equals(first),
+					() -> ("The instances use the different in-memory databases %s and %s, so they cannot form a cluster. "
+							+ "Give the embedded database a fixed name, or let Spring Boot create the DataSource.")
+						.formatted(first, url));
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException("Cannot connect to the cluster's database. Cause: " + ex.getMessage(), ex);
 		}
 	}
 
