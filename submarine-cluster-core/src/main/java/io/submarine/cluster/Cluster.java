@@ -8,6 +8,7 @@ import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.topic.ClusterTopics;
 
 /**
@@ -74,6 +75,12 @@ public interface Cluster {
 	 * @return the job operations for this cluster
 	 */
 	ClusterJobs jobs();
+
+	/**
+	 * Returns the entry point for storing, inspecting and controlling tasks.
+	 * @return the task operations for this cluster
+	 */
+	ClusterTasks tasks();
 
 	/**
 	 * Returns the publisher for sending events to the members of this cluster.

@@ -18,6 +18,7 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.topic.ClusterTopics;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.PlacementStrategy;
@@ -121,6 +122,12 @@ public final class ClusterAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterJobs clusterJobs(Cluster cluster) {
 		return cluster.jobs();
+	}
+
+	@Bean("submarine.clusterTasks")
+	@ConditionalOnMissingBean
+	ClusterTasks clusterTasks(Cluster cluster) {
+		return cluster.tasks();
 	}
 
 	@Bean("submarine.clusterMembers")

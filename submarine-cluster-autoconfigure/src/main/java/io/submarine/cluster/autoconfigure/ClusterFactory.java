@@ -25,6 +25,7 @@ import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
+import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.OwnNameCheck;
 import io.submarine.cluster.internal.instance.ProcessRole;
@@ -46,6 +47,8 @@ import io.submarine.cluster.internal.setup.PropertyBinder;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.task.TaskEngine;
+import io.submarine.cluster.internal.task.TaskTemplate;
 import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.lock.LeadershipEvent;
@@ -351,6 +354,11 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		public ClusterMetadataTemplate metadata(ClusterClient client) {
 			return MetadataTemplates.of(client, ClusterFactory.this.serializer, this.properties.operationTimeout(),
 					ClusterFactory.this.observations);
+		}
+
+		@Override
+		public TaskTemplate tasks(TaskEngine engine, Supplier<@Nullable Outbox> outbox) {
+			return new TaskTemplate(engine, ClusterFactory.this.serializer, ClusterFactory.this.observations, outbox);
 		}
 
 		@Override

@@ -258,6 +258,7 @@ final class EngineSettings {
 			.setAnonymousSessionsBytes(
 					inHeap("sessions.anonymous-max-size", this.properties.sessions().anonymousMaxSize()))
 			.setRateLimitsBytes(inHeap("rate-limits.max-size", this.properties.rateLimits().maxSize()))
+			.setTasksBytes(inHeap("tasks.max-size", this.properties.tasks().maxSize()))
 			.setMaxSessionWindow(DefaultLimits.limits().getMaxSessionWindow())
 			.build();
 	}

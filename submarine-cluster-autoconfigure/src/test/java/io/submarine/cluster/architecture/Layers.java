@@ -32,8 +32,8 @@ final class Layers {
 			// The client
 			List.of("internal.client"),
 			// The features
-			List.of("metadata", "event", "member", "lock", "job", "topic", "workbench", "internal.store",
-					"internal.event", "internal.member", "internal.lock", "internal.job", "internal.topic",
+			List.of("metadata", "event", "member", "lock", "job", "task", "topic", "workbench", "internal.store",
+					"internal.event", "internal.member", "internal.lock", "internal.task", "internal.topic",
 					"internal.workbench"),
 			// The lifecycle and the configuration of an instance
 			List.of("internal.instance", "internal.properties"),

@@ -26,6 +26,7 @@ public final class JobSchedule {
 
 	private final Duration initialDelay;
 
+	/** The number of attempts, or 0 if none was specified. */
 	private final int maxAttempts;
 
 	private JobSchedule(Timing timing, Duration initialDelay, int maxAttempts) {
@@ -35,7 +36,7 @@ public final class JobSchedule {
 	}
 
 	private JobSchedule(Timing timing) {
-		this(timing, Duration.ZERO, 1);
+		this(timing, Duration.ZERO, 0);
 	}
 
 	/**
@@ -187,18 +188,27 @@ public final class JobSchedule {
 	 * @return the number, which is 1 if interrupted runs are not repeated
 	 */
 	public int maxAttempts() {
-		return this.maxAttempts;
+		return Math.max(1, this.maxAttempts);
+	}
+
+	/**
+	 * Returns whether {@code repeatIfInterrupted} was called. If not,
+	 * {@link ClusterScheduler#reschedule} keeps the repetition that the job has.
+	 * @return {@code true} if this schedule specifies the number of attempts
+	 */
+	public boolean specifiesRepetition() {
+		return this.maxAttempts != 0;
 	}
 
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof JobSchedule that && this.timing.equals(that.timing)
-				&& this.initialDelay.equals(that.initialDelay) && this.maxAttempts == that.maxAttempts;
+				&& this.initialDelay.equals(that.initialDelay) && maxAttempts() == that.maxAttempts();
 	}
 
 	@Override
 	public int hashCode() {
-		return Objects.hash(this.timing, this.initialDelay, this.maxAttempts);
+		return Objects.hash(this.timing, this.initialDelay, maxAttempts());
 	}
 
 	@Override

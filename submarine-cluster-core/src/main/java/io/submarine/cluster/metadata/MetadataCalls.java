@@ -536,6 +536,8 @@ final class MetadataCalls {
 				checkRead(what + " that reads", "key", step.key(), step.key());
 				operation.setGet(Get.newBuilder().setKey(step.key()));
 			}
+			case ENQUEUE ->
+				operation.setTaskEdit(this.client.taskEncoder().apply(Objects.requireNonNull(step.value())));
 			case PUBLISH -> operation.setPublish(EventContent
 				.publish(this.client.eventEncoder().encode(Objects.requireNonNull(step.value()), step.key())));
 		}

@@ -6,6 +6,7 @@ import java.util.List;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
+import io.submarine.cluster.task.Task;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +143,17 @@ public final class Transaction {
 	}
 
 	/**
+	 * Adds a step that {@linkplain io.submarine.cluster.task.ClusterTasks#enqueue
+	 * enqueues} a task if all conditions are met. If the quota of tasks is full, the
+	 * entire transaction is rejected.
+	 * @param task the task
+	 * @return this transaction
+	 */
+	public Transaction thenEnqueue(Task task) {
+		return then(new Step(Step.Kind.ENQUEUE, "", task, null));
+	}
+
+	/**
 	 * Adds a step that stores a value if any condition is not met.
 	 * @param key the key of the entry
 	 * @param value the value to store
@@ -218,12 +230,13 @@ public final class Transaction {
 
 		@Override
 		public String toString() {
-			return (this.kind == Kind.PUBLISH) ? this.kind + " " + this.value : this.kind + " '" + this.key + "'";
+			return (this.kind == Kind.PUBLISH || this.kind == Kind.ENQUEUE) ? this.kind + " " + this.value
+					: this.kind + " '" + this.key + "'";
 		}
 
 		enum Kind {
 
-			PUT, DELETE, GET, PUBLISH
+			PUT, DELETE, GET, PUBLISH, ENQUEUE
 
 		}
 

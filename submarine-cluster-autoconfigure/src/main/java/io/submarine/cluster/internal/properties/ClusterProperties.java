@@ -85,6 +85,7 @@ import org.springframework.util.unit.DataSize;
  * they are committed.
  * @param sessions Size limits for HTTP sessions.
  * @param rateLimits Size limit for the buckets of rate limits.
+ * @param tasks Size limit for the stored tasks.
  * @param security Authentication between instances with a server list.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
@@ -98,7 +99,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue Feed feed,
 		@DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Jobs jobs,
 		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Sessions sessions,
-		@DefaultValue RateLimits rateLimits, @DefaultValue Security security) {
+		@DefaultValue RateLimits rateLimits, @DefaultValue Tasks tasks, @DefaultValue Security security) {
 
 	public static final String PREFIX = "submarine.cluster";
 
@@ -343,6 +344,17 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * Raft leader applies to the whole cluster.
 	 */
 	public record RateLimits(@Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Size limit for the stored tasks.
+	 *
+	 * @param maxSize Maximum memory usage of all tasks, in addition to the key-value
+	 * store. When it is reached, new tasks are rejected. Defaults to a quarter of
+	 * submarine.cluster.metadata.max-store-size.
+	 */
+	public record Tasks(@Nullable DataSize maxSize) {
 
 	}
 

@@ -57,7 +57,7 @@ public record WorkbenchClusterProperties(@Nullable Boolean enabled, @Nullable Ro
 				shared.onQuorumLoss(), shared.operationTimeout(), shared.electionTimeout(), shared.stallTimeout(),
 				shared.heartbeatInterval(), shared.heartbeatTimeout(), shared.database(), shared.member(),
 				shared.feed(), shared.server(), shared.events(), shared.topics(), shared.jobs(), shared.metadata(),
-				shared.retryQueue(), shared.sessions(), shared.rateLimits(), shared.security());
+				shared.retryQueue(), shared.sessions(), shared.rateLimits(), shared.tasks(), shared.security());
 	}
 
 }

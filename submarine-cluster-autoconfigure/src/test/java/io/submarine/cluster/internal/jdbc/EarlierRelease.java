@@ -12,11 +12,14 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.TaskView;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotReader;
+import io.submarine.cluster.internal.task.OldJobs;
+import io.submarine.cluster.internal.task.TaskViews;
+import io.submarine.cluster.job.JobInfo;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -73,9 +76,9 @@ enum EarlierRelease {
 				.add("entry %s version %s created %s modified %s: %s".formatted(entry.getKey(), entry.getVersion(),
 						entry.getCreateRevision(), entry.getModRevision(), entry.getValue().toStringUtf8())));
 		state.list(Keys.JOBS, "", 0).getEntriesList().forEach((entry) -> {
-			JobRecord job = JobRecord.parse(entry.getValue().toByteArray());
-			lines.add("job %s paused %s".formatted(job.name(), job.control().paused()));
-			job.runs()
+			JobInfo job = TaskViews.job(TaskView.newBuilder().setTask(OldJobs.parse(entry)).build());
+			lines.add("job %s paused %s".formatted(job.name(), job.paused()));
+			job.history()
 				.forEach(
 						(run) -> lines.add("run %s token %s: %s".formatted(run.started(), run.token(), run.outcome())));
 		});

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
@@ -25,6 +26,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -291,6 +293,14 @@ public interface ClusterClient extends AutoCloseable {
 	 * @return the encoder
 	 */
 	EventEncoder eventEncoder();
+
+	/**
+	 * Returns the encoder for tasks that are enqueued as part of a transaction.
+	 * @return the encoder, which takes a task of the public API
+	 */
+	default Function<Object, TaskEdit> taskEncoder() {
+		throw new IllegalStateException("This cluster client does not support tasks");
+	}
 
 	/**
 	 * Returns the server that runs in this process, whose state can be read directly.

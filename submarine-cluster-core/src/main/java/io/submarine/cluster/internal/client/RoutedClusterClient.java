@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterView;
@@ -39,6 +40,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -97,6 +99,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	private volatile StartupWait startupWait = StartupWait.NONE;
 
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
+
+	private volatile @Nullable Function<Object, TaskEdit> taskEncoder;
 
 	/**
 	 * The tasks registered with {@link #atStart}. The map's own monitor guards both the
@@ -425,6 +429,15 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public EventEncoder eventEncoder() {
 		return this.eventEncoder;
+	}
+
+	public void encodeTasksWith(Function<Object, TaskEdit> encoder) {
+		this.taskEncoder = encoder;
+	}
+
+	@Override
+	public Function<Object, TaskEdit> taskEncoder() {
+		return Objects.requireNonNull(this.taskEncoder, "This cluster client does not support tasks");
 	}
 
 	@Override

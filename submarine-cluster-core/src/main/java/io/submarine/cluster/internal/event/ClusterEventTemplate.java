@@ -187,6 +187,11 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return false;
 	}
 
+	/** Returns the outbox of the calling thread's transaction, or null if it has none. */
+	public @Nullable Outbox availableOutbox() {
+		return this.outboxes.stream().filter(Outbox::isAvailable).findFirst().orElse(null);
+	}
+
 	public void addOutbox(Outbox outbox) {
 		this.outboxes.add(outbox);
 	}

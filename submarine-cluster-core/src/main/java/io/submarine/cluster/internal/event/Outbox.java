@@ -37,7 +37,13 @@ public interface Outbox {
 		/**
 		 * Cache evictions, whose order does not matter.
 		 */
-		EVICTION(false);
+		EVICTION(false),
+
+		/**
+		 * Changes of tasks. The committing thread waits for the relay, so that it can
+		 * then find its tasks.
+		 */
+		TASK(true);
 
 		private final boolean awaited;
 

@@ -26,8 +26,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
-import io.submarine.cluster.internal.job.JobControl;
-import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.ClusterRegistration;
 import io.submarine.cluster.internal.member.ClusterRegistration.Registrant;
@@ -44,11 +43,14 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.task.JobTemplate;
+import io.submarine.cluster.internal.task.TaskEngine;
+import io.submarine.cluster.internal.task.TaskTemplate;
 import io.submarine.cluster.internal.topic.Topics;
-import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.task.Task;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -94,9 +96,11 @@ public final class ClusterInstance implements EventSource {
 
 	private final TransientEntries transientEntries;
 
-	private final Jobs jobs;
+	private final TaskEngine engine;
 
-	private final ClusterJobs jobControl;
+	private final JobTemplate jobs;
+
+	private final TaskTemplate tasks;
 
 	private boolean publishing;
 
@@ -172,12 +176,16 @@ public final class ClusterInstance implements EventSource {
 		this.locks = new TicketLocks(this.client, self::id, heartbeats.timeout(), timeout,
 				application::leadershipChanged);
 		closeLater.accept(this.locks::stop);
-		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
-				settings.longRunThreshold(), settings.maxConcurrentRuns());
+		this.engine = new TaskEngine(this.client, self::id,
+				new TaskEngine.Settings(application.name(), timeout, heartbeats.timeout(), settings.maxJobDelay(),
+						settings.longRunThreshold(), settings.maxConcurrentRuns()));
 		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
-		this.jobControl = new JobControl(this.jobs, application.name());
+		this.jobs = new JobTemplate(this.engine);
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
+		TaskTemplate template = application.tasks(this.engine, this.events::availableOutbox);
+		this.client.encodeTasksWith((task) -> template.encode((Task) task));
+		this.tasks = template;
 	}
 
 	private WaitLog newWaitLog() {
@@ -271,16 +279,21 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	@Override
-	public ClusterJobs jobs() {
-		return this.jobControl;
+	public JobTemplate jobs() {
+		return this.jobs;
+	}
+
+	@Override
+	public TaskTemplate tasks() {
+		return this.tasks;
 	}
 
 	public TransientEntries transientEntries() {
 		return this.transientEntries;
 	}
 
-	public Jobs localJobs() {
-		return this.jobs;
+	public TaskEngine engine() {
+		return this.engine;
 	}
 
 	/**
@@ -485,6 +498,7 @@ public final class ClusterInstance implements EventSource {
 			this.joined = true;
 			if (!isDrained()) {
 				this.locks.joinElections();
+				this.engine.start();
 			}
 		}
 	}
@@ -502,26 +516,24 @@ public final class ClusterInstance implements EventSource {
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {
 			this.joined = false;
-			resigned = this.locks.resign();
+			resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(true));
 		}
 		this.registration.stop();
 		return resigned;
 	}
 
 	/**
-	 * Returns a future that completes when the running jobs have finished. After this
-	 * instance has resigned, a job that is still running keeps only its own lock.
+	 * Returns a future that completes when the running jobs and tasks have finished.
 	 */
 	public CompletableFuture<?> runsEnded() {
-		return this.jobs.runsEnded();
+		return this.engine.runsEnded();
 	}
 
 	/**
-	 * Leaves the repeatable runs that have outlasted the shutdown timeout to other
-	 * instances.
+	 * Leaves the runs that have outlasted the shutdown timeout to other instances.
 	 */
 	public CompletableFuture<?> abandonRuns() {
-		return this.jobs.abandonRuns();
+		return this.engine.abandonRuns();
 	}
 
 	@Override
@@ -532,7 +544,7 @@ public final class ClusterInstance implements EventSource {
 		if (this.server != null) {
 			this.server.avoidLeadership(true);
 		}
-		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), runsEnded());
+		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(false), runsEnded());
 		this.registration.drain();
 		awaitJobs(resigned, timeout);
 		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
@@ -585,6 +597,7 @@ public final class ClusterInstance implements EventSource {
 		synchronized (this.locks) {
 			if (this.joined) {
 				this.locks.joinElections();
+				this.engine.start();
 			}
 		}
 		log.info("This instance is no longer drained and is back in service in cluster '{}'",
@@ -644,6 +657,11 @@ public final class ClusterInstance implements EventSource {
 		 * serializer.
 		 */
 		ClusterMetadataTemplate metadata(ClusterClient client);
+
+		/**
+		 * Creates the template for tasks, using the application's serializer.
+		 */
+		TaskTemplate tasks(TaskEngine engine, Supplier<@Nullable Outbox> outbox);
 
 		/**
 		 * Creates the template for publishing events, using the application's event

@@ -5,13 +5,15 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.store.TransientEntries;
+import io.submarine.cluster.internal.task.JobTemplate;
+import io.submarine.cluster.internal.task.TaskEngine;
+import io.submarine.cluster.internal.task.TaskTemplate;
 import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,8 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 				return new ClusterParts(cluster, instance.monitoredServer(), instance.localServer(),
 						instance.databaseView(), instance::retryQueue,
 						new Services(instance.name(), instance.displayName(), instance.applicationName(),
-								instance.members(), instance.locks(), instance.localJobs(), instance.events(),
-								instance.topics(), instance.transientEntries()));
+								instance.members(), instance.locks(), instance.engine(), instance.jobs(),
+								instance.tasks(), instance.events(), instance.topics(), instance.transientEntries()));
 			}
 		}
 		return new ClusterParts(cluster, null, null, null, () -> RetryQueueView.EMPTY, null);
@@ -55,8 +57,8 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	 * The components that every instance has, regardless of its role and mode.
 	 */
 	public record Services(String clusterName, String displayName, String applicationName, FeedClusterMembers members,
-			TicketLocks locks, Jobs jobs, ClusterEventTemplate events, Topics topics,
-			TransientEntries transientEntries) {
+			TicketLocks locks, TaskEngine engine, JobTemplate jobs, TaskTemplate tasks, ClusterEventTemplate events,
+			Topics topics, TransientEntries transientEntries) {
 	}
 
 }

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * A lock that is closed inside a transaction keeps its ticket until that transaction has
  * completed. Otherwise, the next holder could read the data before the commit.
  */
-final class HeldLock implements ClusterLock {
+final class HeldLock implements SettlingLock {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
@@ -83,8 +83,6 @@ final class HeldLock implements ClusterLock {
 
 	private volatile boolean closed;
 
-	private volatile boolean revoked;
-
 	private volatile boolean givenUp;
 
 	private volatile boolean hasCallbacks;
@@ -125,7 +123,7 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public boolean isHeld() {
-		return !this.closed && !this.revoked && isConfirmed();
+		return !this.closed && isConfirmed();
 	}
 
 	private boolean isConfirmed() {
@@ -187,19 +185,15 @@ final class HeldLock implements ClusterLock {
 		changed();
 	}
 
-	/**
-	 * Makes the loss of this lock final, although its ticket may still exist.
-	 */
-	void giveUp(String why) {
+	@Override
+	public void giveUp(String why) {
 		this.givenUp = true;
 		this.onGivenUp.accept(why);
 		changed();
 	}
 
-	/**
-	 * See {@link ThreadLocks#whenSettled}.
-	 */
-	CompletableFuture<Boolean> whenSettled() {
+	@Override
+	public CompletableFuture<Boolean> whenSettled() {
 		if (isHeld()) {
 			return CompletableFuture.completedFuture(true);
 		}
@@ -224,7 +218,8 @@ final class HeldLock implements ClusterLock {
 		var unused = this.lostAtRelease.thenRun(task);
 	}
 
-	boolean wasLost() {
+	@Override
+	public boolean wasLost() {
 		return this.lostAtRelease
 			.getNow(this.givenUp || !this.lease.isAlive() || (this.hasCallbacks && !isConfirmed()));
 	}
@@ -234,20 +229,10 @@ final class HeldLock implements ClusterLock {
 		changed();
 	}
 
-	/**
-	 * Treats the lock as lost, because it is about to be released while its holder is
-	 * still working.
-	 */
-	void revoke() {
-		this.revoked = true;
-		this.lostAtRelease.complete(true);
-		lost();
-	}
-
 	private void run(Runnable task, int registeredIn) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
 		synchronized (this) {
-			if ((this.closed && !this.revoked) || registeredIn != this.use) {
+			if (this.closed || registeredIn != this.use) {
 				return;
 			}
 			this.begun.put(Thread.currentThread(), ended);

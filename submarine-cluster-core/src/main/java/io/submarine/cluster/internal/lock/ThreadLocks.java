@@ -121,21 +121,14 @@ public final class ThreadLocks {
 	}
 
 	/**
-	 * Lets the thread that works under a lock see the coming release of that lock as a
-	 * loss, so that its transactions can no longer commit.
-	 */
-	public static void revoke(ClusterLock lock) {
-		((HeldLock) lock).revoke();
-	}
-
-	/**
 	 * Returns a future that completes when a lock is no longer in doubt, with whether the
 	 * lock has protected all work so far. A lock that is not confirmed within
 	 * {@link #MAX_DOUBT} is lost. The future may complete on a thread that must not
 	 * block.
 	 */
 	public static CompletableFuture<Boolean> whenSettled(ClusterLock lock) {
-		return (lock instanceof HeldLock held) ? held.whenSettled() : CompletableFuture.completedFuture(lock.isHeld());
+		return (lock instanceof SettlingLock held) ? held.whenSettled()
+				: CompletableFuture.completedFuture(lock.isHeld());
 	}
 
 	/**
@@ -143,7 +136,7 @@ public final class ThreadLocks {
 	 * loss final.
 	 */
 	public static boolean awaitSettled(ClusterLock lock) {
-		if (!(lock instanceof HeldLock held)) {
+		if (!(lock instanceof SettlingLock held)) {
 			return lock.isHeld();
 		}
 		CompletableFuture<Boolean> settled = held.whenSettled();
@@ -173,7 +166,7 @@ public final class ThreadLocks {
 	 * mocks, are treated as lost whenever they are not held.
 	 */
 	public static boolean wasLost(ClusterLock lock) {
-		return (lock instanceof HeldLock held) ? held.wasLost() : !lock.isHeld();
+		return (lock instanceof SettlingLock held) ? held.wasLost() : !lock.isHeld();
 	}
 
 }

@@ -73,7 +73,7 @@ public record Ticket(String key, long token, String holder, String since, String
 		return key.substring(PREFIX.length(), Math.max(PREFIX.length(), key.indexOf(MARK, PREFIX.length())));
 	}
 
-	static String prefixOf(String name) {
+	public static String prefixOf(String name) {
 		return PREFIX + name + MARK;
 	}
 

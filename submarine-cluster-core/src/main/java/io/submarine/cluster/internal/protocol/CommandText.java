@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.protocol;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+
 /**
  * Checks that the strings in a command that was built in this process are valid Unicode.
  * <p>
@@ -25,6 +28,7 @@ public final class CommandText {
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());
+			case TASK_EDIT, REGISTER, WORK -> survivesSerialization(command);
 			default -> true;
 		};
 	}
@@ -37,7 +41,17 @@ public final class CommandText {
 
 	private static boolean isValid(Operation operation) {
 		return isValid(operation.getPut()) && isValid(operation.getDelete().getKey())
-				&& isValid(operation.getGet().getKey()) && isValid(operation.getPublish().getEvent());
+				&& isValid(operation.getGet().getKey()) && isValid(operation.getPublish().getEvent())
+				&& (!operation.hasTaskEdit() || survivesSerialization(operation));
+	}
+
+	private static boolean survivesSerialization(Message message) {
+		try {
+			return message.getParserForType().parseFrom(message.toByteString()).equals(message);
+		}
+		catch (InvalidProtocolBufferException ex) {
+			return false;
+		}
 	}
 
 	private static boolean isValid(Put put) {

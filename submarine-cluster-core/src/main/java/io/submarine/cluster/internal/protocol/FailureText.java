@@ -108,6 +108,16 @@ public final class FailureText {
 				("the quota is full. Its entries would use %s bytes of memory, which exceeds the limit of "
 						+ "%s bytes (%s). Increase both the limit and the heap size on every server")
 					.formatted(actual, bound, Quotas.property(subject));
+			case TASK_FORMAT -> "a name, a duration or the size of the task is out of range";
+			case TASK_NOT_FOUND -> "the task does not exist. It may have succeeded or been canceled";
+			case TASK_DISABLED -> "it was removed, or is disabled with the cron expression '-'. To run it only "
+					+ "manually, give it a schedule and pause it";
+			case TASK_CHANGED -> "the task has run again, or has been deleted, since it was displayed";
+			case OLD_JOB_RECORD -> "the cluster has been upgraded, so only upgraded instances can add jobs";
+			case TASK_QUOTA -> ("the tasks would use %s bytes of memory, which exceeds the limit of %s bytes "
+					+ "(submarine.cluster.tasks.max-size). Wait for the workers, cancel failed tasks, or increase "
+					+ "both the limit and the heap size on every server")
+				.formatted(actual, bound);
 			case LEASE_COUNT -> "the cluster would have %s leases, which exceeds the limit of %s (%s)".formatted(actual,
 					bound, MAX_LEASES);
 			case LEASE_RESERVE ->

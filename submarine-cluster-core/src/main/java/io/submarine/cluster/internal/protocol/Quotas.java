@@ -33,6 +33,13 @@ public final class Quotas {
 	}
 
 	/**
+	 * Returns the size of the quota for tasks, whose default is a fraction too.
+	 */
+	public static long maxTaskBytes(Limits limits) {
+		return (limits.getTasksBytes() != 0) ? limits.getTasksBytes() : limits.getMaxStoreBytes() / 4;
+	}
+
+	/**
 	 * Returns the name under which the console and the meters show a quota.
 	 */
 	public static String label(Quota quota) {

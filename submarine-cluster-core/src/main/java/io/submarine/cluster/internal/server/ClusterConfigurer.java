@@ -6,6 +6,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FailureText;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.read.Replica;
@@ -46,6 +47,10 @@ record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports
 		}
 		int level = Math.max(state.formatLevel(), (state.history() == 0) ? this.reports.firstFormatLevel(servers)
 				: (int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));
+		if (!FormatLevel.SECOND.appliesAt(level)) {
+			// Older servers would drop this limit, and their states would differ.
+			limits.clearTasksBytes();
+		}
 		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)

@@ -51,6 +51,7 @@ public final class ClusterLimits {
 			.setSessionsBytes(Quotas.maxBytes(Quota.SESSIONS, sized))
 			.setAnonymousSessionsBytes(Quotas.maxBytes(Quota.ANONYMOUS_SESSIONS, sized))
 			.setRateLimitsBytes(Quotas.maxBytes(Quota.RATE_LIMITS, sized))
+			.setTasksBytes(Quotas.maxTaskBytes(sized))
 			.build();
 	}
 

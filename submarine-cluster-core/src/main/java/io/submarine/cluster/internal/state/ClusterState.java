@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -55,6 +56,8 @@ public final class ClusterState {
 
 	final TransientStore transients;
 
+	final TaskStore tasks;
+
 	final TreePMap<Long, Lease> leases;
 
 	final long nextLeaseId;
@@ -86,6 +89,7 @@ public final class ClusterState {
 		this.entries = draft.entries;
 		this.expiries = draft.expiries;
 		this.transients = draft.transients;
+		this.tasks = draft.tasks;
 		this.leases = draft.leases;
 		this.nextLeaseId = draft.nextLeaseId;
 		this.sessions = draft.sessions;
@@ -153,6 +157,8 @@ public final class ClusterState {
 				draft.replace(entry.getKey(), null, entry);
 			}
 		}
+		draft.tasks = this.tasks;
+		this.leases.keySet().forEach((lease) -> TaskRuns.endWorker(draft, lease));
 		return new ClusterState(draft);
 	}
 
@@ -309,7 +315,7 @@ public final class ClusterState {
 	 * @return the size in bytes
 	 */
 	public long storeBytes() {
-		return StoreCost.of(this.encodedBytes, storeSize());
+		return StoreCost.of(this.encodedBytes, storeSize()) + this.tasks.jobBytes();
 	}
 
 	private long storeSize() {
@@ -322,7 +328,8 @@ public final class ClusterState {
 	 */
 	public long snapshotBytes() {
 		// Allow up to 16 bytes per record for its framing and its number.
-		return this.encodedBytes + this.feed.bytes() + transientBytes() + 16 * (storeSize() + this.feed.size());
+		return this.encodedBytes + this.feed.bytes() + transientBytes() + this.tasks.taskBytes() + this.tasks.jobBytes()
+				+ 16 * (storeSize() + this.feed.size());
 	}
 
 	/**
@@ -340,7 +347,7 @@ public final class ClusterState {
 	 * @return the entry, or {@code null} if the key does not exist
 	 */
 	public @Nullable Entry get(String key) {
-		return entriesFor(key).get(key);
+		return key.startsWith(TaskKeys.CLAIMS) ? this.tasks.claimEntry(key) : entriesFor(key).get(key);
 	}
 
 	/**
@@ -506,7 +513,15 @@ public final class ClusterState {
 	 * if the query is malformed
 	 */
 	public QueryReply query(Query query) {
-		return Queries.answer(this, query);
+		return query(query, this.timeMillis);
+	}
+
+	/**
+	 * Like {@link #query(Query)}, for a caller that knows how far the log time has
+	 * advanced since this state.
+	 */
+	public QueryReply query(Query query, long nowMillis) {
+		return Queries.answer(this, query, Math.max(nowMillis, this.timeMillis));
 	}
 
 	/**

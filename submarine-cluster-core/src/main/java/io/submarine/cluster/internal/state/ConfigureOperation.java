@@ -45,6 +45,7 @@ final class ConfigureOperation {
 		rejectNegative("sessions_bytes", wanted.getSessionsBytes());
 		rejectNegative("anonymous_sessions_bytes", wanted.getAnonymousSessionsBytes());
 		rejectNegative("rate_limits_bytes", wanted.getRateLimitsBytes());
+		rejectNegative("tasks_bytes", wanted.getTasksBytes());
 		draft.limits = draft.limits.toBuilder()
 			.mergeFrom(wanted)
 			.setUnknownFields(UnknownFieldSet.getDefaultInstance())

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -59,6 +60,8 @@ final class Draft {
 	TreePSet<Expiry> expiries;
 
 	TransientStore transients;
+
+	TaskStore tasks = TaskStore.EMPTY;
 
 	/**
 	 * The HTTP sessions that have expired or were evicted during this batch.
@@ -181,6 +184,7 @@ final class Draft {
 		this.entries = before.entries;
 		this.expiries = before.expiries;
 		this.transients = before.transients;
+		this.tasks = before.tasks;
 		this.leases = before.leases;
 		this.nextLeaseId = before.nextLeaseId;
 		this.sessions = before.sessions;
@@ -228,7 +232,8 @@ final class Draft {
 	}
 
 	@Nullable Entry get(String key) {
-		return (Keys.isTransient(key) ? this.transients.entries() : this.entries).get(key);
+		return key.startsWith(TaskKeys.CLAIMS) ? this.tasks.claimEntry(key)
+				: (Keys.isTransient(key) ? this.transients.entries() : this.entries).get(key);
 	}
 
 	/**
@@ -287,6 +292,7 @@ final class Draft {
 		this.entries = source.entries;
 		this.expiries = source.expiries;
 		this.transients = source.transients;
+		this.tasks = source.tasks;
 		this.leases = source.leases;
 		this.nextLeaseId = source.nextLeaseId;
 		this.sessions = source.sessions;
@@ -434,7 +440,8 @@ final class Draft {
 	 * Returns the number of bytes that count toward the store size limit.
 	 */
 	long storeBytes() {
-		return StoreCost.of(this.encodedBytes, this.entries.size() + this.statuses.size() + this.results);
+		return StoreCost.of(this.encodedBytes, this.entries.size() + this.statuses.size() + this.results)
+				+ this.tasks.jobBytes();
 	}
 
 	/**

@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,10 @@ final class EntryOperations {
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {
 		if (Keys.isTransient(put.getKey())) {
 			return TransientOperations.write(draft, put, present);
+		}
+		if (present == null && TaskKeys.isOldJob(put.getKey()) && FormatLevel.SECOND.appliesAt(draft.formatLevel)) {
+			// Instances of earlier releases would otherwise run a migrated job too.
+			throw RejectedException.invalid(Rule.OLD_JOB_RECORD, put.getKey());
 		}
 		draft.needSpaceFor(put.getKey());
 		// Represent a missing entry by the default instance, in which all numeric fields

@@ -99,6 +99,10 @@ final class LeaseOperations {
 			EntryOperations.remove(draft, entry, cause);
 			draft.endFeedBatch();
 		}
+		if (TaskRuns.endWorker(draft, id)) {
+			TaskChanges.signal(draft);
+			draft.endFeedBatch();
+		}
 	}
 
 }

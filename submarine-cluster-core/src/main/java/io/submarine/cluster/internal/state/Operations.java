@@ -37,6 +37,9 @@ final class Operations {
 			case CANCEL -> throw RejectedException.of(Failure.Code.CANCELED, Long.toString(command.getNumber()));
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
+			case TASK_EDIT -> TaskEdits.apply(draft, command.getTaskEdit());
+			case REGISTER -> reply.setRegister(TaskRegistrations.apply(draft, command.getRegister()));
+			case WORK -> reply.setWork(TaskWork.apply(draft, command.getWork()));
 			case EXPIRE -> {
 				EntryOperations.expire(draft);
 				TransientOperations.expire(draft);

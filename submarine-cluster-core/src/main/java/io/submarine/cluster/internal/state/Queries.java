@@ -35,7 +35,7 @@ final class Queries {
 	private Queries() {
 	}
 
-	static QueryReply answer(ClusterState state, Query query) {
+	static QueryReply answer(ClusterState state, Query query, long nowMillis) {
 		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setHistory(state.history());
 		try {
 			switch (query.getQueryCase()) {
@@ -62,6 +62,7 @@ final class Queries {
 					checkLimit(members.getLimit());
 					reply.setMembers(members(state, members.getPrefix(), members.getAfter(), members.getLimit()));
 				}
+				case TASKS -> reply.setTasks(TaskQueries.answer(state, query.getTasks(), nowMillis));
 				case QUERY_NOT_SET -> throw RejectedException.unsupported("query");
 			}
 		}

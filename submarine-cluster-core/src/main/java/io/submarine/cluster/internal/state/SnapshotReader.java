@@ -17,9 +17,11 @@ import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.QuotaCounters;
 import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.protocol.Registration;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
 import io.submarine.cluster.internal.protocol.SnapshotRecord;
+import io.submarine.cluster.internal.protocol.StoredTask;
 import org.pcollections.TreePSet;
 
 /**
@@ -82,7 +84,7 @@ public final class SnapshotReader {
 		byte[] frame = this.in.readNBytes(2 * Integer.BYTES);
 		while (frame.length > 0) {
 			readBlock(frame);
-			if (Math.max(this.bytes, this.draft.storeBytes()) > this.maxBytes) {
+			if (Math.max(this.bytes, this.draft.storeBytes() + this.draft.tasks.taskBytes()) > this.maxBytes) {
 				throw new SnapshotFormatException(
 						"holds more than the %s MB of data that fit into this instance's heap, so increase the heap size (-Xmx)"
 							.formatted(this.maxBytes >> 20));
@@ -153,6 +155,9 @@ public final class SnapshotReader {
 			case ENTRY -> add(record.getEntry());
 			case MEMBER -> add(record.getMember());
 			case FEED_ITEM -> add(record.getFeedItem());
+			case TASK_HEAD -> this.draft.tasks = this.draft.tasks.with(record.getTaskHead().toBuilder());
+			case REGISTRATION -> add(record.getRegistration());
+			case TASK -> add(record.getTask());
 			case END -> {
 				check(record.getEnd().getRecords() == this.records, "the end marker expects "
 						+ record.getEnd().getRecords() + " records, but the file contains " + this.records);
@@ -227,6 +232,20 @@ public final class SnapshotReader {
 		check(this.draft.entries.containsKey(key), "the status of member '" + key + "' has no corresponding entry");
 		check(!this.draft.statuses.containsKey(key), "the status of member '" + key + "' appears more than once");
 		this.draft.replace(key, status);
+	}
+
+	private void add(Registration registration) throws SnapshotFormatException {
+		long worker = registration.getWorker();
+		check(worker == TaskWorkers.ALL || this.draft.leases.containsKey(worker),
+				"a task handler belongs to a lease that does not exist");
+		this.draft.tasks = this.draft.tasks.register(registration.getKey(), worker, registration);
+	}
+
+	private void add(StoredTask task) throws SnapshotFormatException {
+		check(!this.draft.tasks.tasks().containsKey(task.getKey()), "a task appears more than once");
+		check(!task.hasClaim() || this.draft.leases.containsKey(task.getClaim().getWorker()),
+				"a task is claimed by a lease that does not exist");
+		this.draft.tasks = this.draft.tasks.with(task);
 	}
 
 	private void add(FeedItem item) throws SnapshotFormatException {

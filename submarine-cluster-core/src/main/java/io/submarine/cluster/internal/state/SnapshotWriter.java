@@ -167,7 +167,7 @@ public final class SnapshotWriter {
 			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
 		// Use concat instead of flatMap, whose iterator would buffer all records of one
 		// type in memory.
-		return Stream.of(leases, sessions, entries, members).reduce(head, Stream::concat);
+		return Stream.of(leases, sessions, entries, members, state.tasks.records()).reduce(head, Stream::concat);
 	}
 
 	private static List<QuotaCounters> counters(TransientStore transients) {

@@ -133,6 +133,7 @@ final class TransactionOperation {
 				EntryOperations.checkKey(operation.getDelete().getKey(), reserved);
 			}
 			case GET -> EntryOperations.checkKey(operation.getGet().getKey());
+			case TASK_EDIT -> TaskEdits.check(draft, operation.getTaskEdit());
 			case PUBLISH -> PublishOperation.check(draft, operation.getPublish());
 			case OPERATION_NOT_SET -> throw RejectedException.unsupported("operation");
 		}
@@ -151,6 +152,7 @@ final class TransactionOperation {
 				result.setPut(EntryOperations.write(draft, operation.getPut(), draft.get(operation.getPut().getKey())));
 			case DELETE -> result.setDelete(EntryOperations.erase(draft, draft.get(operation.getDelete().getKey())));
 			case GET -> result.setGet(get(draft, operation.getGet().getKey()));
+			case TASK_EDIT -> TaskEdits.apply(draft, operation.getTaskEdit());
 			case PUBLISH -> result.setPublish(PublishOperation.send(draft, operation.getPublish().getEvent()));
 			case OPERATION_NOT_SET -> throw RejectedException.unsupported("operation");
 		}

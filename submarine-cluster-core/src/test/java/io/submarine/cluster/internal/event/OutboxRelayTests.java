@@ -16,7 +16,6 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.event.OutboxRelay.Page;
 import io.submarine.cluster.internal.event.OutboxRelay.Row;
-import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -24,6 +23,7 @@ import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
@@ -150,7 +150,7 @@ class OutboxRelayTests {
 		assertAllPublished();
 		Query jobs = Query.newBuilder().setList(ListQuery.newBuilder().setPrefix(Keys.JOBS)).build();
 		assertThat(this.client.state().query(jobs).getList().getEntriesList()).singleElement()
-			.matches((receipt) -> JobRecord.parse(receipt.getValue().toByteArray()) == null);
+			.matches((receipt) -> !TaskKeys.isOldJob(receipt.getKey()));
 	}
 
 	private OutboxRelay relay() {

@@ -18,8 +18,8 @@ class FormatLevelTests {
 	@Test
 	void commandFieldIsRejectedUntilAllServersSupportItsRelease() {
 		assertThat(FormatLevel.refusal(comparing(1), 1)).isNull();
-		assertThat(FormatLevel.refusal(comparing(1), 0)).isEqualTo(
-				"the feature 'transaction' cannot be used until all servers have been upgraded to this release");
+		assertThat(FormatLevel.refusal(comparing(1), 0))
+			.isEqualTo("the feature 'transaction' cannot be used until all servers have been upgraded to this release");
 	}
 
 	@Test

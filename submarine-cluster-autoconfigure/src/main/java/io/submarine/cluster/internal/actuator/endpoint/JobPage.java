@@ -3,24 +3,20 @@ package io.submarine.cluster.internal.actuator.endpoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.JobRecord;
-import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.TaskView;
+import io.submarine.cluster.internal.task.TaskViews;
 import io.submarine.cluster.job.JobInfo;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
-import io.submarine.cluster.metadata.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A page of the jobs of all instances.
@@ -45,26 +41,19 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 	private static final Duration REMOVED = Duration.ofDays(1);
 
 	static JobPage of(ClusterParts parts, Selection selection, boolean showMessages, Instant now) {
-		Supplier<Set<String>> elections = SingletonSupplier.of(() -> elections(parts));
-		List<Job> all = parts.cluster()
-			.metadata()
-			.list(Keys.JOBS, byte[].class, ReadOptions.local())
-			.values()
-			.stream()
-			.flatMap((value) -> Stream.ofNullable(JobRecord.parse(value)))
-			.map((record) -> Job.of(record, parts, elections, showMessages, now))
-			.toList();
+		Services services = parts.services();
+		List<Job> all = (services == null) ? List.of()
+				: services.jobs()
+					.views(Query.Consistency.LOCAL)
+					.stream()
+					.map((view) -> Job.of(view, services.engine().settings().longRunThreshold(), showMessages, now))
+					.toList();
 		List<Job> matching = all.stream().filter((job) -> selection.matches(job.name())).toList();
 		Selection.Page<Job> page = selection.page(matching, Job::name);
 		return new JobPage(
 				matching.size(), new Summary(names(all, Job::overdue), names(all, Job::longRunning),
 						names(all, JobPage::hasFailed), names(all, (job) -> job.paused() && !job.removed())),
 				page.items(), page.next());
-	}
-
-	private static Set<String> elections(ClusterParts parts) {
-		Services services = parts.services();
-		return (services != null) ? services.locks().tickets(TicketLocks.JOB_ELECTIONS, true).keySet() : Set.of();
 	}
 
 	private static boolean hasFailed(Job job) {
@@ -89,18 +78,16 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 			boolean longRunning, @Nullable Instant runRequested, @Nullable Instant nextRun, long missed,
 			@Nullable Run lastRun, @Nullable Run lastFailure, List<Run> history) {
 
-		static Job of(JobRecord record, ClusterParts parts, Supplier<Set<String>> elections, boolean showMessages,
-				Instant now) {
-			JobInfo job = record.toInfo();
+		static Job of(TaskView view, Duration longRunThreshold, boolean showMessages, Instant now) {
+			JobInfo job = TaskViews.job(view);
 			List<Run> history = job.history().stream().map((run) -> Run.of(run, showMessages)).toList();
 			Run last = history.isEmpty() ? null : history.get(0);
 			JobRun failure = job.lastFailure();
-			Services services = parts.services();
-			boolean removed = record.control().removed()
-					|| (isDueBefore(job, now.minus(REMOVED)) && !elections.get().contains(record.election()));
+			boolean removed = view.getTask().getRecurrence().getSchedule().hasRemoved()
+					|| (isDueBefore(job, now.minus(REMOVED)) && view.getWorkers() == 0);
 			boolean active = !removed && !job.disabled();
-			boolean longRunning = active && services != null && last != null && last.outcome() == Outcome.RUNNING
-					&& Duration.between(last.started(), now).compareTo(services.jobs().longRunThreshold()) > 0;
+			boolean longRunning = active && last != null && last.outcome() == Outcome.RUNNING
+					&& Duration.between(last.started(), now).compareTo(longRunThreshold) > 0;
 			return new Job(job.name(), job.schedule(), job.paused(), job.disabled(), removed,
 					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, job.runRequested(), job.nextRun(),
 					job.missed(), last, (failure != null) ? Run.of(failure, showMessages) : null, history);

@@ -17,7 +17,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -26,6 +25,7 @@ import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.LogQueue;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
@@ -96,9 +96,9 @@ public final class ClusterMetrics implements MeterBinder {
 				TicketLocks locks = services.locks();
 				locks.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded",
 						"electionRemoved"));
-				Jobs jobs = services.jobs();
-				jobs.observe(updates.defer(Jobs.Observer.class, new JobMeters(jobs, meters), "jobAdded", "counterAdded",
-						"jobRemoved"));
+				JobMonitor jobs = services.engine().monitor();
+				jobs.observe(updates.defer(JobMonitor.Observer.class, new JobMeters(jobs, meters), "jobAdded",
+						"counterAdded", "jobRemoved"));
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {

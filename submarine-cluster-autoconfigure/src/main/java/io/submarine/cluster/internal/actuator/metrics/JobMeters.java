@@ -6,14 +6,14 @@ import java.util.function.LongSupplier;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.search.Search;
-import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 
 /**
  * Registers the meters of each job. The tag is called "name" because Prometheus uses the
  * label "job" to identify the scrape target.
  */
-record JobMeters(Jobs jobs, Meters meters) implements Jobs.Observer {
+record JobMeters(JobMonitor jobs, Meters meters) implements JobMonitor.Observer {
 
 	@Override
 	public void jobAdded(String job) {
@@ -36,7 +36,7 @@ record JobMeters(Jobs jobs, Meters meters) implements Jobs.Observer {
 	}
 
 	@Override
-	public void counterAdded(String job, Jobs.Cause cause, LongSupplier missed) {
+	public void counterAdded(String job, JobMonitor.Cause cause, LongSupplier missed) {
 		this.meters.with("name", job)
 			.with("cause", cause.name().toLowerCase(Locale.ROOT))
 			.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",

@@ -2,22 +2,24 @@ package io.submarine.cluster.internal.integration.scheduling;
 
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
-import java.util.function.Function;
 
-import io.submarine.cluster.internal.job.Attempt;
-import io.submarine.cluster.internal.job.Job;
-import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.protocol.Registration;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskPolicy;
+import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.task.Handler;
+import io.submarine.cluster.internal.task.Planner;
+import io.submarine.cluster.internal.task.Run;
+import io.submarine.cluster.internal.task.Schedules;
+import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.job.ClusterScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.Trigger;
-import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.scheduling.support.TaskUtils;
 
 /**
@@ -27,7 +29,13 @@ final class JobFactory {
 
 	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
-	private static final Instant EXAMPLE = Instant.parse("2020-01-01T00:00:00Z");
+	private static final int MAX_ANNOTATED_RUNS = 1_000;
+
+	/** Shorter than the shortest cron period, so that no run is missed. */
+	private static final Duration ANNOTATED_WAIT = Duration.ofMillis(500);
+
+	/** Very short, because a waiting run holds up the other registered jobs. */
+	private static final Duration REGISTERED_WAIT = Duration.ofMillis(10);
 
 	private static final Duration IDLE_PERIOD = Duration.ofDays(1);
 
@@ -46,38 +54,51 @@ final class JobFactory {
 		return this.target.getClock();
 	}
 
-	Job create(String name, Schedule schedule, Runnable work, int maxAttempts) {
-		return new Job(name, schedule, clock(), (attempt) -> dispatch(attempt, work), maxAttempts);
-	}
-
-	private void dispatch(Attempt attempt, Runnable work) {
-		// Wrap the work in a task without a qualifier. Spring would otherwise treat the
-		// qualifier as the name of a scheduler bean and try to look it up.
-		Runnable task = () -> attempt.run(work);
-		ScheduledFuture<?> queued = this.target.schedule(task, clock().instant());
-		// The future of a thread pool is the queued task itself. Running that future
-		// applies the scheduler's TaskDecorator and ErrorHandler on the spare thread too.
-		attempt.ifSchedulerIsBusy((queued instanceof Runnable decorated) ? decorated
-				: TaskUtils.decorateTaskWithErrorHandler(task, null, true));
+	/**
+	 * Creates the handler of a job.
+	 * @param registered whether the job is registered in code, so that it counts toward
+	 * the limit on concurrent runs
+	 */
+	Handler create(TaskEngine engine, Definition job, boolean registered, Runnable work) {
+		TaskEngine.Settings settings = engine.settings();
+		Registration registration = Registration.newBuilder()
+			.setKey(TaskKeys.job(settings.application() + "/" + job.name()))
+			// A type cannot contain a control character, so no type has this name.
+			.setQueue(settings.application() + (registered ? "\tregistered" : "\tannotated"))
+			.setSchedule(job.schedule())
+			.setNotBeforeMillis(Schedules.millis(job.initialDelay()))
+			.setPolicy(TaskPolicy.newBuilder().setMaxCrashes(job.maxAttempts() - 1))
+			.build();
+		if (job.schedule().hasCron() && new Planner(job.schedule()).after(clock().millis()) == TaskKeys.NEVER) {
+			logger.warn("Job '{}' will never run because no future date matches its schedule '{}'", job.name(),
+					job.schedule().getCron());
+		}
+		return new Handler(registration, registered ? settings.maxConcurrentRuns() : MAX_ANNOTATED_RUNS, job.timeout(),
+				(run) -> dispatch(run, work, registered ? REGISTERED_WAIT : ANNOTATED_WAIT));
 	}
 
 	/**
-	 * Creates a cron schedule from a trigger. A trigger does not expose its time zone, so
-	 * the schedule is computed by asking the trigger for the execution that follows a run
-	 * that completed at a given time.
+	 * Passes a run to the task scheduler, and executes it on the calling thread if the
+	 * scheduler is busy. Otherwise, one hung task could block all jobs.
 	 */
-	Schedule cron(Object job, Trigger trigger, String expression) {
-		Function<Instant, @Nullable Instant> after = (time) -> {
-			SimpleTriggerContext context = new SimpleTriggerContext(clock());
-			context.update(null, null, time);
-			return trigger.nextExecution(context);
-		};
-		if (after.apply(clock().instant()) == null) {
-			logger.warn("Job {} will never run because no future date matches its schedule '{}'", job, trigger);
+	private void dispatch(Run run, Runnable work, Duration wait) {
+		// Wrap the work in a task without a qualifier. Spring would otherwise treat the
+		// qualifier as the name of a scheduler bean and try to look it up.
+		Runnable task = () -> run.execute(work);
+		ScheduledFuture<?> queued = this.target.schedule(task, clock().instant());
+		try {
+			if (!run.awaitStart(wait)) {
+				// The future of a thread pool is the queued task itself. Running it
+				// applies
+				// the scheduler's TaskDecorator and ErrorHandler on this thread too.
+				((queued instanceof Runnable decorated) ? decorated
+						: TaskUtils.decorateTaskWithErrorHandler(task, null, true))
+					.run();
+			}
 		}
-		// Include a sample execution time in the description, so that a change of time
-		// zone is detected as a change of schedule.
-		return new Schedule.Cron(expression + Schedule.SAMPLE + after.apply(EXAMPLE), after);
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	/**
@@ -98,6 +119,20 @@ final class JobFactory {
 			this.keepAlive.cancel(false);
 			this.keepAlive = null;
 		}
+	}
+
+	/**
+	 * The settings of a job.
+	 *
+	 * @param name the name without the application name
+	 * @param schedule when the job is due
+	 * @param initialDelay how long this instance starts no scheduled run
+	 * @param maxAttempts how often one run may start if it is interrupted
+	 * @param timeout the longest duration of a run, or null for no limit
+	 */
+	record Definition(String name, TaskSchedule schedule, Duration initialDelay, int maxAttempts,
+			@Nullable Duration timeout) {
+
 	}
 
 }

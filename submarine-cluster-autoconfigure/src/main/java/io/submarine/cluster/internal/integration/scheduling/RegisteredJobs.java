@@ -3,11 +3,9 @@ package io.submarine.cluster.internal.integration.scheduling;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -19,11 +17,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.Job;
-import io.submarine.cluster.internal.job.Jobs;
-import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.task.Handler;
+import io.submarine.cluster.internal.task.Schedules;
+import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobSchedule;
 import org.jspecify.annotations.Nullable;
@@ -158,8 +156,11 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 			warnIfInTransaction(name);
 		}
 		if (registration != null && registration.isActive()) {
+			Handler job = registration.job;
 			registration.stop();
-			Objects.requireNonNull(this.runner).removed(name);
+			if (job != null) {
+				Objects.requireNonNull(this.runner).removed(job);
+			}
 		}
 		return registration != null;
 	}
@@ -261,7 +262,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		 * The definition that the cluster runs, or null if the job is inactive or
 		 * disabled.
 		 */
-		private @Nullable Job job;
+		private @Nullable Handler job;
 
 		/**
 		 * Deactivates the job, or is null if the job is inactive.
@@ -306,7 +307,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		default void prepare() {
 		}
 
-		default void removed(String name) {
+		default void removed(Handler job) {
 		}
 
 	}
@@ -316,25 +317,20 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 
 		@Override
 		public void start(Registration registration) {
-			Jobs jobs = this.services.jobs();
-			String name = qualified(registration.name);
-			if (registration.isDisabled()) {
-				registration.stop();
-				registration.onStop = jobs.addDisabled(name, this.factory.clock());
-				return;
-			}
-			Job job = this.factory.create(name, convert(name, registration.schedule),
-					new ObservedTask(name, registration.task, this.observations), registration.schedule.maxAttempts());
+			TaskEngine engine = this.services.engine();
+			JobSchedule schedule = registration.schedule;
+			Handler job = this.factory.create(engine,
+					new JobFactory.Definition(registration.name, Schedules.of(schedule, this.factory.clock().getZone()),
+							schedule.initialDelay(), schedule.maxAttempts(), null),
+					true, new ObservedTask(qualified(registration.name), registration.task, this.observations));
 			if (registration.job != null) {
-				jobs.replace(registration.job, job);
+				engine.reschedule(job);
 			}
 			else {
-				registration.stop();
-				jobs.register(job);
+				engine.add(job);
 			}
 			registration.job = job;
-			registration.onStop = () -> jobs.remove(List.of(job));
-
+			registration.onStop = () -> engine.withdraw(job.registration().getKey());
 		}
 
 		@Override
@@ -342,25 +338,9 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 			this.factory.keepJvmAlive();
 		}
 
-		private Schedule convert(String name, JobSchedule schedule) {
-			Duration rate = schedule.fixedRate();
-			Duration delay = schedule.fixedDelay();
-			if (rate != null) {
-				return new Schedule.FixedRate(rate, schedule.initialDelay());
-			}
-			if (delay != null) {
-				return new Schedule.FixedDelay(delay, schedule.initialDelay());
-			}
-			// Hosts use different names for UTC, which must not look like different
-			// schedules.
-			ZoneId zone = Objects.requireNonNullElse(schedule.zone(), this.factory.clock().getZone()).normalized();
-			return this.factory.cron("'" + name + "'", trigger(schedule),
-					schedule.cron() + " in " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
-		}
-
 		@Override
-		public void removed(String name) {
-			this.services.jobs().markRemoved(qualified(name), this.factory.clock());
+		public void removed(Handler job) {
+			this.services.engine().remove(job);
 		}
 
 		private String qualified(String name) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.integration.scheduling;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,12 +19,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.Job;
-import io.submarine.cluster.internal.job.Jobs;
-import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.task.Handler;
+import io.submarine.cluster.internal.task.Schedules;
 import io.submarine.cluster.job.ClusterScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,37 +88,37 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
 		return route(task, (scheduler) -> scheduler.schedule(task, trigger),
-				() -> this.factory.cron(task, trigger, trigger.toString()));
+				() -> new Timing(Schedules.cron(trigger.toString(), getClock().getZone()), Duration.ZERO));
 	}
 
 	@Override
 	public ScheduledFuture<?> schedule(Runnable task, Instant start) {
-		return Objects.requireNonNull(
-				route(task, (scheduler) -> scheduler.schedule(task, start), () -> new Schedule.Once(until(start))));
+		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.schedule(task, start),
+				() -> new Timing(TaskSchedule.newBuilder().setOnce(true).build(), until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
 		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleAtFixedRate(task, start, period),
-				() -> new Schedule.FixedRate(positive(task, period), until(start))));
+				() -> new Timing(Schedules.fixedRate(positive(task, period)), until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
 		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleAtFixedRate(task, period),
-				() -> new Schedule.FixedRate(positive(task, period), Duration.ZERO)));
+				() -> new Timing(Schedules.fixedRate(positive(task, period)), Duration.ZERO)));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
 		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleWithFixedDelay(task, start, delay),
-				() -> new Schedule.FixedDelay(positive(task, delay), until(start))));
+				() -> new Timing(Schedules.fixedDelay(positive(task, delay)), until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
 		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleWithFixedDelay(task, delay),
-				() -> new Schedule.FixedDelay(positive(task, delay), Duration.ZERO)));
+				() -> new Timing(Schedules.fixedDelay(positive(task, delay)), Duration.ZERO)));
 	}
 
 	private Duration until(Instant start) {
@@ -132,7 +134,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	}
 
 	private @Nullable ScheduledFuture<?> route(Runnable task,
-			Function<TaskScheduler, @Nullable ScheduledFuture<?>> plain, Supplier<Schedule> schedule) {
+			Function<TaskScheduler, @Nullable ScheduledFuture<?>> plain, Supplier<Timing> schedule) {
 		if (!this.application.isJob(task)) {
 			return plain.apply(this.target);
 		}
@@ -154,23 +156,23 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	 * given map.
 	 */
 	synchronized void activate(Map<Runnable, ScheduledJobs.JobMethod> methods) {
-		List<Job> added = new ArrayList<>();
-		Jobs jobs = null;
 		for (ClusterTask task : this.tasks) {
 			ScheduledJobs.JobMethod method = methods.get(task.work);
 			if (task.job == null && method != null && task.services != null) {
-				jobs = task.services.jobs();
-				Job job = this.factory.create(task.services.applicationName() + "/" + method.name(), task.schedule,
-						task.work, method.maxAttempts());
-				warnIfTaken(job.name());
-				cancelWarning(job.name());
+				TaskSchedule schedule = task.schedule.schedule();
+				ZoneId zone = method.zone();
+				Handler job = this.factory.create(task.services.engine(),
+						new JobFactory.Definition(method.name(),
+								(zone != null && schedule.hasCron()) ? Schedules.cron(schedule.getCron(), zone)
+										: schedule,
+								task.schedule.initialDelay(), method.maxAttempts(), null),
+						false, task.work);
+				warnIfTaken(job.registration().getKey().getId());
+				cancelWarning(job.registration().getKey().getId());
 				task.job = job;
-				added.add(job);
+				task.services.engine().add(job);
+				this.factory.keepJvmAlive();
 			}
-		}
-		if (jobs != null) {
-			jobs.add(added);
-			this.factory.keepJvmAlive();
 		}
 	}
 
@@ -183,7 +185,13 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		for (String name : names) {
 			String job = services.applicationName() + "/" + name;
 			cancelWarning(job);
-			this.disabled.add(services.jobs().addDisabled(job, getClock()));
+			services.engine()
+				.add(this.factory.create(
+						services.engine(), new JobFactory.Definition(name,
+								TaskSchedule.newBuilder().setDisabled(true).build(), Duration.ZERO, 1, null),
+						false, () -> {
+						}));
+			this.disabled.add(() -> services.engine().withdraw(TaskKeys.job(job)));
 		}
 	}
 
@@ -226,7 +234,9 @@ final class RoutingTaskScheduler implements TaskScheduler {
 
 	/** The caller must hold the monitor. */
 	private boolean isActive(String name) {
-		return this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name));
+		return this.tasks.stream()
+			.map((task) -> task.job)
+			.anyMatch((job) -> job != null && job.registration().getKey().getId().equals(name));
 	}
 
 	/** The caller must hold the monitor. */
@@ -251,7 +261,10 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	private static void deactivate(List<ClusterTask> tasks) {
 		Services services = tasks.isEmpty() ? null : tasks.get(0).services;
 		if (services != null) {
-			services.jobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
+			tasks.stream()
+				.map((task) -> task.job)
+				.filter(Objects::nonNull)
+				.forEach((job) -> services.engine().withdraw(job.registration().getKey()));
 			tasks.forEach((task) -> task.job = null);
 		}
 	}
@@ -284,13 +297,13 @@ final class RoutingTaskScheduler implements TaskScheduler {
 
 		private final Runnable work;
 
-		private final Schedule schedule;
+		private final Timing schedule;
 
 		private final @Nullable Services services;
 
-		private volatile @Nullable Job job;
+		private volatile @Nullable Handler job;
 
-		ClusterTask(Runnable work, Schedule schedule, @Nullable Services services) {
+		ClusterTask(Runnable work, Timing schedule, @Nullable Services services) {
 			this.work = work;
 			this.schedule = schedule;
 			this.services = services;
@@ -301,18 +314,19 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		 */
 		@Override
 		public boolean cancel(boolean interrupt) {
-			Job active = this.job;
+			Handler active = this.job;
 			remove(List.of(this));
 			if (active != null && RoutingTaskScheduler.this.application.isOpen()) {
-				scheduleWarning(active.name());
+				scheduleWarning(active.registration().getKey().getId());
 			}
 			return super.cancel(interrupt);
 		}
 
 		@Override
 		public long getDelay(TimeUnit unit) {
-			Job active = this.job;
-			Instant next = (active != null && this.services != null) ? this.services.jobs().nextRun(active) : null;
+			Handler active = this.job;
+			Instant next = (active != null && this.services != null)
+					? this.services.engine().monitor().nextRun(active.registration().getKey().getId()) : null;
 			return (next != null) ? unit.convert(until(next)) : 0;
 		}
 
@@ -320,6 +334,10 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		public int compareTo(Delayed other) {
 			return Long.compare(getDelay(TimeUnit.NANOSECONDS), other.getDelay(TimeUnit.NANOSECONDS));
 		}
+
+	}
+
+	private record Timing(TaskSchedule schedule, Duration initialDelay) {
 
 	}
 

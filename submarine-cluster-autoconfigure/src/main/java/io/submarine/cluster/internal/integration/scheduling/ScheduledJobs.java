@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
 import java.lang.reflect.Method;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -205,6 +206,12 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			.toList();
 	}
 
+	private @Nullable ZoneId zone(Method method, String name) {
+		int index = name.contains("#") ? Integer.parseInt(name.substring(name.lastIndexOf('#') + 1)) - 1 : 0;
+		String zone = resolve(jobSchedules(method).get(index).zone());
+		return StringUtils.hasText(zone) ? StringUtils.parseTimeZoneString(zone).toZoneId() : null;
+	}
+
 	private boolean isQualifier(@Nullable String text) {
 		return QUALIFIER.equals(resolve(text));
 	}
@@ -248,7 +255,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			List<JobMethod> jobs = new ArrayList<>();
 			for (String name : jobNames(method, false)) {
 				this.disabled.remove(bean + "." + name);
-				jobs.add(new JobMethod(bean + "." + name, maxAttempts(method)));
+				jobs.add(new JobMethod(bean + "." + name, maxAttempts(method), zone(method, name)));
 			}
 			unused.put(method.getName(), jobs.iterator());
 			jobNames(method, true).forEach((name) -> this.disabled.add(bean + "." + name));
@@ -406,8 +413,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 *
 	 * @param name the name of the job without the application name
 	 * @param maxAttempts how often one run may start if it is interrupted
+	 * @param zone the zone of the annotation, or null if it has none
 	 */
-	record JobMethod(String name, int maxAttempts) {
+	record JobMethod(String name, int maxAttempts, @Nullable ZoneId zone) {
 	}
 
 }

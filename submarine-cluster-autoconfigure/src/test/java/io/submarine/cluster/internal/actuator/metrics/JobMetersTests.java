@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class JobMetersTests {
 
 	private void add(String job) {
 		this.meters.jobAdded(job);
-		for (Jobs.Cause cause : Jobs.Cause.values()) {
+		for (JobMonitor.Cause cause : JobMonitor.Cause.values()) {
 			this.meters.counterAdded(job, cause, () -> 0);
 		}
 		this.registry.timer("tasks.scheduled.execution", "code.namespace", ClusterScheduler.class.getName(),

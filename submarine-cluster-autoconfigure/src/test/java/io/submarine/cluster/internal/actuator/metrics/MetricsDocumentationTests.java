@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,10 +25,9 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.job.Job;
-import io.submarine.cluster.internal.job.Jobs;
-import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.Registration;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
@@ -37,6 +35,8 @@ import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.task.Handler;
+import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.internal.topic.Topics;
 import org.junit.jupiter.api.Test;
 
@@ -139,15 +139,16 @@ class MetricsDocumentationTests {
 				(event) -> {
 				});
 		locks.election("imports");
-		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO, Duration.ofMinutes(15),
-				8);
-		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
-		}, 1)));
+		given(client.ownTasks()).willReturn(Runnable::run);
+		TaskEngine engine = new TaskEngine(client, () -> "a:1", new TaskEngine.Settings("shop", Duration.ofSeconds(5),
+				Duration.ofSeconds(9), Duration.ZERO, Duration.ofMinutes(15), 8));
+		engine.add(new Handler(Registration.newBuilder().setKey(TaskKeys.job("report")).build(), 1, null, (run) -> {
+		}));
 
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		Services services = new Services("submarine-server", "shop", "shop", null, locks, jobs, null,
+		Services services = new Services("submarine-server", "shop", "shop", null, locks, engine, null, null, null,
 				mock(Topics.class), null);
 		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), server.orElse(null),
 				this.database, () -> RetryQueueView.EMPTY, services)), null)

@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +68,18 @@ public final class ObservedClient {
 				.accept(EventHeaders.add(Command.newBuilder().setPublish(publish).build(), headers).getPublish()));
 	}
 
+	/** Passes a change of a task to the outbox. */
+	public void store(TaskEdit edit, Consumer<TaskEdit> store) {
+		store.accept(edit);
+	}
+
 	private static String operation(Command command) {
 		return switch (command.getOperationCase()) {
 			case PUT -> "put";
 			case INCREMENT -> "increment";
 			case DELETE -> "delete";
 			case TRANSACTION -> "commit";
+			case TASK_EDIT -> "task";
 			case LEASE_GRANT -> "grant";
 			case LEASE_REVOKE -> "revoke";
 			default -> "other";

@@ -58,6 +58,9 @@ public final class StateReader {
 
 	private final Runnable onWaiting;
 
+	/** The log time of the newest state, and when that state was published. */
+	private volatile @Nullable LogTime logTime;
+
 	/**
 	 * Creates a reader for the given replica.
 	 * @param replica holds the applied state
@@ -158,7 +161,9 @@ public final class StateReader {
 	 * the read proceed.
 	 */
 	public QueryReply query(Query query) {
-		QueryReply reply = this.replica.state().query(query);
+		LogTime known = query.hasTasks() ? this.logTime : null;
+		QueryReply reply = this.replica.state()
+			.query(query, (known != null) ? known.millis + (this.clock.nanoTime() - known.nanos) / 1_000_000 : 0);
 		return (reply.getHistory() != 0) ? reply : reply.toBuilder().setHistory(this.history.getAsLong()).build();
 	}
 
@@ -230,6 +235,11 @@ public final class StateReader {
 	 * Called after a new state has been published to the replica.
 	 */
 	public void published() {
+		LogTime known = this.logTime;
+		long millis = this.replica.state().timeMillis();
+		if (known == null || known.millis != millis) {
+			this.logTime = new LogTime(millis, this.clock.nanoTime());
+		}
 		this.indexes.advanced(this.replica.appliedIndex());
 		this.revisions.advanced(this.replica.state().revision());
 		this.feeds.published();
@@ -293,6 +303,10 @@ public final class StateReader {
 		this.indexes.close(refusal);
 		this.feeds.refuseAll(refusal);
 		this.scans.failAll(refusal.getMessage());
+	}
+
+	private record LogTime(long millis, long nanos) {
+
 	}
 
 }

@@ -28,6 +28,8 @@ public final class CallingThread {
 	 */
 	private static final ThreadLocal<@Nullable AutoCloseable> LOCK = new ThreadLocal<>();
 
+	private static final ThreadLocal<@Nullable Object> TASK = new ThreadLocal<>();
+
 	private static final ThreadLocal<Boolean> REQUEST = new ThreadLocal<>();
 
 	private static final Set<AutoCloseable> HANDED_OVER = Collections
@@ -113,6 +115,18 @@ public final class CallingThread {
 		else {
 			LOCK.remove();
 		}
+		return before;
+	}
+
+	/** Returns the context of the task or job that the thread is running. */
+	public static @Nullable Object task() {
+		return TASK.get();
+	}
+
+	/** Sets the context of the thread's task or job, and returns the previous one. */
+	public static @Nullable Object setTask(@Nullable Object task) {
+		Object before = TASK.get();
+		TASK.set(task);
 		return before;
 	}
 

@@ -1,0 +1,146 @@
+package io.submarine.cluster.internal.state;
+
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.internal.protocol.Outlook;
+import io.submarine.cluster.internal.protocol.Plan;
+import io.submarine.cluster.internal.protocol.Recurrence;
+import io.submarine.cluster.internal.protocol.Registration;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.Work;
+import io.submarine.cluster.internal.state.TaskQueue.Due;
+import io.submarine.cluster.internal.state.TaskTimes.Step;
+
+/**
+ * Finds out what a worker could do, without changing anything. It must agree with
+ * {@link TaskWork}, because a worker sends a command whenever its outlook promises work.
+ */
+final class TaskOutlook {
+
+	/** Limits the tasks of one queue that a command or a query examines. */
+	static final int MAX_EXAMINED = 1_000;
+
+	/**
+	 * How far the cluster clock may move before the cron schedules are indexed again.
+	 */
+	static final long MAX_OFFSET_ERROR_MILLIS = 250;
+
+	private static final int MAX_OFFERS = 256;
+
+	private final Outlook.Builder outlook = Outlook.newBuilder().setNextMillis(TaskKeys.NEVER);
+
+	private final TaskStore store;
+
+	private final Work work;
+
+	private final long now;
+
+	private final long wallOffset;
+
+	private TaskOutlook(TaskStore store, Work work, long now, long wallOffset) {
+		this.store = store;
+		this.work = work;
+		this.now = now;
+		this.wallOffset = wallOffset;
+	}
+
+	static Outlook of(TaskStore store, Work work, boolean alive, long now, long wallOffset) {
+		TaskOutlook search = new TaskOutlook(store, work, now, wallOffset);
+		Outlook.Builder outlook = search.outlook.setNowMillis(now).setWallMillis(now + wallOffset);
+		Set<Long> running = Set.copyOf(work.getRunningList());
+		store.workers().claimsOf(work.getWorker()).forEach((token, key) -> {
+			if (!running.contains(token)) {
+				outlook.setReady(true);
+			}
+			else if (store.get(key).getClaim().getRevoked()) {
+				outlook.addRevoked(token);
+			}
+		});
+		if (alive) {
+			outlook.setReady(outlook.getReady() || isMisaligned(store, wallOffset));
+			work.getCapacitiesList().forEach(search::examine);
+		}
+		return outlook.build();
+	}
+
+	static boolean isMisaligned(TaskStore store, long wallOffset) {
+		return store.head().getCounter() != 0
+				&& Math.abs(wallOffset - store.head().getWallOffsetMillis()) > MAX_OFFSET_ERROR_MILLIS;
+	}
+
+	/**
+	 * Returns how many tasks of a queue the limit of the whole cluster allows to start.
+	 */
+	static int allowed(TaskStore store, String queue, int free) {
+		int limit = store.policy(queue).getMaxRunning();
+		return (limit > 0) ? Math.min(free, limit - store.queue(queue).running()) : free;
+	}
+
+	/** Returns the worker's registration if it may run the task, and otherwise null. */
+	static @Nullable Registration permission(TaskStore store, Work work, TaskKey task) {
+		return work.getAvoidedList().contains(task) ? null
+				: store.workers()
+					.able(TaskKeys.handlerOf(task))
+					.stream()
+					.filter((each) -> each.getWorker() == work.getWorker())
+					.findFirst()
+					.orElse(null);
+	}
+
+	private void examine(Work.Capacity capacity) {
+		int free = allowed(this.store, capacity.getQueue(), capacity.getFree());
+		int examined = 0;
+		long offered = 0;
+		for (Due due : this.store.queue(capacity.getQueue()).ready()) {
+			boolean attention = due.atMillis() == TaskQueue.ATTENTION;
+			if ((free <= 0 && !attention) || examined++ == MAX_EXAMINED) {
+				return;
+			}
+			if (due.atMillis() > this.now) {
+				wakeAt(due.atMillis());
+				return;
+			}
+			Registration own = permission(this.store, this.work, due.key());
+			if (own == null) {
+				continue;
+			}
+			StoredTask task = this.store.get(due.key());
+			Step step = TaskTimes.step(task, own, this.now, this.wallOffset);
+			if (step == Step.WAIT) {
+				wakeAt(Math.max(TaskTimes.scheduledAt(task, this.wallOffset), own.getNotBeforeMillis()));
+				continue;
+			}
+			int rivals = this.store.workers().able(own.getKey()).size() - 1;
+			this.outlook.setRivals(Math.max(this.outlook.getRivals(), rivals))
+				.setFailedHere(this.outlook.getFailedHere() || task.getFailedOn() == this.work.getWorker());
+			if (step != Step.PLAN) {
+				this.outlook.setReady(true);
+				return;
+			}
+			offer(task);
+			// The rivals take the first tasks too, and this worker should still get some.
+			offered += attention ? 0 : 1;
+			if (examined >= MAX_OFFERS || offered > (long) Math.max(0, free) * (rivals + 1)) {
+				return;
+			}
+		}
+	}
+
+	private void wakeAt(long millis) {
+		this.outlook.setNextMillis(Math.min(this.outlook.getNextMillis(), millis));
+	}
+
+	private void offer(StoredTask task) {
+		Recurrence recurrence = task.getRecurrence();
+		this.outlook.addOffers(Plan.newBuilder()
+			.setKey(task.getKey())
+			.setSchedule(recurrence.getSchedule())
+			.setCoveredMillis(recurrence.getCoveredMillis())
+			.setIdleSinceMillis(recurrence.getIdleSinceMillis()));
+	}
+
+}

@@ -1,0 +1,147 @@
+package io.submarine.cluster.internal.state;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Registration;
+import io.submarine.cluster.internal.protocol.SnapshotRecord;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskClaim;
+import io.submarine.cluster.internal.protocol.TaskHead;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskPolicy;
+
+/**
+ * The tasks, jobs and workers of a state. Immutable.
+ *
+ * @param head the counters
+ * @param tasks the tasks and jobs
+ * @param queues the index of each type and queue of jobs. The orphaned jobs have the
+ * queue with the empty name
+ * @param workers the registrations and claims
+ * @param taskBytes the memory usage that counts toward the quota of tasks
+ * @param jobBytes the memory usage of jobs, which counts toward the store size limit
+ */
+record TaskStore(TaskHead head, TreePMap<TaskKey, StoredTask> tasks, TreePMap<String, TaskQueue> queues,
+		TaskWorkers workers, long taskBytes, long jobBytes) {
+
+	static final TaskStore EMPTY = new TaskStore(TaskHead.getDefaultInstance(), TreePMap.empty(TaskKeys.ORDER),
+			TreePMap.empty(), TaskWorkers.EMPTY, 0, 0);
+
+	private static final Pattern CLAIM = Pattern.compile(Pattern.quote(TaskKeys.CLAIMS) + "(\\d{1,18})-(\\d{1,18})");
+
+	/** Returns the task with the given key, which must exist. */
+	StoredTask get(TaskKey key) {
+		return Objects.requireNonNull(this.tasks.get(key));
+	}
+
+	/** Returns the tasks of a type in the order of their IDs, starting with an ID. */
+	Collection<StoredTask> from(String type, String id) {
+		return this.tasks.subMap(TaskKeys.of(type, id), true, TaskKeys.of(type + '\0', ""), false).values();
+	}
+
+	TaskQueue queue(String name) {
+		TaskQueue queue = this.queues.get(name);
+		return (queue != null) ? queue : TaskQueue.empty(policy(name).getMaxPerGroup());
+	}
+
+	/** Returns the policy of a type, which is empty for a queue of jobs. */
+	TaskPolicy policy(String type) {
+		return this.workers.effective(TaskKeys.of(type, "")).getPolicy();
+	}
+
+	static String queueOf(StoredTask task) {
+		return TaskKeys.isJob(task.getKey()) ? task.getRecurrence().getQueue() : task.getKey().getType();
+	}
+
+	/** Returns the entry that stands for a claim, or null if the claim is not valid. */
+	@Nullable Entry claimEntry(String key) {
+		Matcher parts = CLAIM.matcher(key);
+		TaskKey task = parts.matches()
+				? this.workers.claimsOf(Long.parseLong(parts.group(1))).get(Long.valueOf(parts.group(2))) : null;
+		TaskClaim claim = (task != null) ? get(task).getClaim() : null;
+		return (claim == null || claim.getRevoked()) ? null
+				: Entry.newBuilder()
+					.setKey(key)
+					.setValue(ByteString.copyFromUtf8("{}"))
+					.setVersion(1)
+					.setCreateRevision(claim.getToken())
+					.setModRevision(claim.getToken())
+					.setLeaseId(claim.getWorker())
+					.build();
+	}
+
+	TaskStore with(TaskHead.Builder next) {
+		return new TaskStore(next.build(), this.tasks, this.queues, this.workers, this.taskBytes, this.jobBytes);
+	}
+
+	TaskStore with(StoredTask task) {
+		return index(this.tasks.get(task.getKey()), -1, this.tasks).index(task, 1,
+				this.tasks.plus(task.getKey(), task));
+	}
+
+	TaskStore without(TaskKey key) {
+		return index(this.tasks.get(key), -1, this.tasks.minus(key));
+	}
+
+	private TaskStore index(@Nullable StoredTask task, int sign, TreePMap<TaskKey, StoredTask> nextTasks) {
+		if (task == null) {
+			return this;
+		}
+		String name = queueOf(task);
+		TaskQueue queue = queue(name).change(task, TaskTimes.dueAt(task, this.head.getWallOffsetMillis()), sign);
+		// A task needs about as much additional memory as two entries.
+		long bytes = sign * StoreCost.of(task.getSerializedSize(), 2);
+		boolean job = TaskKeys.isJob(task.getKey());
+		return new TaskStore(this.head, nextTasks,
+				(queue.total() == 0) ? this.queues.minus(name) : this.queues.plus(name, queue),
+				this.workers.changeClaim(task, sign), this.taskBytes + (job ? 0 : bytes),
+				this.jobBytes + (job ? bytes : 0));
+	}
+
+	/**
+	 * Replaces or deletes a registration, and rebuilds the index of a type whose limit
+	 * per group has changed. The index of a type without workers keeps its limit, because
+	 * that limit has no effect, and usually returns with the next worker.
+	 */
+	TaskStore register(TaskKey handler, long worker, @Nullable Registration registration) {
+		TaskWorkers next = this.workers.replace(handler, worker, registration);
+		TreePMap<String, TaskQueue> nextQueues = this.queues;
+		TaskQueue present = TaskKeys.isJob(handler) ? null : this.queues.get(handler.getType());
+		int limit = next.effective(handler).getPolicy().getMaxPerGroup();
+		if (present != null && present.maxPerGroup() != limit && !next.of(handler).isEmpty()) {
+			TaskQueue queue = TaskQueue.empty(limit);
+			for (StoredTask task : from(handler.getType(), "")) {
+				queue = queue.change(task, TaskTimes.dueAt(task, this.head.getWallOffsetMillis()), 1);
+			}
+			nextQueues = nextQueues.plus(handler.getType(), queue);
+		}
+		return new TaskStore(this.head, this.tasks, nextQueues, next, this.taskBytes, this.jobBytes);
+	}
+
+	/** Returns the records of a snapshot, which are none if tasks were never used. */
+	Stream<SnapshotRecord.Builder> records() {
+		if (this.head.getCounter() == 0) {
+			return Stream.empty();
+		}
+		return Stream.concat(
+				Stream.concat(Stream.of(SnapshotRecord.newBuilder().setTaskHead(this.head)),
+						this.workers.registrations()
+							.values()
+							.stream()
+							.flatMap(List::stream)
+							.map((registration) -> SnapshotRecord.newBuilder().setRegistration(registration))),
+				this.tasks.values().stream().map((task) -> SnapshotRecord.newBuilder().setTask(task)));
+	}
+
+}

@@ -1,0 +1,61 @@
+package io.submarine.cluster.internal.task;
+
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Objects;
+
+import com.google.protobuf.ByteString;
+
+import io.submarine.cluster.internal.protocol.TaskResult;
+
+/**
+ * Turns the exception of a run into the text that the cluster stores.
+ */
+final class Failures {
+
+	private static final int MAX_LENGTH = 500;
+
+	/** Limits the search for a root cause, because causes can form a cycle. */
+	private static final int MAX_CAUSES = 32;
+
+	private Failures() {
+	}
+
+	static TaskResult.Builder result(Throwable failure) {
+		// Spring wraps the checked exceptions of a scheduled method.
+		Throwable thrown = (failure instanceof UndeclaredThrowableException && failure.getCause() != null)
+				? failure.getCause() : failure;
+		TaskResult.Builder result = TaskResult.newBuilder()
+			.setKind(TaskResult.Kind.FAILED)
+			.setFailure(truncate(thrown.getClass().getName(), MAX_LENGTH));
+		try {
+			// Encoding replaces unpaired surrogates, which the truncation can produce.
+			return result.setMessageBytes(ByteString.copyFromUtf8(truncate(withRootCause(thrown), MAX_LENGTH)));
+		}
+		catch (RuntimeException | Error ex) {
+			// getMessage is application code, and must not prevent the end of the run.
+			return result;
+		}
+	}
+
+	/** Appends the root cause, unless the stored part of the message contains it. */
+	private static String withRootCause(Throwable thrown) {
+		String message = Objects.requireNonNullElse(thrown.getMessage(), "");
+		Throwable root = null;
+		Throwable next = thrown.getCause();
+		for (int i = 0; next != null && i < MAX_CAUSES; i++) {
+			root = next;
+			next = next.getCause();
+		}
+		if (root == null || truncate(message, MAX_LENGTH).contains(root.toString())) {
+			return message;
+		}
+		String suffix = truncate((message.isEmpty() ? "" : " | ") + "Caused by: " + root,
+				Math.max(MAX_LENGTH / 2, MAX_LENGTH - message.length()));
+		return truncate(message, MAX_LENGTH - suffix.length()) + suffix;
+	}
+
+	private static String truncate(String text, int length) {
+		return text.substring(0, Math.min(text.length(), length));
+	}
+
+}

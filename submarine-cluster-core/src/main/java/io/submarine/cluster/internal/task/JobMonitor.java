@@ -1,0 +1,270 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.protocol.Plan;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskNotice;
+import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.protocol.TaskReply;
+import io.submarine.cluster.internal.protocol.TaskRun;
+import io.submarine.cluster.internal.protocol.TaskSelection;
+import io.submarine.cluster.internal.protocol.TaskView;
+import io.submarine.cluster.internal.protocol.WorkResult;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.task.ClusterTasks;
+
+/**
+ * Logs what has happened to scheduled runs, and provides the values for the meters of
+ * this instance's jobs. Thread-safe.
+ */
+public final class JobMonitor {
+
+	private static final Logger logger = Loggers.get(ClusterTasks.class);
+
+	private static final Duration REFRESH = Duration.ofSeconds(5);
+
+	/** Lets a last scrape see the counters of a removed job. */
+	private static final Duration METER_RETENTION = Duration.ofMinutes(5);
+
+	/** A run that starts later than this is logged as caught up. */
+	private static final long PUNCTUAL_MILLIS = 2_000;
+
+	private final TaskCalls calls;
+
+	private final Loop loop;
+
+	private final Runs runs;
+
+	private final String application;
+
+	private final Map<String, Job> jobs = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean refreshing = new AtomicBoolean();
+
+	@GuardedBy("this")
+	private @Nullable Observer observer;
+
+	/** Whether the last attempt to read the due times has failed. */
+	private volatile boolean blind;
+
+	private volatile long refreshedNanos;
+
+	JobMonitor(TaskCalls calls, Loop loop, Runs runs, String application) {
+		this.calls = calls;
+		this.loop = loop;
+		this.runs = runs;
+		this.application = application;
+	}
+
+	synchronized void added(String name) {
+		boolean known = this.jobs.containsKey(name);
+		Job job = this.jobs.computeIfAbsent(name, (absent) -> new Job());
+		job.removal.cancel();
+		job.present = true;
+		if (!known && this.observer != null) {
+			announce(this.observer, name, job);
+		}
+		this.loop.scheduleOnce(this.refreshing, this::refresh, TimeUnit.SECONDS.toNanos(1));
+	}
+
+	/**
+	 * Stops reporting a job as overdue.
+	 * @param forGood whether to remove its meters too
+	 */
+	synchronized void removed(String name, boolean forGood) {
+		Job job = this.jobs.get(name);
+		if (job != null) {
+			job.present = false;
+			if (forGood) {
+				job.removal.cancel();
+				job.removal = this.calls.client()
+					.scheduler()
+					.schedule(() -> forget(name, job), METER_RETENTION, this.calls.client().ownTasks());
+			}
+		}
+	}
+
+	private synchronized void forget(String name, Job job) {
+		if (!job.present && this.jobs.remove(name, job) && this.observer != null) {
+			this.observer.jobRemoved(name);
+		}
+	}
+
+	/** Replaces the observer, and reports all existing jobs to the new observer. */
+	public synchronized void observe(Observer next) {
+		this.observer = next;
+		this.jobs.forEach((name, job) -> announce(next, name, job));
+	}
+
+	private static void announce(Observer to, String name, Job job) {
+		to.jobAdded(name);
+		to.counterAdded(name, Cause.LATE, job.late::get);
+		to.counterAdded(name, Cause.INTERRUPTED, job.interrupted::get);
+	}
+
+	private void refresh() {
+		if (!this.calls.client().isRunning() || this.jobs.values().stream().noneMatch((job) -> job.present)) {
+			return;
+		}
+		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(this.application + "/").build();
+		var unused = this.calls.query("read the time", TaskQuery.newBuilder())
+			.thenAcceptBoth(this.calls.select(selection, Query.Consistency.LOCAL), this::update)
+			.whenComplete((done, failure) -> {
+				this.blind = failure != null;
+				// The period grows with the number of jobs, which keeps the cost
+				// constant.
+				this.loop.scheduleOnce(this.refreshing, this::refresh,
+						REFRESH.plusMillis(5L * this.jobs.size()).toNanos());
+			});
+	}
+
+	private void update(TaskReply clock, List<TaskView> views) {
+		this.refreshedNanos = this.calls.nanoTime();
+		for (TaskView view : views) {
+			Job job = this.jobs.get(view.getTask().getKey().getId());
+			if (job != null) {
+				job.next = (view.getNextMillis() != 0) ? Instant.ofEpochMilli(view.getNextMillis()) : null;
+				job.dueInMillis = LongStream.of(view.getNextMillis(), view.getRequestedMillis())
+					.filter((time) -> time != 0)
+					.map((time) -> time - clock.getWallMillis())
+					.min()
+					.orElse(Long.MAX_VALUE);
+			}
+		}
+	}
+
+	/** Returns the next run of a job as it was known a few seconds ago. */
+	public @Nullable Instant nextRun(String name) {
+		Job job = this.jobs.get(name);
+		return (job != null) ? job.next : null;
+	}
+
+	/**
+	 * Returns how long a job was overdue a few seconds ago. While the cluster is
+	 * unavailable, no run can start, so the value then keeps growing.
+	 */
+	public Duration overdue(String name) {
+		Job job = this.jobs.get(name);
+		long elapsed = this.blind ? TimeUnit.NANOSECONDS.toMillis(this.calls.nanoTime() - this.refreshedNanos) : 0;
+		return (job == null || !job.present || job.dueInMillis >= elapsed) ? Duration.ZERO
+				: Duration.ofMillis(elapsed - job.dueInMillis);
+	}
+
+	/** Returns how long a job has been running on this instance, or zero. */
+	public Duration running(String name) {
+		TaskKey key = TaskKeys.job(name);
+		return this.runs.all()
+			.stream()
+			.filter((run) -> run.task().getKey().equals(key))
+			.findFirst()
+			.map((run) -> Duration.ofNanos(this.calls.nanoTime() - run.claimedNanos))
+			.orElse(Duration.ZERO);
+	}
+
+	void report(WorkResult result, Duration maxDelay) {
+		result.getNoticesList().forEach((notice) -> report(notice, maxDelay));
+		for (StoredTask task : result.getClaimedList()) {
+			TaskRun run = (task.getRunsCount() > 0) ? task.getRuns(0) : TaskRun.getDefaultInstance();
+			if (run.getManual() && run.getAttempt() == 1) {
+				logger.info("Starting a manual run of {}", TaskKeys.describe(task.getKey()));
+			}
+			else if (task.hasRecurrence() && run.getAttempt() == 1
+					&& run.getStartedMillis() - run.getPlannedMillis() > PUNCTUAL_MILLIS) {
+				logger.info("Catching up the run of {} that was scheduled for {}, and could not start on time",
+						TaskKeys.describe(task.getKey()), Instant.ofEpochMilli(run.getPlannedMillis()));
+			}
+		}
+	}
+
+	private void report(TaskNotice notice, Duration maxDelay) {
+		Job job = TaskKeys.isJob(notice.getKey()) ? this.jobs.get(notice.getKey().getId()) : null;
+		Job counters = (job != null) ? job : new Job();
+		String task = TaskKeys.describe(notice.getKey());
+		if (notice.hasMissed()) {
+			Plan plan = notice.getMissed();
+			counters.late.addAndGet(plan.getMissed());
+			logger.warn("The schedule of {} has missed {}{} of its runs up to {}. {}", task, plan.getMissed(),
+					(plan.getMissed() == Planner.MAX_COUNT) ? " or more" : "",
+					Instant.ofEpochMilli(plan.getUntilMillis()),
+					plan.getRun() ? "Only the most recent run is caught up." : "No instance could run it within "
+							+ maxDelay.toSeconds() + " s (submarine.cluster.jobs.max-delay).");
+		}
+		else if (notice.hasInterrupted()) {
+			counters.interrupted.addAndGet(notice.getRepeated() ? 0 : 1);
+			logger.warn(
+					"The run of {} that was scheduled for {} was interrupted, because instance {} has stopped or lost "
+							+ "contact. {}",
+					task, Instant.ofEpochMilli(notice.getInterrupted().getPlannedMillis()),
+					notice.getInterrupted().getInstance(), notice.getRepeated() ? "The run is repeated."
+							: "The run is not repeated, so check whether its work was completed.");
+		}
+		else {
+			logger.warn(
+					"The cluster's clock has gone back by {} s. Cron schedules continue from the current time, so "
+							+ "a scheduled run may be executed twice.",
+					TimeUnit.MILLISECONDS.toSeconds(notice.getClockSetbackMillis()));
+		}
+	}
+
+	private static final class Job {
+
+		private final AtomicLong late = new AtomicLong();
+
+		private final AtomicLong interrupted = new AtomicLong();
+
+		private volatile boolean present;
+
+		private volatile long dueInMillis = Long.MAX_VALUE;
+
+		private volatile @Nullable Instant next;
+
+		private volatile Loop.Task removal = Loop.Task.DROPPED;
+
+	}
+
+	/**
+	 * The reason why a scheduled run did not start or did not complete.
+	 */
+	public enum Cause {
+
+		LATE, INTERRUPTED
+
+	}
+
+	/**
+	 * Callback interface for recording job metrics. Implementations must not block.
+	 */
+	public interface Observer {
+
+		/**
+		 * Called once for each job, and again if it returns after {@link #jobRemoved}.
+		 */
+		void jobAdded(String job);
+
+		/** Registers a counter of the missed runs that this instance has reported. */
+		void counterAdded(String job, Cause cause, LongSupplier missed);
+
+		/** Called a few minutes after the application has removed a job. */
+		void jobRemoved(String job);
+
+	}
+
+}

@@ -1,0 +1,312 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Register;
+import io.submarine.cluster.internal.protocol.Registration;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskSelection;
+import io.submarine.cluster.internal.protocol.TaskView;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.task.ClusterTasks;
+
+/**
+ * Keeps the cluster's registrations in line with the handlers of this instance, and sends
+ * reschedulings and removals in order. Accessed only on the worker's loop.
+ */
+final class Registrar {
+
+	private static final Logger logger = Loggers.get(ClusterTasks.class);
+
+	private static final int BATCH = 200;
+
+	private static final Duration WARNING_INTERVAL = Duration.ofMinutes(5);
+
+	private final TaskCalls calls;
+
+	private final Loop loop;
+
+	private final WorkerLease lease;
+
+	private final Migration migration;
+
+	private final Runnable onChange;
+
+	private final Map<TaskKey, Local> handlers = new TreeMap<>(TaskKeys.ORDER);
+
+	/** The concurrency of each queue that this instance has ever had a handler for. */
+	private final Map<String, Integer> queues = new TreeMap<>();
+
+	/** The handlers whose registration must be sent or dropped. */
+	private final Set<TaskKey> changed = new TreeSet<>(TaskKeys.ORDER);
+
+	private final Map<TaskKey, Instruction> instructions = new TreeMap<>(TaskKeys.ORDER);
+
+	private final List<CompletableFuture<Void>> flushes = new ArrayList<>();
+
+	private final LogLimiter warning = new LogLimiter();
+
+	private boolean active;
+
+	private long activeSinceNanos;
+
+	/** The lease under which the handlers are registered, or 0. */
+	private long worker;
+
+	private boolean migrationDue;
+
+	private boolean busy;
+
+	Registrar(TaskCalls calls, Loop loop, WorkerLease lease, Migration migration, Runnable onChange) {
+		this.calls = calls;
+		this.loop = loop;
+		this.lease = lease;
+		this.migration = migration;
+		this.onChange = onChange;
+	}
+
+	/** Returns whether this instance is willing to run any task. */
+	boolean isWorking() {
+		return this.active && !this.handlers.isEmpty();
+	}
+
+	Map<String, Integer> queues() {
+		return this.queues;
+	}
+
+	@Nullable Handler handler(TaskKey task) {
+		Local local = this.active ? this.handlers.get(TaskKeys.handlerOf(task)) : null;
+		return (local != null) ? local.handler : null;
+	}
+
+	/** Returns since when this instance has been able to run a task. */
+	long ableSinceNanos(TaskKey task) {
+		Local local = this.handlers.get(TaskKeys.handlerOf(task));
+		long now = this.calls.nanoTime();
+		return now - Math.min((local != null) ? now - local.addedNanos : 0,
+				Math.min(now - this.activeSinceNanos, now - this.lease.trustedSinceNanos()));
+	}
+
+	void setActive(boolean wanted) {
+		if (wanted != this.active) {
+			this.active = wanted;
+			this.activeSinceNanos = this.calls.nanoTime();
+			this.changed.addAll(this.handlers.keySet());
+		}
+	}
+
+	void add(Handler handler) {
+		this.handlers.put(handler.key(), new Local(handler, this.calls.nanoTime()));
+		this.queues.put(handler.queue(), handler.concurrency());
+		this.instructions.remove(handler.key());
+		this.changed.add(handler.key());
+	}
+
+	void remove(TaskKey key) {
+		this.handlers.remove(key);
+		this.changed.add(key);
+	}
+
+	/** Gives a job another schedule, on this instance and in the whole cluster. */
+	void reschedule(Handler handler) {
+		Local local = this.handlers.get(handler.key());
+		boolean differs = local != null && !local.handler.registration().equals(handler.registration());
+		if (differs) {
+			Local next = new Local(handler, this.calls.nanoTime());
+			next.stamp = local.stamp;
+			this.handlers.put(handler.key(), next);
+			this.changed.add(handler.key());
+		}
+		instruct(handler.registration(), differs);
+	}
+
+	/**
+	 * Sends an override.
+	 * @param always whether to send it even if the job already has that schedule
+	 */
+	void instruct(Registration override, boolean always) {
+		Instruction earlier = this.instructions.get(override.getKey());
+		this.instructions.put(override.getKey(),
+				new Instruction(override, always || (earlier != null && earlier.always)));
+	}
+
+	/** Completes the future when all changes have been sent, or a request has failed. */
+	void flush(CompletableFuture<Void> done) {
+		this.flushes.add(done);
+	}
+
+	void advance() {
+		if (this.busy) {
+			return;
+		}
+		CompletableFuture<?> request = this.calls.client().isRunning() ? nextRequest() : null;
+		if (request == null) {
+			if (!isWorking() || this.worker != 0) {
+				completeFlushes();
+			}
+			return;
+		}
+		this.busy = true;
+		var unused = request.whenCompleteAsync((reply, failure) -> {
+			if (failure != null) {
+				completeFlushes();
+				report(Callbacks.unwrap(failure));
+			}
+			this.loop.schedule(() -> {
+				this.busy = false;
+				this.onChange.run();
+			}, (failure != null) ? TaskCalls.RETRY : Duration.ZERO);
+		}, this.loop);
+	}
+
+	private void completeFlushes() {
+		List<CompletableFuture<Void>> done = List.copyOf(this.flushes);
+		this.flushes.clear();
+		done.forEach((flush) -> flush.complete(null));
+	}
+
+	private void report(Throwable failure) {
+		if (isWorking() && this.warning.atMostEvery(WARNING_INTERVAL, this.calls.nanoTime())) {
+			logger.warn("This instance cannot register its jobs and task handlers, and will keep retrying. Cause: {}",
+					failure.getMessage());
+		}
+	}
+
+	private @Nullable CompletableFuture<?> nextRequest() {
+		long current = this.lease.id();
+		if (current != this.worker) {
+			this.worker = current;
+			this.changed.addAll(this.handlers.keySet());
+			// A new lease can mean restored data, which can contain old records.
+			this.migrationDue = true;
+		}
+		if (current == 0 && isWorking()) {
+			this.lease.request();
+			return null;
+		}
+		if (this.migrationDue && isWorking()) {
+			return this.migration.pass(this.handlers.keySet()).thenRunAsync(this::migrated, this.loop);
+		}
+		List<TaskKey> batch = this.changed.stream().filter((key) -> !this.migration.blocks(key)).limit(BATCH).toList();
+		if (current != 0 && !batch.isEmpty()) {
+			return register(batch);
+		}
+		List<Instruction> waiting = this.instructions.values()
+			.stream()
+			.filter((each) -> !this.migration.blocks(each.override.getKey()))
+			.limit(BATCH)
+			.toList();
+		return waiting.isEmpty() ? null : override(waiting);
+	}
+
+	private void migrated() {
+		this.migrationDue = false;
+		if (this.migration.isUnfinished()) {
+			this.loop.schedule(() -> {
+				this.migrationDue = true;
+				this.onChange.run();
+			}, TaskCalls.RETRY);
+		}
+	}
+
+	private CompletableFuture<?> register(List<TaskKey> batch) {
+		Register.Builder register = Register.newBuilder().setWorker(this.worker).setClear(!this.active);
+		List<TaskKey> sent = this.active ? batch : List.copyOf(this.changed);
+		List<Local> added = new ArrayList<>();
+		for (TaskKey key : this.active ? batch : List.<TaskKey>of()) {
+			Local local = this.handlers.get(key);
+			if (local != null) {
+				added.add(local);
+				register.addAdded(local.registration(this.calls.nanoTime()));
+			}
+			else {
+				register.addDropped(key);
+			}
+		}
+		sent.forEach(this.changed::remove);
+		return this.calls.write("register handlers", Command.newBuilder().setRegister(register))
+			.whenCompleteAsync((reply, failure) -> {
+				if (failure != null) {
+					this.changed.addAll(sent);
+				}
+				else {
+					added.stream()
+						.filter((local) -> local.stamp == 0)
+						.forEach((local) -> local.stamp = reply.getRegister().getStamp());
+				}
+			}, this.loop);
+	}
+
+	/** Reads first, so that a program that polls a table of schedules does not write. */
+	private CompletableFuture<?> override(List<Instruction> batch) {
+		TaskSelection.Builder selection = TaskSelection.newBuilder();
+		batch.forEach((each) -> selection.addKeys(each.override.getKey()));
+		return this.calls.select(selection.build(), Query.Consistency.LINEARIZABLE).thenCompose((views) -> {
+			Map<TaskKey, TaskView> found = new TreeMap<>(TaskKeys.ORDER);
+			views.forEach((view) -> found.put(view.getTask().getKey(), view));
+			Register.Builder register = Register.newBuilder();
+			batch.stream()
+				.filter((each) -> each.changes(found.get(each.override.getKey())))
+				.forEach((each) -> register.addOverrides(each.override));
+			return (register.getOverridesCount() == 0) ? CompletableFuture.completedFuture(Reply.getDefaultInstance())
+					: this.calls.write("reschedule jobs", Command.newBuilder().setRegister(register));
+		})
+			.thenRunAsync(() -> batch.forEach((each) -> this.instructions.remove(each.override.getKey(), each)),
+					this.loop);
+	}
+
+	private static final class Local {
+
+		private final Handler handler;
+
+		private final long addedNanos;
+
+		/**
+		 * Stays the same under a new lease, so that the registration is not new again.
+		 */
+		private long stamp;
+
+		Local(Handler handler, long addedNanos) {
+			this.handler = handler;
+			this.addedNanos = addedNanos;
+		}
+
+		Registration.Builder registration(long nowNanos) {
+			Registration own = this.handler.registration();
+			long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - this.addedNanos);
+			return own.toBuilder()
+				.setStamp(this.stamp)
+				.setNotBeforeMillis(Math.max(0, own.getNotBeforeMillis() - elapsed));
+		}
+
+	}
+
+	private record Instruction(Registration override, boolean always) {
+
+		boolean changes(@Nullable TaskView job) {
+			return job != null
+					&& (this.always || !job.getTask().getRecurrence().getSchedule().equals(this.override.getSchedule())
+							|| !job.getPolicy().equals(this.override.getPolicy()));
+		}
+
+	}
+
+}

@@ -1,0 +1,191 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskResult;
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.task.TaskContext;
+
+/**
+ * One execution of a claimed task on this instance. Thread-safe.
+ */
+public final class Run implements TaskContext {
+
+	final RunLock lock;
+
+	final long claimedNanos;
+
+	/** Completes with what the worker must report. */
+	final CompletableFuture<TaskResult.Builder> result = new CompletableFuture<>();
+
+	private final StoredTask task;
+
+	private final CountDownLatch taken = new CountDownLatch(1);
+
+	@GuardedBy("this")
+	private boolean begun;
+
+	@GuardedBy("this")
+	private @Nullable Thread thread;
+
+	/** The result that replaces the method's own, because the run was revoked. */
+	@GuardedBy("this")
+	private TaskResult.@Nullable Builder revocation;
+
+	Run(StoredTask task, RunLock lock, long claimedNanos) {
+		this.task = task;
+		this.lock = lock;
+		this.claimedNanos = claimedNanos;
+	}
+
+	/** Returns the task as it was claimed, with its data and headers. */
+	public StoredTask task() {
+		return this.task;
+	}
+
+	@Override
+	public String id() {
+		return this.task.getKey().getId();
+	}
+
+	@Override
+	public Instant planned() {
+		return Instant.ofEpochMilli(this.task.getRuns(0).getPlannedMillis());
+	}
+
+	@Override
+	public int attempt() {
+		return this.task.getRuns(0).getAttempt();
+	}
+
+	@Override
+	public ClusterLock lock() {
+		return this.lock;
+	}
+
+	/**
+	 * Executes the run on the calling thread, unless another thread has started it or the
+	 * worker has given it up.
+	 * @param work the handler's code. Any exception that it throws is rethrown
+	 */
+	public void execute(Runnable work) {
+		if (!begin(Thread.currentThread())) {
+			return;
+		}
+		AutoCloseable outerLock = CallingThread.setLock(this.lock);
+		Object outerTask = CallingThread.setTask(this);
+		try {
+			work.run();
+			end(null);
+		}
+		catch (Throwable ex) {
+			end(ex);
+			throw ex;
+		}
+		finally {
+			CallingThread.setLock(outerLock);
+			CallingThread.setTask(outerTask);
+		}
+	}
+
+	/**
+	 * Waits for a thread to take the run, and returns whether no thread is needed now.
+	 */
+	public boolean awaitStart(Duration limit) throws InterruptedException {
+		return this.taken.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	/**
+	 * Takes the run. If this method returns true, the caller must call {@link #end}.
+	 * @param runner the thread to interrupt if the run is revoked
+	 */
+	public synchronized boolean begin(@Nullable Thread runner) {
+		if (this.begun) {
+			return false;
+		}
+		this.begun = true;
+		this.thread = runner;
+		this.taken.countDown();
+		return true;
+	}
+
+	public void end(@Nullable Throwable failure) {
+		TaskResult.Builder own = (failure != null) ? Failures.result(failure) : TaskResult.newBuilder();
+		// The loss of the lock rolls back the run's transaction, so such a failure is an
+		// interruption. A job that is not repeated keeps the more informative failure.
+		if (failure != null && this.lock.wasLost()
+				&& (!TaskKeys.isJob(this.task.getKey()) || this.task.getClaim().getPolicy().getMaxCrashes() > 0)) {
+			own.setKind(TaskResult.Kind.CRASHED);
+		}
+		synchronized (this) {
+			if (this.revocation != null) {
+				own = this.revocation;
+				// The interrupt must not reach whatever the thread does next.
+				if (this.thread != null) {
+					Thread.interrupted();
+				}
+			}
+			this.thread = null;
+		}
+		this.lock.end(false);
+		this.result.complete(own);
+	}
+
+	/** Gives the claim back unless a thread has taken the run. */
+	boolean giveBack() {
+		if (!begin(null)) {
+			return false;
+		}
+		this.lock.end(true);
+		return this.result.complete(TaskResult.newBuilder().setKind(TaskResult.Kind.RETURNED));
+	}
+
+	/**
+	 * Revokes the lock and interrupts the thread. The method's own result is then
+	 * ignored, because an interrupted method can return without having done its work.
+	 * @return whether the run is still in progress and was not revoked before
+	 */
+	boolean revoke(TaskResult.Builder instead) {
+		if (giveBack()) {
+			return false;
+		}
+		synchronized (this) {
+			if (this.revocation != null || this.result.isDone()) {
+				return false;
+			}
+			this.revocation = instead;
+			this.lock.end(true);
+			if (this.thread != null && !this.thread.equals(Thread.currentThread())) {
+				this.thread.interrupt();
+			}
+		}
+		return true;
+	}
+
+	/** Stops waiting for the thread of a revoked run. */
+	synchronized boolean abandon() {
+		return this.revocation != null && this.result.complete(this.revocation);
+	}
+
+	/**
+	 * Returns whether this run is stopping the application.
+	 * @param closing the thread that closes the application context
+	 */
+	synchronized boolean causesShutdown(Thread closing) {
+		return this.thread != null && (this.thread.equals(closing) || Stream.of(this.thread.getStackTrace())
+			.anyMatch((frame) -> frame.getClassName().equals(Runtime.class.getName())
+					&& frame.getMethodName().equals("exit")));
+	}
+
+}

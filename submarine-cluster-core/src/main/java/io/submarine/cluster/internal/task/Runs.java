@@ -1,0 +1,222 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.protocol.Recurrence;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskResult;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.task.ClusterTasks;
+
+/**
+ * Starts the runs of this instance, enforces their timeouts, and collects their results.
+ * Accessed only on the worker's loop, unless a method states otherwise.
+ */
+final class Runs {
+
+	private static final Logger logger = Loggers.get(ClusterTasks.class);
+
+	private static final int MAX_THREADS = 10_000;
+
+	/** How long a run may wait for a thread. */
+	private static final Duration START_LIMIT = Duration.ofSeconds(10);
+
+	/** How long an instance that could not start a run leaves the work to others. */
+	private static final Duration REST = Duration.ofSeconds(15);
+
+	/** How long a revoked run keeps its claim while its thread does not return. */
+	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+	private final ClusterClient client;
+
+	private final Loop loop;
+
+	private final Executor threads;
+
+	private final Duration longRunThreshold;
+
+	private final Runnable onChange;
+
+	/** The runs by token. Any thread may read this map. */
+	private final Map<Long, Run> active = new ConcurrentSkipListMap<>();
+
+	/** The queue of each run that counts toward a concurrency limit, by token. */
+	private final Map<Long, String> counted = new HashMap<>();
+
+	/** The results that the cluster has not acknowledged, oldest first. */
+	private final List<TaskResult> results = new ArrayList<>();
+
+	private boolean resting;
+
+	Runs(ClusterClient client, Loop loop, Duration longRunThreshold, Runnable onChange) {
+		this.client = client;
+		this.loop = loop;
+		this.threads = client.scheduler().newPool("cluster-task", MAX_THREADS);
+		this.longRunThreshold = longRunThreshold;
+		this.onChange = onChange;
+	}
+
+	/** Returns the runs in progress. Can be called from any thread. */
+	Collection<Run> all() {
+		return this.active.values();
+	}
+
+	List<TaskResult> results() {
+		return this.results;
+	}
+
+	int free(String queue, int concurrency) {
+		return this.resting ? 0 : Math.max(0, concurrency - Collections.frequency(this.counted.values(), queue));
+	}
+
+	/**
+	 * Starts a claimed task as soon as its lock is certain.
+	 * @param handler the handler, or null if this instance no longer wants the task
+	 */
+	void start(StoredTask task, @Nullable Handler handler, LeaseKeeper lease) {
+		long token = task.getClaim().getToken();
+		Run run = new Run(task, new RunLock(this.client, lease, task.getKey(), token), this.loop.clock().nanoTime());
+		if (this.active.putIfAbsent(token, run) != null) {
+			return;
+		}
+		var unused = run.result.thenAccept((result) -> {
+			long millis = TimeUnit.NANOSECONDS.toMillis(this.loop.clock().nanoTime() - run.claimedNanos);
+			this.loop.execute(
+					() -> ended(run, result.setKey(task.getKey()).setToken(token).setDurationMillis(millis).build()));
+		});
+		if (handler == null || task.getRunsCount() == 0 || task.getClaim().getRevoked()) {
+			run.giveBack();
+			return;
+		}
+		this.counted.put(token, TaskKeys.isJob(task.getKey()) ? task.getRecurrence().getQueue() : handler.queue());
+		var unusedToo = run.lock.whenSettled().thenAccept(Callbacks.logged((held) -> {
+			if (held) {
+				dispatch(run, handler);
+			}
+			else {
+				run.giveBack();
+			}
+		}));
+	}
+
+	/** Can be called from any thread. */
+	private void dispatch(Run run, Handler handler) {
+		unlessEnded(run, START_LIMIT,
+				() -> notStarted(run, "no thread has started it within " + START_LIMIT.toSeconds() + " s"));
+		Duration timeout = handler.timeout();
+		if (timeout != null) {
+			unlessEnded(run, timeout, () -> revoke(run,
+					new TimeoutException("The run has exceeded its timeout of " + timeout.toMillis() + " ms")));
+		}
+		else if (TaskKeys.isJob(handler.key())) {
+			unlessEnded(run, this.longRunThreshold, () -> seemsToHang(run));
+		}
+		this.threads.execute(() -> {
+			try {
+				handler.dispatcher().accept(run);
+			}
+			catch (RuntimeException | Error ex) {
+				this.loop.execute(() -> notStarted(run, ex.toString()));
+			}
+		});
+	}
+
+	private void unlessEnded(Run run, Duration delay, Runnable step) {
+		Loop.Task timer = this.loop.schedule(step, TimeUnit.NANOSECONDS.convert(delay));
+		var unused = run.result.thenRun(timer::cancel);
+	}
+
+	private void notStarted(Run run, String why) {
+		if (run.giveBack() && !this.resting) {
+			logger.warn(
+					"This instance cannot start {}, so it leaves all jobs and tasks to other instances for {} s. "
+							+ "Check the TaskScheduler, its TaskDecorator and the limit on threads. Cause: {}",
+					TaskKeys.describe(run.task().getKey()), REST.toSeconds(), why);
+			this.resting = true;
+			this.loop.schedule(() -> {
+				this.resting = false;
+				this.onChange.run();
+			}, REST);
+		}
+	}
+
+	/** Gives up the place of a long run, so that it cannot stop other jobs. */
+	private void seemsToHang(Run run) {
+		logger
+			.warn("Job '{}' has been running for more than {} s (submarine.cluster.jobs.long-run-threshold), and cannot "
+					+ "run again until this run ends. If the run is stuck, stop it in the console, and set a timeout "
+					+ "with @JobOptions.", run.id(), this.longRunThreshold.toSeconds());
+		this.counted.remove(run.lock.token());
+		this.onChange.run();
+	}
+
+	/** Ends a run whose task was canceled or stopped. */
+	void stop(long token) {
+		Run run = this.active.get(token);
+		if (run != null) {
+			revoke(run, new CancellationException("The run was stopped"));
+		}
+	}
+
+	private void revoke(Run run, Exception reason) {
+		if (run.revoke(Failures.result(reason))) {
+			logger.warn("Interrupting {}. {}.", TaskKeys.describe(run.task().getKey()), reason.getMessage());
+			unlessEnded(run, STOP_LIMIT, () -> {
+				if (run.abandon()) {
+					logger.warn("The run of {} has ignored the interrupt for {} s, so another run may overlap it",
+							TaskKeys.describe(run.task().getKey()), STOP_LIMIT.toSeconds());
+				}
+			});
+		}
+	}
+
+	/** Interrupts all runs, because the shutdown no longer waits for them. */
+	void abandon(Thread closing) {
+		for (Run run : all()) {
+			TaskResult.Kind kind = run.causesShutdown(closing) ? TaskResult.Kind.CRASHED : TaskResult.Kind.SHUT_DOWN;
+			if (run.revoke(TaskResult.newBuilder().setKind(kind))) {
+				logger.warn(
+						"Interrupting {}, because it has not finished within the shutdown timeout "
+								+ "(spring.lifecycle.timeout-per-shutdown-phase)",
+						TaskKeys.describe(run.task().getKey()));
+			}
+			// The claim must end before the client stops, so the thread gets little time.
+			unlessEnded(run, Duration.ofSeconds(1), run::abandon);
+		}
+	}
+
+	private void ended(Run run, TaskResult result) {
+		this.active.remove(result.getToken());
+		this.counted.remove(result.getToken());
+		this.results.add(result);
+		Recurrence recurrence = run.task().getRecurrence();
+		if (recurrence.getSchedule().hasCron() && result.getKind() != TaskResult.Kind.RETURNED && recurrence
+			.getNextMillis() <= run.task().getRuns(0).getStartedMillis() + result.getDurationMillis()) {
+			logger.info(
+					"Skipping the run of {} that was scheduled for {}, because the previous run was still in progress",
+					TaskKeys.describe(result.getKey()), Instant.ofEpochMilli(recurrence.getNextMillis()));
+		}
+		this.onChange.run();
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedFilter;
+import io.submarine.cluster.internal.client.feed.FeedFollower;
+import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+
+/**
+ * Follows the entry with which the cluster tells workers to look for work. Accessed only
+ * on the worker's loop.
+ */
+final class Signals implements FeedFollower.Reader {
+
+	private final TaskCalls calls;
+
+	private final Loop loop;
+
+	private final Runnable onSignal;
+
+	private @Nullable FeedFollower follower;
+
+	Signals(TaskCalls calls, Loop loop, Runnable onSignal) {
+		this.calls = calls;
+		this.loop = loop;
+		this.onSignal = onSignal;
+	}
+
+	void follow(boolean wanted) {
+		if (wanted && this.follower == null) {
+			this.follower = new FeedFollower(this.calls.client(), "the tasks", this.loop, this);
+			this.follower.restart(Duration.ZERO);
+		}
+		else if (!wanted && this.follower != null) {
+			this.follower.stop();
+			this.follower = null;
+		}
+	}
+
+	@Override
+	public FeedFilter filter() {
+		return FeedFilter.ofKey(TaskKeys.SIGNAL);
+	}
+
+	@Override
+	public CompletableFuture<FeedFollower.Start> read() {
+		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(TaskKeys.SIGNAL)).build();
+		return this.calls.client().query("watch the tasks", query, this.calls.timeout()).thenApply((reply) -> () -> {
+			this.onSignal.run();
+			return FeedCursor.after(reply.getRevision()).in(reply.getHistory());
+		});
+	}
+
+	@Override
+	public void onItems(List<FeedItem> items) {
+		this.onSignal.run();
+	}
+
+	@Override
+	public void onGap(FeedGap gap) {
+		this.onSignal.run();
+	}
+
+	@Override
+	public void onError(Throwable error, FeedCursor cursor) {
+		// The worker also looks for work periodically.
+	}
+
+}

@@ -1,0 +1,216 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskSchedule;
+import io.submarine.cluster.internal.protocol.WorkResult;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
+
+/**
+ * Runs the jobs and tasks of this instance in one cluster. No requests are sent until a
+ * handler is added. Thread-safe. No method blocks.
+ */
+public final class TaskEngine {
+
+	final TaskCalls calls;
+
+	private final Settings settings;
+
+	private final Loop loop;
+
+	private final AtomicBoolean advancing = new AtomicBoolean();
+
+	private final Runs runs;
+
+	private final Registrar registrar;
+
+	private final Worker worker;
+
+	private final JobMonitor monitor;
+
+	/**
+	 * Creates an engine without handlers.
+	 * @param self supplies the member ID of this instance
+	 */
+	public TaskEngine(ClusterClient client, Supplier<String> self, Settings settings) {
+		this.settings = settings;
+		this.calls = new TaskCalls(client, settings.timeout());
+		Scheduler scheduler = client.scheduler();
+		this.loop = new RecoveringLoop(scheduler.newLoop("the tasks", scheduler.newPool("cluster-tasks", 1)),
+				this::changed);
+		WorkerLease lease = new WorkerLease(this.calls, settings.leaseTtl(), this::leaseChanged);
+		this.runs = new Runs(client, this.loop, settings.longRunThreshold(), this::changed);
+		this.registrar = new Registrar(this.calls, this.loop, lease,
+				new Migration(this.calls, this.loop, settings.application()), this::changed);
+		this.monitor = new JobMonitor(this.calls, this.loop, this.runs, settings.application());
+		this.worker = new Worker(this.calls, this.loop, lease, this.registrar, this.runs,
+				new Host(self, settings.maxDelay(), this.monitor));
+	}
+
+	public Settings settings() {
+		return this.settings;
+	}
+
+	public JobMonitor monitor() {
+		return this.monitor;
+	}
+
+	/** Lets the registrar and the worker continue, once for many changes. */
+	private void changed() {
+		this.loop.scheduleOnce(this.advancing, () -> {
+			this.registrar.advance();
+			this.worker.wake();
+		}, 0);
+	}
+
+	private void leaseChanged() {
+		change(() -> this.runs.all().forEach((run) -> run.lock.review()));
+	}
+
+	private void change(Runnable step) {
+		this.loop.execute(() -> {
+			step.run();
+			changed();
+		});
+	}
+
+	/** Adds a handler, or replaces the handler with the same key. */
+	public void add(Handler handler) {
+		if (TaskKeys.isJob(handler.key())) {
+			this.monitor.added(handler.key().getId());
+		}
+		change(() -> this.registrar.add(handler));
+	}
+
+	/** Leaves a handler's tasks to the other instances. Runs in progress continue. */
+	public void withdraw(TaskKey handler) {
+		this.monitor.removed(handler.getId(), false);
+		change(() -> this.registrar.remove(handler));
+	}
+
+	/** Changes the schedule of an added job in the whole cluster. */
+	public void reschedule(Handler job) {
+		change(() -> this.registrar.reschedule(job));
+	}
+
+	/** Removes a job from the whole cluster, until it is rescheduled or added again. */
+	public void remove(Handler job) {
+		this.monitor.removed(job.key().getId(), true);
+		change(() -> {
+			this.registrar.remove(job.key());
+			this.registrar.instruct(job.registration()
+				.toBuilder()
+				.setSchedule(TaskSchedule.newBuilder().setRemoved(true))
+				.clearNotBeforeMillis()
+				.build(), true);
+		});
+	}
+
+	/**
+	 * Returns a future that completes when the cluster knows the earlier changes of the
+	 * handlers, when a request has failed, or after the timeout for a request.
+	 */
+	CompletableFuture<Void> flush() {
+		CompletableFuture<Void> done = limited(new CompletableFuture<>());
+		this.loop.execute(() -> {
+			this.registrar.flush(done);
+			this.registrar.advance();
+		});
+		return done;
+	}
+
+	private CompletableFuture<Void> limited(CompletableFuture<Void> future) {
+		Loop.Task timer = this.loop.schedule(() -> future.complete(null), this.settings.timeout());
+		var unused = future.thenRun(timer::cancel);
+		return future;
+	}
+
+	/** Starts or resumes claiming tasks. */
+	public void start() {
+		change(() -> this.registrar.setActive(true));
+	}
+
+	/**
+	 * Stops claiming tasks.
+	 * @param shutdown whether the application is stopping, so that the runs in progress
+	 * do not count as crashed if the process is killed
+	 * @return a future that completes when the cluster has been told
+	 */
+	public CompletableFuture<?> stop(boolean shutdown) {
+		Thread closing = Thread.currentThread();
+		change(() -> {
+			this.registrar.setActive(false);
+			this.runs.all()
+				.stream()
+				.filter((run) -> shutdown && !run.causesShutdown(closing))
+				.forEach(this.worker::announceShutdown);
+		});
+		return flush();
+	}
+
+	/**
+	 * Returns a future that completes when the runs in progress have ended and reported
+	 * their results. Call {@link #stop} first.
+	 */
+	public CompletableFuture<Void> runsEnded() {
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		change(() -> this.worker.whenDrained(done));
+		return done;
+	}
+
+	/**
+	 * Interrupts the runs that a shutdown no longer waits for, and leaves them to other
+	 * instances.
+	 * @return a future that completes when the cluster has been told
+	 */
+	public CompletableFuture<?> abandonRuns() {
+		Thread closing = Thread.currentThread();
+		change(() -> this.runs.abandon(closing));
+		return this.runs.all().isEmpty() ? CompletableFuture.completedFuture(true) : limited(runsEnded());
+	}
+
+	private record Host(Supplier<String> self, Duration maxDelay, JobMonitor monitor) implements Worker.Host {
+
+		@Override
+		public String instance() {
+			return this.self.get();
+		}
+
+		@Override
+		public void report(WorkResult result) {
+			this.monitor.report(result, this.maxDelay);
+		}
+
+	}
+
+	/**
+	 * The settings of an engine.
+	 *
+	 * @param application the application name, which is the prefix of types and job names
+	 * @param timeout the timeout for each request
+	 * @param leaseTtl the time after which the runs of an unresponsive instance have
+	 * crashed
+	 * @param maxDelay how long before this instance could run a job a cron run may have
+	 * been due and still be caught up
+	 * @param longRunThreshold the duration after which a job is reported as long-running
+	 * @param maxConcurrentRuns how many registered jobs can run at the same time
+	 */
+	public record Settings(String application, Duration timeout, Duration leaseTtl, Duration maxDelay,
+			Duration longRunThreshold, int maxConcurrentRuns) {
+
+		/** Adds the application's prefix to a name that has none. */
+		public String qualify(String name) {
+			return (name.isEmpty() || name.contains("/")) ? name : this.application + "/" + name;
+		}
+
+	}
+
+}

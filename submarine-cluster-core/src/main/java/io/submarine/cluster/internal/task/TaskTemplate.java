@@ -1,0 +1,302 @@
+package io.submarine.cluster.internal.task;
+
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.client.observation.ObservedClient;
+import io.submarine.cluster.internal.event.Outbox;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskEdit.Action;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.protocol.TaskReply;
+import io.submarine.cluster.internal.protocol.TaskSelection;
+import io.submarine.cluster.internal.protocol.TaskView;
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.job.JobSchedule;
+import io.submarine.cluster.metadata.MetadataSerializer;
+import io.submarine.cluster.task.ClusterTasks;
+import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.TaskInfo;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Implements {@link ClusterTasks}. Thread-safe.
+ */
+public final class TaskTemplate implements ClusterTasks {
+
+	private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1," + TaskKeys.MAX_NAME_LENGTH + "}");
+
+	private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
+
+	private final TaskCalls calls;
+
+	private final TaskEngine.Settings settings;
+
+	private final MetadataSerializer serializer;
+
+	private final ObservedClient observed;
+
+	private final Supplier<@Nullable Outbox> outbox;
+
+	private volatile boolean supported;
+
+	/**
+	 * Creates the template.
+	 * @param outbox supplies the outbox of the calling thread's transaction, if it has
+	 * one
+	 */
+	public TaskTemplate(TaskEngine engine, MetadataSerializer serializer, ObservationRegistry observations,
+			Supplier<@Nullable Outbox> outbox) {
+		this.calls = engine.calls;
+		this.settings = engine.settings();
+		this.serializer = serializer;
+		this.observed = new ObservedClient(this.calls.client(), observations);
+		this.outbox = outbox;
+	}
+
+	@Override
+	public String enqueue(Task task) {
+		return store(encode(task));
+	}
+
+	@Override
+	public String put(Task task) {
+		return store(encode(task).toBuilder().setAction(Action.PUT).build());
+	}
+
+	@Override
+	public void cancel(String type, String id) {
+		store(edit(Action.CANCEL, type, id).build());
+	}
+
+	@Override
+	public void retry(String type, String id) {
+		send(edit(Action.RETRY, type, id).build());
+	}
+
+	@Override
+	public void pause(String type, String id) {
+		send(edit(Action.PAUSE, type, id).build());
+	}
+
+	@Override
+	public void resume(String type, String id) {
+		send(edit(Action.RESUME, type, id).build());
+	}
+
+	@Override
+	public void runNow(String type, String id) {
+		send(edit(Action.RUN_NOW, type, id).build());
+	}
+
+	/**
+	 * Applies an operator's action.
+	 * @param token the token of the last run that the operator has seen, or 0 for any
+	 */
+	public void control(Action action, String type, String id, long token) {
+		send(edit(action, type, id).setToken(token).build());
+	}
+
+	/** Converts a task to the edit that enqueues it. */
+	public TaskEdit encode(Task task) {
+		JobSchedule schedule = task.schedule();
+		String id = task.id();
+		String group = task.group();
+		Instant time = task.time();
+		if (schedule != null && id == null) {
+			throw invalid("A recurring task needs an ID, because it would otherwise be stored again at each call.");
+		}
+		if (Schedules.millis(task.delay()) == TaskKeys.MAX_MILLIS || (time != null && time.isAfter(LATEST))) {
+			throw invalid("The delay of a task must be shorter than 36,500 days.");
+		}
+		TaskEdit.Builder edit = edit(Action.ENQUEUE, task.type(), (id != null) ? id : UUID.randomUUID().toString())
+			.setGroup((group != null) ? check("group", group) : "")
+			.setDelayMillis(Schedules.millis(task.delay()))
+			.setAtMillis((time != null && time.isAfter(Instant.EPOCH)) ? time.toEpochMilli() : 0);
+		if (schedule != null) {
+			edit.setSchedule(Schedules.of(schedule, ZoneId.systemDefault()));
+		}
+		return edit.setData(serialize(task)).build();
+	}
+
+	private ByteString serialize(Task task) {
+		try {
+			byte[] bytes = (task.data() instanceof byte[] raw) ? raw : this.serializer.serialize(task.data());
+			if (bytes.length <= RequestLimits.VALUE_BYTES) {
+				return ByteString.copyFrom(bytes);
+			}
+		}
+		catch (RuntimeException ex) {
+			if (!(ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED)) {
+				throw new NotAppliedException(Reason.INVALID_REQUEST,
+						"The %s was not stored because its data cannot be serialized. Cause: %s".formatted(task,
+								ex.getMessage()),
+						ex);
+			}
+		}
+		throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+				("The %s was not stored because its data exceeds the limit of %s bytes. Store the data elsewhere, "
+						+ "and pass its ID to the task.")
+					.formatted(task, RequestLimits.VALUE_BYTES),
+				null);
+	}
+
+	/** Converts the data of a task. */
+	public Object deserialize(StoredTask task, Type type) {
+		byte[] bytes = task.getData().toByteArray();
+		try {
+			return Objects.requireNonNull((type == byte[].class) ? bytes : this.serializer.deserialize(bytes, type),
+					"The deserialized value is null");
+		}
+		catch (RuntimeException ex) {
+			throw new ReadFailedException("The data of %s cannot be deserialized to %s. Cause: %s"
+				.formatted(TaskKeys.describe(task.getKey()), type.getTypeName(), ex.getMessage()), ex);
+		}
+	}
+
+	private TaskEdit.Builder edit(Action action, String type, String id) {
+		return TaskEdit.newBuilder().setAction(action).setKey(TaskKeys.of(qualify(type), check("ID", id)));
+	}
+
+	/** Validates a type, and adds the application's prefix if it has none. */
+	public String qualify(String type) {
+		return check("type", this.settings.qualify(type));
+	}
+
+	private static String check(String what, String name) {
+		if (name.length() > TaskKeys.MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
+			throw invalid(
+					"The %s '%.100s' of a task is invalid. It must have 1 to %s characters other than control characters."
+						.formatted(what, name, TaskKeys.MAX_NAME_LENGTH));
+		}
+		return name;
+	}
+
+	private static NotAppliedException invalid(String message) {
+		return new NotAppliedException(Reason.INVALID_REQUEST, message, null);
+	}
+
+	private String store(TaskEdit edit) {
+		Outbox present = this.outbox.get();
+		if (present != null) {
+			awaitSupport();
+			this.observed.store(edit,
+					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
+		}
+		else if (CallingThread.isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
+					+ "transaction, which is not a JDBC transaction whose database has the table submarine_outbox. "
+					+ "Create that table, or make the call in a @TransactionalEventListener method.");
+		}
+		else {
+			send(edit);
+		}
+		return edit.getKey().getId();
+	}
+
+	private void send(TaskEdit edit) {
+		awaitSupport();
+		String what = "The change of " + TaskKeys.describe(edit.getKey());
+		Command command = Command.newBuilder().setTaskEdit(edit).build();
+		ReplyReader.ofWrite(what, this.observed.write(what, command, this.calls.timeout()), (reply) -> reply).await();
+	}
+
+	/**
+	 * Waits briefly for the format level, which a cluster raises shortly after its last
+	 * server was upgraded. An outbox would have to discard a task that is not supported.
+	 */
+	private void awaitSupport() {
+		this.calls.client().startIfNew();
+		this.calls.client().startupWait().await(false);
+		long deadline = this.calls.nanoTime() + this.calls.timeout().toNanos();
+		try {
+			while (!this.supported) {
+				if (this.calls.await("read the format level", this.calls::isSupported)) {
+					this.supported = true;
+				}
+				else if (this.calls.nanoTime() - deadline > 0) {
+					throw invalid("The task was not changed because " + TaskCalls.NOT_UPGRADED + ".");
+				}
+				else {
+					this.calls.client().scheduler().park(Duration.ofMillis(100));
+				}
+			}
+		}
+		catch (ReadFailedException ex) {
+			throw new NotAppliedException(Reason.NO_QUORUM, "The task was not changed. Cause: " + ex.getMessage(), ex);
+		}
+	}
+
+	@Override
+	public Optional<TaskInfo> find(String type, String id) {
+		return read(type, id, false).map(TaskViews::task);
+	}
+
+	@Override
+	public <T> Optional<T> findData(String type, String id, Class<T> dataType) {
+		return read(type, id, true).map((view) -> dataType.cast(deserialize(view.getTask(), dataType)));
+	}
+
+	private Optional<TaskView> read(String type, String id, boolean withData) {
+		TaskKey key = TaskKeys.of(qualify(type), check("ID", id));
+		return select(TaskSelection.newBuilder().addKeys(key).setWithData(withData), Query.Consistency.LINEARIZABLE)
+			.stream()
+			.findFirst();
+	}
+
+	@Override
+	public List<TaskInfo> list(String type) {
+		return list(TaskSelection.newBuilder().setType(qualify(type)));
+	}
+
+	@Override
+	public List<TaskInfo> list(String type, TaskInfo.State state, String afterId, int limit) {
+		if (limit < 1) {
+			throw new IllegalArgumentException("The limit must be positive, but is " + limit);
+		}
+		return list(TaskSelection.newBuilder()
+			.setType(qualify(type))
+			.setState(TaskView.State.valueOf(state.name()))
+			.setAfter(afterId)
+			.setLimit(limit));
+	}
+
+	private List<TaskInfo> list(TaskSelection.Builder selection) {
+		return select(selection, Query.Consistency.LINEARIZABLE).stream().map(TaskViews::task).toList();
+	}
+
+	public List<TaskView> select(TaskSelection.Builder selection, Query.Consistency consistency) {
+		return this.calls.await("list tasks",
+				() -> this.calls.select(selection.setWithRuns(true).build(), consistency));
+	}
+
+	/** Reads the counts of all types and the usage of the quota, without blocking. */
+	public CompletableFuture<TaskReply> types() {
+		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
+	}
+
+}

@@ -1,0 +1,286 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import io.submarine.cluster.internal.client.lease.LeaseKeeper;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Outlook;
+import io.submarine.cluster.internal.protocol.Plan;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.protocol.TaskResult;
+import io.submarine.cluster.internal.protocol.Work;
+import io.submarine.cluster.internal.protocol.WorkResult;
+import io.submarine.cluster.internal.support.concurrent.LogLimiter;
+import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.task.ClusterTasks;
+
+/**
+ * Looks for work, claims tasks and reports results, with one request at a time. Accessed
+ * only on its loop.
+ */
+final class Worker {
+
+	private static final Logger logger = Loggers.get(ClusterTasks.class);
+
+	/** Slightly longer than the time in which the cluster suppresses further signals. */
+	private static final long FIRST_PAUSE_MILLIS = TaskKeys.SIGNAL_MILLIS + 10;
+
+	private static final long MAX_PAUSE_MILLIS = 5_000;
+
+	private static final long WAIT_PER_RIVAL_MILLIS = 5;
+
+	/** Gives the other workers time to see a task that has failed here. */
+	private static final long WAIT_AFTER_FAILURE_MILLIS = 150;
+
+	private static final int MAX_RESULTS = 500;
+
+	private final TaskCalls calls;
+
+	private final Loop loop;
+
+	private final WorkerLease lease;
+
+	private final Registrar registrar;
+
+	private final Runs runs;
+
+	private final Host host;
+
+	private final Signals signals;
+
+	private final RandomGenerator random;
+
+	private final LogLimiter warning = new LogLimiter();
+
+	/** The runs of a shutdown that the cluster does not know about yet. */
+	private final Set<Long> shuttingDown = new TreeSet<>();
+
+	/** The futures that wait until no run or result is left. */
+	private final List<CompletableFuture<Void>> drains = new ArrayList<>();
+
+	/** Whether a request or a deliberate wait is in progress. */
+	private boolean busy;
+
+	/** Whether something has happened since the last request was sent. */
+	private boolean stale;
+
+	private long pauseMillis = FIRST_PAUSE_MILLIS;
+
+	private Loop.Task timer = Loop.Task.DROPPED;
+
+	Worker(TaskCalls calls, Loop loop, WorkerLease lease, Registrar registrar, Runs runs, Host host) {
+		this.calls = calls;
+		this.loop = loop;
+		this.lease = lease;
+		this.registrar = registrar;
+		this.runs = runs;
+		this.host = host;
+		this.signals = new Signals(calls, loop, this::wake);
+		this.random = calls.client().scheduler().newRandom();
+	}
+
+	/** Lets the end of the lease count as a shutdown for the given run. */
+	void announceShutdown(Run run) {
+		this.shuttingDown.add(run.lock.token());
+	}
+
+	/** Completes the future when no run is left, and no result that can be delivered. */
+	void whenDrained(CompletableFuture<Void> done) {
+		this.drains.add(done);
+	}
+
+	void wake() {
+		this.pauseMillis = FIRST_PAUSE_MILLIS;
+		this.stale = true;
+		if (!this.busy) {
+			step();
+		}
+	}
+
+	private void step() {
+		if (this.busy) {
+			return;
+		}
+		this.timer.cancel();
+		boolean running = this.calls.client().isRunning();
+		boolean watching = running && (this.registrar.isWorking() || !this.runs.all().isEmpty());
+		this.signals.follow(watching);
+		if (running && !(this.runs.results().isEmpty() && this.shuttingDown.isEmpty())) {
+			work(List.of());
+			return;
+		}
+		completeDrains();
+		if (watching && this.lease.current() != null) {
+			look(false);
+		}
+	}
+
+	private void completeDrains() {
+		if (this.runs.all().isEmpty()) {
+			List<CompletableFuture<Void>> done = List.copyOf(this.drains);
+			this.drains.clear();
+			done.forEach((drain) -> drain.complete(null));
+		}
+	}
+
+	private Work.Builder describe(@Nullable LeaseKeeper keeper) {
+		Work.Builder work = Work.newBuilder().setWorker((keeper != null) ? keeper.id() : 0);
+		for (Run run : this.runs.all()) {
+			if (run.lock.worker() == work.getWorker()) {
+				work.addRunning(run.lock.token());
+			}
+			else {
+				work.addAvoided(run.task().getKey());
+			}
+		}
+		this.runs.results().forEach((result) -> work.addRunning(result.getToken()));
+		if (keeper != null && keeper.isHeld() && this.registrar.isWorking()) {
+			this.registrar.queues()
+				.forEach((queue, concurrency) -> work.addCapacities(
+						Work.Capacity.newBuilder().setQueue(queue).setFree(this.runs.free(queue, concurrency))));
+		}
+		return work;
+	}
+
+	/**
+	 * Reads the outlook.
+	 * @param waited whether this worker has already given its rivals a chance
+	 */
+	private void look(boolean waited) {
+		request(this.calls.query("look for tasks", TaskQuery.newBuilder().setOutlook(describe(this.lease.current()))),
+				(reply) -> follow(reply.getOutlook(), waited, true));
+	}
+
+	private void work(List<Plan> plans) {
+		LeaseKeeper keeper = this.lease.current();
+		List<TaskResult> results = this.runs.results().stream().limit(MAX_RESULTS).toList();
+		List<Long> announced = List.copyOf(this.shuttingDown);
+		Work.Builder work = describe(keeper).setInstance(this.host.instance())
+			.addAllResults(results)
+			.addAllPlans(plans)
+			.addAllShuttingDown(announced);
+		request(this.calls.write("claim tasks", Command.newBuilder().setWork(work)), (reply) -> {
+			this.runs.results().subList(0, results.size()).clear();
+			announced.forEach(this.shuttingDown::remove);
+			WorkResult result = reply.getWork();
+			result.getClaimedList()
+				.forEach((task) -> this.runs.start(task, this.registrar.handler(task.getKey()),
+						Objects.requireNonNull(keeper)));
+			this.host.report(result);
+			completeDrains();
+			boolean progress = !results.isEmpty() || result.getClaimedCount() > 0 || result.getNoticesCount() > 0
+					|| !offered(plans).equals(result.getOutlook().getOffersList());
+			// A worker that has just finished tasks need not wait for its rivals.
+			follow(result.getOutlook(), !result.getOutlook().getFailedHere(), progress);
+		});
+	}
+
+	private static List<Plan> offered(List<Plan> plans) {
+		return plans.stream()
+			.map((plan) -> plan.toBuilder().clearUntilMillis().clearRun().clearMissed().clearNextMillis().build())
+			.toList();
+	}
+
+	private <T> void request(CompletableFuture<T> response, Consumer<T> then) {
+		this.busy = true;
+		this.stale = false;
+		var unused = response.whenComplete((reply, failure) -> this.loop.execute(() -> {
+			this.busy = false;
+			if (failure == null) {
+				then.accept(reply);
+				return;
+			}
+			logger.debug("A request of the worker has failed, and will be repeated", failure);
+			completeDrains();
+			holdFor(Duration.ofMillis(200), this::step);
+		}));
+	}
+
+	private void holdFor(Duration delay, Runnable next) {
+		this.busy = true;
+		this.loop.schedule(() -> {
+			this.busy = false;
+			next.run();
+		}, delay);
+	}
+
+	/**
+	 * Acts on an outlook.
+	 * @param progress false after a command without any effect, which must not be
+	 * repeated at once
+	 */
+	private void follow(Outlook outlook, boolean waited, boolean progress) {
+		outlook.getRevokedList().forEach(this.runs::stop);
+		boolean wanted = outlook.getReady() || outlook.getOffersCount() > 0;
+		boolean hasResults = !this.runs.results().isEmpty();
+		if (!progress && wanted) {
+			holdFor(Duration.ofMillis(FIRST_PAUSE_MILLIS), this::step);
+		}
+		else if (wanted && !waited && !hasResults && outlook.getRivals() > 0) {
+			long limit = WAIT_PER_RIVAL_MILLIS * outlook.getRivals();
+			holdFor(outlook.getFailedHere() ? Duration.ofMillis(limit + WAIT_AFTER_FAILURE_MILLIS)
+					: Duration.ofNanos(this.random.nextLong(limit * 1_000_000)), () -> look(true));
+		}
+		else if (wanted || hasResults) {
+			work(plan(outlook));
+		}
+		else if (this.stale) {
+			step();
+		}
+		else {
+			long untilDue = (outlook.getNextMillis() != 0) ? outlook.getNextMillis() - outlook.getNowMillis()
+					: MAX_PAUSE_MILLIS;
+			this.timer.cancel();
+			this.timer = this.loop.schedule(this::step,
+					Duration.ofMillis(Math.max(1, Math.min(untilDue, this.pauseMillis))));
+			this.pauseMillis = Math.min(4 * this.pauseMillis, MAX_PAUSE_MILLIS);
+		}
+	}
+
+	private List<Plan> plan(Outlook outlook) {
+		List<Plan> plans = new ArrayList<>();
+		long now = outlook.getWallMillis();
+		for (Plan offer : outlook.getOffersList()) {
+			long able = TimeUnit.NANOSECONDS
+				.toMillis(this.calls.nanoTime() - this.registrar.ableSinceNanos(offer.getKey()));
+			try {
+				plans.add(
+						new Planner(offer.getSchedule()).plan(offer, now, now - able, this.host.maxDelay().toMillis()));
+			}
+			catch (DateTimeException | IllegalArgumentException ex) {
+				if (this.warning.onceFor(offer.getSchedule())) {
+					logger.error("This instance cannot evaluate the schedule of {}. Cause: {}",
+							TaskKeys.describe(offer.getKey()), ex.getMessage());
+				}
+			}
+		}
+		return plans;
+	}
+
+	interface Host {
+
+		/** Returns the member ID of this instance. */
+		String instance();
+
+		Duration maxDelay();
+
+		void report(WorkResult result);
+
+	}
+
+}

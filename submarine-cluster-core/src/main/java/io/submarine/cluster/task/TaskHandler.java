@@ -1,0 +1,81 @@
+package io.submarine.cluster.task;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Marks the method of a singleton bean that runs the tasks of one type. The method can
+ * declare a parameter for the task's data, and one for the {@link TaskContext}. If it
+ * returns a future or a publisher, the run lasts until that has completed.
+ * <p>
+ * <b>The method must be idempotent</b>, because a task runs again after a failure or a
+ * crash. If the instances disagree about the limits, the instance that has started last
+ * decides.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
+@Reflective
+public @interface TaskHandler {
+
+	/**
+	 * The type of the tasks. A type without a slash gets the prefix
+	 * {@code <spring.application.name>/}.
+	 * @return the type, which can contain placeholders
+	 */
+	String value();
+
+	/**
+	 * The number of tasks that each instance runs at the same time.
+	 * @return a number from 1 to 1,000
+	 */
+	int concurrency() default 4;
+
+	/**
+	 * The number of tasks that all instances together run at the same time.
+	 * @return the limit, or 0 for none
+	 */
+	int maxRunning() default 0;
+
+	/**
+	 * The number of tasks of one {@linkplain Task#group(String) group} that all instances
+	 * together run at the same time. A task also counts while it waits for a retry, so a
+	 * limit of 1 keeps each group in order. Tasks without a group are not limited.
+	 * @return the limit, or 0 for none
+	 */
+	int maxPerGroup() default 0;
+
+	/**
+	 * How often a task is retried after an exception or a timeout.
+	 * @return the number of retries
+	 */
+	int maxRetries() default 10;
+
+	/**
+	 * The delay before the first retry. It doubles with each retry, up to an hour.
+	 * @return a duration such as {@code 10s}, which can contain placeholders
+	 */
+	String backOff() default "1s";
+
+	/**
+	 * How often a task is repeated after its instance has crashed or lost contact. The
+	 * limit prevents a task from crashing one instance after another. Graceful shutdowns
+	 * do not count.
+	 * @return the number of crashes that a task survives
+	 */
+	int maxCrashes() default 2;
+
+	/**
+	 * The time after which a run fails, its lock is revoked, and its thread is
+	 * interrupted.
+	 * @return a duration such as {@code 6h}, which can contain placeholders, or an empty
+	 * string for no timeout
+	 */
+	String timeout() default "";
+
+}
