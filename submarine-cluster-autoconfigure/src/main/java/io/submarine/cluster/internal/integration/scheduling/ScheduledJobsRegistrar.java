@@ -13,8 +13,9 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  * Registers the {@link ScheduledJobs} bean definition after the bean definitions of all
  * configuration classes. Spring calls {@code SchedulingConfigurer} beans in definition
  * order, so {@code ScheduledJobs} runs last and wraps the scheduler that any other
- * configurer has set. Also registers the {@link ClusterScheduler} bean. This class is
- * public only so that the test support can refer to it.
+ * configurer has set. Also registers {@link TaskHandlers} and the
+ * {@link ClusterScheduler} bean. This class is public only so that the test support can
+ * refer to it.
  */
 public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostProcessor {
 
@@ -27,12 +28,15 @@ public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostP
 
 	private static final String SCHEDULER = "submarine.clusterScheduler";
 
+	private static final String HANDLERS = "submarine.taskHandlers";
+
 	@Override
 	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
 		if (!registry.containsBeanDefinition(JOBS)) {
 			RootBeanDefinition definition = new RootBeanDefinition(ScheduledJobs.class);
 			definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
 			registry.registerBeanDefinition(JOBS, definition);
+			registry.registerBeanDefinition(HANDLERS, new RootBeanDefinition(TaskHandlers.class));
 		}
 		if (!registry.containsBeanDefinition(SCHEDULER)) {
 			RootBeanDefinition definition = new RootBeanDefinition(RegisteredJobs.class);
