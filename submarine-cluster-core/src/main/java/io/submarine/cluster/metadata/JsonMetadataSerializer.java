@@ -1,6 +1,8 @@
 package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -14,6 +16,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.LogicalType;
 
 /**
@@ -65,6 +68,7 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 	 * causes an error instead of being truncated.</li>
 	 * <li>A field that has a getter does not need a setter, even if the field is
 	 * final.</li>
+	 * <li>A {@code Set} is read as a {@code LinkedHashSet}, which keeps the order.</li>
 	 * <li>Enum constants are stored by name, regardless of their {@code toString()}
 	 * method.</li>
 	 * <li>Dates, times and durations are stored as ISO 8601 strings and retain their
@@ -83,6 +87,7 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 				.toList())
 			.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
 					DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+			.addModule(new SimpleModule("ordered-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
 			.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
 			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
 			.withCoercionConfig(LogicalType.Boolean,
@@ -94,12 +99,12 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 
 	@Override
 	public byte[] serialize(Object value) {
-		return bounded(this.json.write(value, null));
+		return bounded(this.json.write(value, null, CheckedJson.MAX_BYTES));
 	}
 
 	@Override
 	public byte[] serialize(Object value, Type type) {
-		return bounded(this.json.write(value, type));
+		return bounded(this.json.write(value, type, CheckedJson.MAX_BYTES));
 	}
 
 	private static byte[] bounded(byte @Nullable [] json) {

@@ -61,7 +61,9 @@ final class ValueCodec {
 		}
 		byte[] bytes;
 		try {
-			bytes = (type != null) ? this.serializer.serialize(value, type) : this.serializer.serialize(value);
+			bytes = this.standard.equals(this.serializer)
+					? this.standard.json.write(value, type, RequestLimits.VALUE_BYTES)
+					: (type != null) ? this.serializer.serialize(value, type) : this.serializer.serialize(value);
 		}
 		catch (RuntimeException ex) {
 			if (ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED) {
@@ -77,8 +79,8 @@ final class ValueCodec {
 		return UnsafeByteOperations.unsafeWrap(checkSize(what, bytes));
 	}
 
-	private static byte[] checkSize(String what, byte[] bytes) {
-		if (bytes.length > RequestLimits.VALUE_BYTES) {
+	private static byte[] checkSize(String what, byte @Nullable [] bytes) {
+		if (bytes == null || bytes.length > RequestLimits.VALUE_BYTES) {
 			throw tooLarge(what);
 		}
 		return bytes;

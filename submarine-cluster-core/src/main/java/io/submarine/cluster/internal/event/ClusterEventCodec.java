@@ -120,13 +120,13 @@ final class ClusterEventCodec {
 				throw new IllegalArgumentException(
 						"%s is not annotated with @ClusterEventType".formatted(payload.getClass().getName()));
 			}
-			bytes = this.json.write(payload, Objects.requireNonNull(this.types.get(type)));
+			bytes = this.json.write(payload, Objects.requireNonNull(this.types.get(type)), RequestLimits.VALUE_BYTES);
 		}
 		catch (RuntimeException ex) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					"The event was not published. Cause: " + ex.getMessage(), ex);
 		}
-		if (bytes == null || bytes.length > RequestLimits.VALUE_BYTES) {
+		if (bytes == null) {
 			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
 					"The event was not published because %s.".formatted(RequestLimits.VALUE_TOO_LARGE), null);
 		}

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.function.Function;
 
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.ConversionService;
@@ -58,7 +59,9 @@ final class ApplicationFormat implements AttributeFormat {
 	public byte[] write(Object value) {
 		byte[] bytes = (byte[]) Objects.requireNonNull(this.writer.apply(value));
 		// A JSON mapper, for example, writes many types that it refuses to read.
-		read(bytes);
+		if (bytes.length <= RequestLimits.VALUE_BYTES) {
+			read(bytes);
+		}
 		return bytes;
 	}
 

@@ -6,6 +6,7 @@ import java.io.NotSerializableException;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
@@ -99,13 +100,15 @@ final class AttributeSerializer {
 	}
 
 	/**
-	 * Includes the exception's message only if it is known to consist of class names.
-	 * Other messages can quote the contents of the attribute.
+	 * Includes the exception's message only if it is known to consist of class names or
+	 * limits. Other messages can quote the contents of the attribute.
 	 */
 	private static String describe(Throwable thrown) {
 		Throwable failure = NestedExceptionUtils.getMostSpecificCause(thrown);
 		boolean safe = failure instanceof ClassNotFoundException || failure instanceof InvalidClassException
-				|| failure instanceof NotSerializableException || failure instanceof NoClassDefFoundError;
+				|| failure instanceof NotSerializableException || failure instanceof NoClassDefFoundError
+				|| (failure instanceof NotAppliedException rejected
+						&& rejected.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED);
 		return safe ? failure.toString() : failure.getClass().getName();
 	}
 

@@ -51,7 +51,7 @@ final class JavaFormat implements AttributeFormat {
 
 	@Override
 	public byte[] write(Object value) throws IOException, ClassNotFoundException {
-		ByteArrayOutputStream buffer = new ByteArrayOutputStream(2048);
+		ByteArrayOutputStream buffer = new BoundedBuffer();
 		try (Output output = new Output(buffer)) {
 			output.writeObject(value);
 			output.flush();

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
@@ -42,13 +43,19 @@ public final class CheckedJson {
 	 */
 	public static final int MAX_BYTES = 4 << 20;
 
+	private static final int SMALL_BYTES = 64 << 10;
+
 	private final StoredFields fields = new StoredFields();
+
+	/** Limits the JSON under verification, whose copy takes many times its size. */
+	private final Semaphore checkedBytes = new Semaphore(MAX_BYTES, true);
 
 	private final JsonMapper mapper;
 
 	public CheckedJson(JsonMapper mapper) {
 		this.mapper = mapper.rebuild()
-			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields))
+			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields)
+				.setDeserializerModifier(new QuotedIntegers()))
 			.build();
 	}
 
@@ -56,17 +63,18 @@ public final class CheckedJson {
 	 * Serializes a value.
 	 * @param declared the type that readers will request, or {@code null} if they will
 	 * request the value's own class with the correct type arguments
-	 * @return the JSON, or {@code null} if it would exceed {@link #MAX_BYTES}
+	 * @param limit the size at which to give up, at most {@link #MAX_BYTES}
+	 * @return the JSON, or {@code null} if it would exceed the limit
 	 * @throws RuntimeException if the value cannot be serialized, or would be different
 	 * after deserialization
 	 */
-	public byte @Nullable [] write(Object value, @Nullable Type declared) {
-		BoundedOutput output = new BoundedOutput();
+	public byte @Nullable [] write(Object value, @Nullable Type declared, int limit) {
+		BoundedOutput output = new BoundedOutput(limit);
 		try {
 			((declared != null) ? writerFor(declared) : this.mapper.writer()).writeValue(output, value);
 		}
 		catch (RuntimeException ex) {
-			if (output.size > MAX_BYTES) {
+			if (output.size > limit) {
 				return null;
 			}
 			throw ex;
@@ -174,6 +182,21 @@ public final class CheckedJson {
 	}
 
 	private void check(Object value, byte[] json, Type type, boolean open) {
+		int permits = (json.length > SMALL_BYTES) ? Math.min(json.length, MAX_BYTES) : 0;
+		if (permits > 0) {
+			this.checkedBytes.acquireUninterruptibly(permits);
+		}
+		try {
+			compare(value, json, type, open);
+		}
+		finally {
+			if (permits > 0) {
+				this.checkedBytes.release(permits);
+			}
+		}
+	}
+
+	private void compare(Object value, byte[] json, Type type, boolean open) {
 		Object copy;
 		try {
 			copy = read(json, type);
@@ -244,7 +267,13 @@ public final class CheckedJson {
 
 		private final ByteArrayBuilder bytes = new ByteArrayBuilder();
 
+		private final int limit;
+
 		private long size;
+
+		BoundedOutput(int limit) {
+			this.limit = limit;
+		}
 
 		@Override
 		public void write(int value) throws IOException {
@@ -254,7 +283,7 @@ public final class CheckedJson {
 		@Override
 		public void write(byte[] source, int offset, int length) throws IOException {
 			this.size += length;
-			if (this.size > MAX_BYTES) {
+			if (this.size > this.limit) {
 				throw new IOException("The JSON is too large");
 			}
 			this.bytes.write(source, offset, length);
@@ -294,15 +323,20 @@ public final class CheckedJson {
 		@Override
 		public float getFloatValue() {
 			float value = super.getFloatValue();
-			check(Float.isFinite(value), float.class);
+			check(Float.isFinite(value) && keepsInteger(value), float.class);
 			return value;
 		}
 
 		@Override
 		public double getDoubleValue() {
 			double value = super.getDoubleValue();
-			check(Double.isFinite(value), double.class);
+			check(Double.isFinite(value) && keepsInteger(value), double.class);
 			return value;
+		}
+
+		private boolean keepsInteger(double value) {
+			return !hasToken(JsonToken.VALUE_NUMBER_INT)
+					|| new BigDecimal(value).compareTo(new BigDecimal(getString())) == 0;
 		}
 
 		private void check(boolean fits, Class<?> type) {

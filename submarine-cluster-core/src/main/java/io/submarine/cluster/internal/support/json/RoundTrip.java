@@ -14,19 +14,28 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -111,8 +120,8 @@ final class RoundTrip {
 		if (original == null || copy == null) {
 			return new Difference(LOST);
 		}
-		if (StoredFields.isJdkClass(original.getClass()) && !isContainer(original)
-				&& Objects.deepEquals(original, copy)) {
+		if (StoredFields.isJdkClass(original.getClass()) && !isContainer(original) && Objects.deepEquals(original, copy)
+				&& (!(original instanceof Date) || original.getClass() == copy.getClass())) {
 			return null;
 		}
 		if (open != null && original instanceof Number first && copy instanceof Number second
@@ -183,6 +192,10 @@ final class RoundTrip {
 					"is a Timestamp with sub-millisecond precision, but only milliseconds would be stored. "
 							+ "Use an Instant instead.");
 		}
+		String lost = lostTrait(original, copy, open != null);
+		if (lost != null) {
+			return new Difference("would lose its %s.".formatted(lost));
+		}
 		if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
 			return compareMaps(first, second, inside(open, Map.class));
 		}
@@ -202,7 +215,7 @@ final class RoundTrip {
 			// afterward, compare the JSON instead.
 			Object written = json(original);
 			stored = this.fields.of(original.getClass());
-			if (stored == null && (type.isInstance(typed) || typed.getClass().isInstance(original))) {
+			if (stored == null && type.isInstance(typed)) {
 				return written.equals(json(typed)) ? null : new Difference(LOST);
 			}
 		}
@@ -220,6 +233,36 @@ final class RoundTrip {
 			}
 		}
 		return null;
+	}
+
+	/** Describes state that a JDK class has in addition to what its JSON shows. */
+	private static @Nullable String lostTrait(Object original, Object copy, boolean open) {
+		if (hasComparator(original) && !hasComparator(copy)) {
+			return "comparator. Copy the elements to a List or a LinkedHashMap";
+		}
+		if (original instanceof Pattern pattern && pattern.flags() != Pattern.compile(pattern.pattern()).flags()
+				&& !(copy instanceof Pattern other && other.flags() == pattern.flags())) {
+			return "flags. Write them into the expression, as in (?i)";
+		}
+		if (original instanceof Calendar first && copy instanceof Calendar second
+				&& !first.getTimeZone().hasSameRules(second.getTimeZone())) {
+			return "time zone. Use a ZonedDateTime instead";
+		}
+		if (!open && ((original instanceof Set && !(copy instanceof Set))
+				|| (original instanceof Object[] && !(copy instanceof Object[])))) {
+			return "type, because a set or an array is read as a List unless it is declared as a set or an array";
+		}
+		boolean linked = original instanceof LinkedHashSet || original instanceof LinkedHashMap;
+		return (linked && (copy.getClass() == HashSet.class || copy.getClass() == HashMap.class))
+				? "order. Declare it as a LinkedHashSet or a LinkedHashMap" : null;
+	}
+
+	private static boolean hasComparator(Object value) {
+		Comparator<?> order = (value instanceof SortedMap<?, ?> map) ? map.comparator()
+				: (value instanceof SortedSet<?> set) ? set.comparator()
+						: (value instanceof PriorityQueue<?> queue) ? queue.comparator()
+								: (value instanceof PriorityBlockingQueue<?> blocking) ? blocking.comparator() : null;
+		return order != null && !order.equals(Comparator.naturalOrder());
 	}
 
 	private static boolean hasAdditionalFields(Class<?> container) {
