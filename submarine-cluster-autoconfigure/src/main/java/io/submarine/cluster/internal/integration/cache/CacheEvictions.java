@@ -1,12 +1,15 @@
 package io.submarine.cluster.internal.integration.cache;
 
 import java.lang.reflect.Modifier;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
@@ -17,11 +20,13 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.Outbox;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
@@ -61,6 +66,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 */
 	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
 
+	private static final int MAX_KEYS_PER_LOCK = 10_000;
+
 	private final String sender = UUID.randomUUID().toString();
 
 	private final Set<String> names;
@@ -88,6 +95,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 * change.
 	 */
 	private final AtomicLongArray changes = new AtomicLongArray(1024);
+
+	/** The cache names and keys that have been read under each lock. */
+	private final Map<ClusterLock, Set<List<Object>>> readUnderLock = Collections.synchronizedMap(new WeakHashMap<>());
 
 	private final LogLimiter keyWarning = new LogLimiter();
 
@@ -228,6 +238,25 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 */
 	long version(String cache, Object key) {
 		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
+	}
+
+	/**
+	 * Returns whether the cached value may be older than a lock of the current thread.
+	 * The evictions of the previous holder can arrive after the lock, or be lost with
+	 * that holder, so such a value must be loaded again.
+	 */
+	boolean isFirstReadUnderLock(String cache, Object key) {
+		boolean first = false;
+		for (ClusterLock lock : ThreadLocks.all()) {
+			Set<List<Object>> read = this.readUnderLock.computeIfAbsent(lock,
+					(absent) -> ConcurrentHashMap.newKeySet());
+			List<Object> entry = List.of(cache, key);
+			first |= (read.size() < MAX_KEYS_PER_LOCK) ? read.add(entry) : !read.contains(entry);
+		}
+		if (first) {
+			changed(cache, key);
+		}
+		return first;
 	}
 
 	/** Returns whether evictions of other instances may be overdue. */

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
 
 /**
  * Decorates a local cache so that evicting or updating an entry also evicts that entry on
@@ -19,9 +20,12 @@ import org.springframework.cache.Cache;
  * {@code @CachePut} (an update) call {@link #put}. To distinguish them, this class relies
  * on Spring requesting the cache from the manager for every annotation and every
  * invocation, which returns a new {@code SharedCache} each time. A put is treated as a
- * load if the only previous call on the same object was a cache miss for the same key.
+ * load if the only previous call on the same object was a cache miss for the same key,
+ * and came from an annotation. Other callers may have changed the data since the miss.
  */
 final class SharedCache implements Cache {
+
+	private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
 	final Cache local;
 
@@ -58,7 +62,7 @@ final class SharedCache implements Cache {
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		Load load = this.used ? null : beginLoad(key);
+		Load load = this.used ? null : beginMiss(key);
 		CompletableFuture<?> lookup = found(key, forReading(key).retrieve(key));
 		// A cache that looks up values asynchronously reports a miss through the future.
 		return (lookup == null) ? null : lookup.thenApply((value) -> {
@@ -74,14 +78,14 @@ final class SharedCache implements Cache {
 	 * is then loaded can be cached as usual, because the overdue evictions still arrive.
 	 */
 	private Cache forReading(Object key) {
-		if (this.evictions.isBehind()) {
+		if (this.evictions.isFirstReadUnderLock(getName(), key) || this.evictions.isBehind()) {
 			CacheEvictions.locally(() -> this.local.evictIfPresent(key));
 		}
 		return this.local;
 	}
 
 	private <T> @Nullable T found(Object key, @Nullable T value) {
-		this.miss.set((value == null && !this.used) ? beginLoad(key) : null);
+		this.miss.set((value == null && !this.used) ? beginMiss(key) : null);
 		this.used = true;
 		return value;
 	}
@@ -110,13 +114,17 @@ final class SharedCache implements Cache {
 	public void put(Object key, @Nullable Object value) {
 		this.used = true;
 		Load load = this.miss.getAndSet(null);
-		if (load != null && load.key().equals(key)) {
+		if (load != null && load.annotated() && load.key().equals(key)) {
 			this.local.put(key, value);
 			endLoad(load);
 		}
 		else {
 			beforeChange(key, () -> holds(key, value));
 			this.local.put(key, value);
+			if (load != null && load.key().equals(key)) {
+				// The value may have been loaded. This put accounts for one change.
+				evictIfChanged(new Load(key, load.version() + 1, false));
+			}
 			this.evictions.send(getName(), key);
 		}
 	}
@@ -127,7 +135,15 @@ final class SharedCache implements Cache {
 	}
 
 	private Load beginLoad(Object key) {
-		return new Load(key, this.evictions.version(getName(), key));
+		return new Load(key, this.evictions.version(getName(), key), false);
+	}
+
+	private Load beginMiss(Object key) {
+		boolean annotated = STACK.walk((frames) -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+			.dropWhile(Cache.class::isAssignableFrom)
+			.limit(1)
+			.anyMatch(AbstractCacheInvoker.class::isAssignableFrom));
+		return new Load(key, this.evictions.version(getName(), key), annotated);
 	}
 
 	/**
@@ -213,7 +229,7 @@ final class SharedCache implements Cache {
 		return present != null && present.get() == value;
 	}
 
-	private record Load(Object key, long version) {
+	private record Load(Object key, long version, boolean annotated) {
 	}
 
 }

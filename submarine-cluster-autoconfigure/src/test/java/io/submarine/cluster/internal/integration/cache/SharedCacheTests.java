@@ -18,7 +18,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.MemberEvent;
 import io.submarine.cluster.member.MemberEvent.Kind;
 import io.submarine.cluster.metadata.Transaction;
@@ -38,6 +41,8 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -342,8 +347,14 @@ class SharedCacheTests {
 
 		};
 		Cache cache = new SharedCache(asynchronous, a.context().getBean(CacheEvictions.class));
-		assertThat(cache.retrieve("tea").join()).isNull();
-		cache.put("tea", 1);
+		new AbstractCacheInvoker(new SimpleCacheErrorHandler()) {
+
+			void load() {
+				assertThat(doRetrieve(cache, "tea").join()).isNull();
+				doPut(cache, "tea", 1);
+			}
+
+		}.load();
 		sync(a, b);
 		assertThat(b.keys("prices")).containsOnly("tea");
 	}
@@ -421,6 +432,33 @@ class SharedCacheTests {
 		instance.prices().find("tea", () -> 1);
 		instance.context().stop();
 		assertThat(instance.prices().find("tea", () -> 2)).isEqualTo(2);
+	}
+
+	@Test
+	void holderOfALockDoesNotReadValuesThatWereCachedBeforeIt() {
+		Instance a = start(Prices.class);
+		a.prices().find("tea", () -> 1);
+		for (int price : List.of(2, 3)) {
+			try (ClusterLock lock = a.context().getBean(ClusterLocks.class).acquire("tea")) {
+				Runnable unbind = ThreadLocks.bind(lock);
+				assertThat(a.prices().find("tea", () -> price)).isEqualTo(price);
+				assertThat(a.prices().find("tea", () -> 0)).isEqualTo(price);
+				unbind.run();
+			}
+		}
+	}
+
+	@Test
+	void putAfterAMissThroughTheCacheInterfaceInvalidatesOtherInstances() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().find("tea", () -> 1);
+		Cache cache = a.cache("prices");
+		assertThat(cache.get("tea")).isNull();
+		cache.put("tea", 2);
+		sync(a, b);
+		assertThat(b.keys("prices")).isEmpty();
+		assertThat(a.keys("prices")).containsOnly("tea");
 	}
 
 	private record Instance(ConfigurableApplicationContext context) {
