@@ -11,6 +11,7 @@ import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -102,6 +103,11 @@ class LostLockTransactionTests extends PostgresTestSupport {
 		assertRolledBack(() -> this.service.transactional(this::write));
 	}
 
+	private void assertLockIsLost(String name, Runnable work) {
+		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.service.locked(name, work))
+			.withMessageContaining("was lost");
+	}
+
 	private void assertWriteCommits() {
 		this.service.transactional(this::write);
 		assertThat(rows()).isOne();
@@ -110,7 +116,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	@Test
 	void lostLockRollsBackDeclarativeAndProgrammaticTransactionsOfAnyTransactionManager(
 			@Autowired @Qualifier("second") JdbcTransactionManager second) {
-		this.service.locked("outer", () -> {
+		assertLockIsLost("outer", () -> {
 			loseLocks();
 			assertWriteIsRolledBack();
 			assertRolledBack(() -> new TransactionTemplate(second).executeWithoutResult((status) -> write()));
@@ -206,7 +212,7 @@ class LostLockTransactionTests extends PostgresTestSupport {
 			.transactional(kind.equals("returned method") ? () -> this.service.locked("flush", persist) : persist)),
 				true);
 		switch (kind) {
-			case "method" -> this.service.locked("flush", check);
+			case "method" -> assertLockIsLost("flush", check);
 			case "acquire" -> {
 				ClusterLock lock = this.locks.acquire("flush");
 				check.run();

@@ -19,6 +19,7 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
@@ -104,13 +105,28 @@ final class LockInterceptor implements MethodInterceptor {
 				CommitCheck.checkBeforeCommit(hold.lock);
 				AfterCompletion.run(hold.enter()::leave);
 			}
-			return holdForResult(invocation.proceed(), called.getReturnType(), method, hold);
+			Object result = invocation.proceed();
+			// An open transaction is checked at its commit, and a stage when it
+			// completes.
+			if (!CallingThread.isInTransaction() && !(result instanceof CompletableFuture<?> stage && !stage.isDone())
+					&& !ThreadLocks.awaitSettled(hold.lock)) {
+				throw lost(hold.lock);
+			}
+			return holdForResult(result, called.getReturnType(), method, hold);
 		}
 		finally {
 			CallingThread.setLock(outer);
 			unbindOuter.run();
 			hold.leave();
 		}
+	}
+
+	static OutcomeUnknownException lost(ClusterLock lock) {
+		return new OutcomeUnknownException(
+				("The method has run, but %s was lost before the method finished. Another caller "
+						+ "may have held the lock at the same time, and the method's changes have not been undone.")
+					.formatted(lock),
+				null, null);
 	}
 
 	private Hold enter(String name, LockedMethod method) {
@@ -153,9 +169,10 @@ final class LockInterceptor implements MethodInterceptor {
 			Runnable stageCompleted = hold.addStage();
 			CallingThread.handOver(hold.lock);
 			var unused = stage.whenCompleteAsync(Callbacks.logged((value, failure) -> {
+				boolean held = failure == null && ThreadLocks.awaitSettled(hold.lock);
 				stageCompleted.run();
-				if (failure != null) {
-					copy.completeExceptionally(failure);
+				if (!held) {
+					copy.completeExceptionally((failure != null) ? failure : lost(hold.lock));
 				}
 				else {
 					method.checkValue(value);

@@ -76,7 +76,13 @@ final class LockedMono {
 			}
 		}
 
-		return this.locks.withLock(this.name, this.method.timeout, (lock) -> run(lock, context));
+		return this.locks.withLock(this.name, this.method.timeout,
+				(lock) -> run(lock, context).thenCompose((value) -> ThreadLocks.whenSettled(lock).thenApply((held) -> {
+					if (!held) {
+						throw LockInterceptor.lost(lock);
+					}
+					return value;
+				})));
 	}
 
 	private CompletableFuture<?> reenter(ClusterLock lock, ContextView context, CompletableFuture<?> turn,

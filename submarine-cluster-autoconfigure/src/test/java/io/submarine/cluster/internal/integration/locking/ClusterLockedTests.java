@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -172,6 +173,27 @@ class ClusterLockedTests {
 			return assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> this.orders.locked(7, () -> 1));
 		})).withMessageContainingAll("not committed", "orders/7");
 		assertThat(this.transactions.ends).containsExactly("rollback");
+	}
+
+	@Test
+	void callWithoutATransactionFailsWhenTheLockIsLost() {
+		assertThatExceptionOfType(OutcomeUnknownException.class)
+			.isThrownBy(() -> this.orders.locked(7, () -> lose("orders/7", ClusterLock.current().orElseThrow())))
+			.withMessageContaining("orders/7");
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<ClusterLock> lock = new CompletableFuture<>();
+		CompletableFuture<String> result = this.orders.locked(8, () -> {
+			lock.complete(ClusterLock.current().orElseThrow());
+			return work;
+		});
+		work.complete(lose("orders/8", lock.join()));
+		assertThat(result).failsWithin(LONG).withThrowableThat().withCauseInstanceOf(OutcomeUnknownException.class);
+	}
+
+	private String lose(String name, ClusterLock lock) {
+		this.instances.endLeaseOf(name);
+		await().until(() -> !lock.isHeld());
+		return name;
 	}
 
 	@Test

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.lock.ClusterLock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class CommitCheckTests extends LockingTestSupport {
 
@@ -35,7 +37,8 @@ class CommitCheckTests extends LockingTestSupport {
 
 	@Test
 	void commitFailsAfterLockLossEvenIfTheHolderHasNotBeenNotified() {
-		this.service.locked(() -> this.cluster.withoutNotifications(() -> assertRolledBack(this.cluster::loseLocks)));
+		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.service
+			.locked(() -> this.cluster.withoutNotifications(() -> assertRolledBack(this.cluster::loseLocks))));
 	}
 
 	@Test

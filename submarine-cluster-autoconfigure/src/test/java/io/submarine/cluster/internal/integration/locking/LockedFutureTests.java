@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,10 +49,10 @@ class LockedFutureTests extends LockingTestSupport {
 
 	@Test
 	void waitingCallDoesNotStartIfTheLockWasLostDuringTheWait() {
-		this.service.locked(() -> {
+		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.service.locked(() -> {
 			startWorkThatFinishesDuringTheNextWait(this.cluster::loseLocks);
 			assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> this.service.waiting(() -> 1));
-		});
+		}));
 	}
 
 	private void startWorkThatFinishesDuringTheNextWait(Runnable lastStep) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.lock.ClusterLock;
@@ -101,6 +102,8 @@ class ReactiveLockTests {
 			.isThrownBy(() -> this.orders.locked(this.orders.transactional(losing)).block(LIMIT))
 			.withMessageContaining("not committed");
 		assertThat(this.context.getBean(Transactions.class).outcomes).containsExactly("commit", "rollback");
+		assertThatExceptionOfType(OutcomeUnknownException.class)
+			.isThrownBy(() -> this.orders.locked(losing).block(LIMIT));
 	}
 
 	@Test
