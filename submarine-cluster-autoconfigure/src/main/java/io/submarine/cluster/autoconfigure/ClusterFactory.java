@@ -368,7 +368,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 						memberId, this.setup.role().server() ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
 						(this.data != null) ? this.data.resolve("listeners") : null,
 						this.settings.listeners(Threading.VIRTUAL.isActive(ClusterFactory.this.environment),
-								ClusterFactory.this.observations));
+								ClusterFactory.this.observations))
+					.limitDeferredEvents(this.properties.metadata().maxValueSize().toBytes());
 			}
 			catch (IllegalArgumentException ex) {
 				throw new ClusterStartException(

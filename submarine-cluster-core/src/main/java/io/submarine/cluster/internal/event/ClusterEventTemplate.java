@@ -48,12 +48,6 @@ import org.springframework.util.backoff.BackOff;
  */
 public final class ClusterEventTemplate implements ClusterEventPublisher {
 
-	/**
-	 * The cluster rejects larger events in any case, and inserting one could exceed the
-	 * database's limits and fail the application's transaction.
-	 */
-	private static final int MAX_STORED_BYTES = 8 << 20;
-
 	final ClusterClient client;
 
 	final ClusterEventCodec codec;
@@ -79,6 +73,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
 
 	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterEventPublisher.class);
+
+	private volatile long maxDeferredBytes = Long.MAX_VALUE;
 
 	/**
 	 * Creates a template that publishes events under the given member ID.
@@ -158,6 +154,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private PublishedEvent defer(EventMessage message, boolean blocking) {
+		if (message.bytes().size() > this.maxDeferredBytes) {
+			throw new NotAppliedException(NotAppliedException.Reason.LIMIT_EXCEEDED,
+					"The event was not published because its %s bytes exceed submarine.cluster.metadata.max-value-size (%s bytes)."
+						.formatted(message.bytes().size(), this.maxDeferredBytes),
+					null);
+		}
 		if (!store(Outbox.Kind.EVENT, () -> message)) {
 			this.deferred.add(message, blocking);
 		}
@@ -176,9 +178,6 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		for (Outbox outbox : this.outboxes) {
 			if (outbox.isAvailable()) {
 				EventMessage message = event.get();
-				if (message.bytes().size() > MAX_STORED_BYTES) {
-					return false;
-				}
 				this.observed.store(EventContent.publish(message),
 						(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
 				return true;
@@ -190,6 +189,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	/** Returns the outbox of the calling thread's transaction, or null if it has none. */
 	public @Nullable Outbox availableOutbox() {
 		return this.outboxes.stream().filter(Outbox::isAvailable).findFirst().orElse(null);
+	}
+
+	/** Sets the size limit for events that the cluster sees only after a commit. */
+	public ClusterEventTemplate limitDeferredEvents(long bytes) {
+		this.maxDeferredBytes = bytes;
+		return this;
 	}
 
 	public void addOutbox(Outbox outbox) {

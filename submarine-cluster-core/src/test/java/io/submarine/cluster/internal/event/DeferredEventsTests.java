@@ -188,6 +188,15 @@ class DeferredEventsTests {
 	}
 
 	@Test
+	void eventThatIsTooLargeIsRejectedBeforeTheCommit() {
+		this.events.limitDeferredEvents(65_536);
+		this.transactions.executeWithoutResult((status) -> assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> publish("x".repeat(70_000)))
+			.withMessageContaining("max-value-size (65536 bytes)"));
+		assertPublished();
+	}
+
+	@Test
 	void markerOfARejectedEventIsLeftToExpire() {
 		this.transactions.executeWithoutResult((status) -> publish("x".repeat(100_000)));
 		this.transactions.executeWithoutResult((status) -> publish("a"));
