@@ -1,6 +1,7 @@
 package io.submarine.cluster.autoconfigure.actuate;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
@@ -10,6 +11,7 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntri
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterInfoContributor;
 import io.submarine.cluster.internal.actuator.endpoint.CsrfTokens;
+import io.submarine.cluster.internal.actuator.endpoint.ProxiedRequests;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
@@ -25,14 +27,17 @@ import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
@@ -43,6 +48,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
 @ConditionalOnBean(Cluster.class)
 public final class ClusterEndpointAutoConfiguration {
+
+	private static final String REQUIRE_LOGIN = "management.endpoint.cluster.require-login";
 
 	ClusterEndpointAutoConfiguration() {
 	}
@@ -92,16 +99,37 @@ public final class ClusterEndpointAutoConfiguration {
 	 * A separate management port and a loopback address both show that the user has
 	 * restricted who can reach the endpoints.
 	 */
-	private static boolean isLoginRequired(Environment environment) {
-		return Binder.get(environment)
-			.bind("management.endpoint.cluster.require-login", Boolean.class)
-			.orElseGet(() -> ManagementPortType.get(environment) == ManagementPortType.SAME
-					&& !MemberLocation.isLoopback(environment.getProperty("server.address")));
+	private static BooleanSupplier isLoginRequired(Environment environment) {
+		if (reliesOnLoopback(environment)) {
+			return ProxiedRequests::isCurrent;
+		}
+		boolean required = Binder.get(environment)
+			.bind(REQUIRE_LOGIN, Boolean.class)
+			.orElseGet(() -> ManagementPortType.get(environment) == ManagementPortType.SAME);
+		return () -> required;
+	}
+
+	private static boolean reliesOnLoopback(Environment environment) {
+		return !Binder.get(environment).bind(REQUIRE_LOGIN, Boolean.class).isBound()
+				&& ManagementPortType.get(environment) == ManagementPortType.SAME
+				&& MemberLocation.isLoopback(environment.getProperty("server.address"));
 	}
 
 	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterInstance> instances) {
 		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, instances)).toList();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	static final class ReactiveConfiguration {
+
+		@Bean("submarine.proxiedRequestsFilter")
+		ProxiedRequests.Reactive proxiedRequestsFilter(ObjectProvider<PathMappedEndpoints> endpoints,
+				Environment environment) {
+			return new ProxiedRequests.Reactive(reliesOnLoopback(environment) ? endpoints.getIfAvailable() : null);
+		}
+
 	}
 
 }

@@ -4,6 +4,7 @@ import java.security.Principal;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.internal.instance.ClusterParts;
@@ -28,9 +29,9 @@ public class ClusterBackupEndpoint {
 
 	private final Map<String, ClusterParts> clusters = new LinkedHashMap<>();
 
-	private final boolean loginRequired;
+	private final BooleanSupplier loginRequired;
 
-	public ClusterBackupEndpoint(Collection<ClusterParts> clusters, boolean loginRequired) {
+	public ClusterBackupEndpoint(Collection<ClusterParts> clusters, BooleanSupplier loginRequired) {
 		this.loginRequired = loginRequired;
 		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}

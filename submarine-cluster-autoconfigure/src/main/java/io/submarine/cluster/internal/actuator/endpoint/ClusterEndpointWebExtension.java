@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.actuator.endpoint;
 
 import java.security.Principal;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
@@ -33,7 +34,7 @@ public class ClusterEndpointWebExtension {
 
 	private final Console console;
 
-	private final boolean loginRequired;
+	private final BooleanSupplier loginRequired;
 
 	/**
 	 * Creates the extension.
@@ -45,7 +46,7 @@ public class ClusterEndpointWebExtension {
 	 * shows reliably what the application's security rules permit
 	 */
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken,
-			boolean loginRequired) {
+			BooleanSupplier loginRequired) {
 		this.endpoint = endpoint;
 		this.console = new Console(endpoint, writable, csrfToken);
 		this.loginRequired = loginRequired;
@@ -142,9 +143,9 @@ public class ClusterEndpointWebExtension {
 		});
 	}
 
-	static WebEndpointResponse<Object> respond(boolean loginRequired, @Nullable Principal user,
+	static WebEndpointResponse<Object> respond(BooleanSupplier loginRequired, @Nullable Principal user,
 			Supplier<Object> operation) {
-		if (loginRequired && user == null) {
+		if (user == null && loginRequired.getAsBoolean()) {
 			return problem(new EndpointProblemException(403,
 					"The request has no login, and this endpoint is served on the application's own port, which "
 							+ "other machines can reach. Require a login for the endpoint in your security configuration, or "

@@ -69,7 +69,8 @@ class EndpointEntriesTests {
 	private static ClusterEndpointWebExtension endpoint(ShowEntries shown) {
 		ClusterParts parts = ClusterParts.of(context.getBean(Cluster.class),
 				context.getBeanProvider(ClusterInstance.class));
-		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(parts), shown, null), true, Map::of, false);
+		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(parts), shown, null), true, Map::of,
+				() -> false);
 	}
 
 	/**

@@ -136,7 +136,7 @@ class JobOperationsTests {
 
 	private static ClusterEndpointWebExtension web(ConfigurableApplicationContext context, ShowEntries shown) {
 		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(parts(context)), shown, null), true, Map::of,
-				false);
+				() -> false);
 	}
 
 	private static int operate(ConfigurableApplicationContext context, String operation, String job) {
