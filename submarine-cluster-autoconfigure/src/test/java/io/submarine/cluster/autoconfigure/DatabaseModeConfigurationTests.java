@@ -51,6 +51,8 @@ class DatabaseModeConfigurationTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			submarine.server.addr=database:                            | requires a single name
+			submarine.server.addr=database                             | requires a name
+			submarine.cluster.operation-timeout=10                     | operation-timeout is 10 ms
 			submarine.server.addr=10.0.0.1,database:shop               | requires a single name
 			submarine.server.addr=database:jdbc:h2:mem:a;PASSWORD=1234 | is 'database:jdbc:h2:mem:a;...'
 			submarine.server.addr="Database: shop",                    | has no DataSource bean

@@ -141,7 +141,7 @@ class StartupTests {
 	@Test
 	void startupTimeoutDoesNotApplyToCallsWithAnExplicitTimeoutOrAfterStartup() {
 		ApplicationContextRunner client = runner("submarine.server.addr=" + this.self, "submarine.cluster.role=client",
-				"submarine.cluster.operation-timeout=10ms", "submarine.cluster.startup-timeout=1h");
+				"submarine.cluster.operation-timeout=100ms", "submarine.cluster.startup-timeout=1h");
 		withBean(client,
 				(context) -> assertThatExceptionOfType(ClusterException.class).isThrownBy(
 						() -> context.getBean(Cluster.class).metadata().withTimeout(Duration.ofMillis(10)).put("a", 1)))

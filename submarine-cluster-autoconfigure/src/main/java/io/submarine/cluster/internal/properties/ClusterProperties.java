@@ -117,6 +117,10 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		Bounds.atMostHours("await-quorum", awaitQuorum, 24);
 		Bounds.atMostHours("jobs.max-delay", jobs.maxDelay(), 24 * 366);
 		Bounds.atMostHours("jobs.long-run-threshold", jobs.longRunThreshold(), 24 * 366);
+		if (operationTimeout.toMillis() > 0 && operationTimeout.toMillis() < 100) {
+			throw new ClusterStartException("%s.operation-timeout is %s ms, but must be at least 100 ms."
+				.formatted(PREFIX, operationTimeout.toMillis()), "Specify a duration with a unit, such as '10s'.");
+		}
 		if (heartbeatInterval == null && heartbeatTimeout.toSeconds() < 1) {
 			throw new ClusterStartException(
 					"%s.heartbeat-timeout is %s ms, so even a short pause would release the locks of this instance."

@@ -48,6 +48,11 @@ public interface ModeSetup {
 	 */
 	private static @Nullable String databaseName(Environment environment, String property) {
 		String prefix = "database:";
+		if (ServerAddresses.hasPrefix(environment, property, "database")
+				&& ServerAddresses.list(environment, property).equals(List.of("database"))) {
+			throw new ClusterStartException("%s is 'database', but database mode requires a name.".formatted(property),
+					"Specify a name for the cluster, such as 'database:shop'.");
+		}
 		if (!ServerAddresses.hasPrefix(environment, property, prefix)) {
 			return null;
 		}

@@ -10,9 +10,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
 import io.submarine.cluster.internal.protocol.InstanceReport;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
@@ -36,6 +33,8 @@ import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Holds the components of an instance from one load of the state to the next, and passes
@@ -306,8 +305,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		long index = this.replica.appliedIndex();
 		DatabaseView database = databaseView();
 		return new ServerStats(index, index, index,
-				this.instances.isHousekeeper() ? this.instances.servers().size() : 0, Map.of(), this.commits.stats(),
-				this.reader.feedStats(), StateView.store(state), StateView.members(state),
+				(this.instances.isHousekeeper() && problem() == null) ? this.instances.servers().size() : 0, Map.of(),
+				this.commits.stats(), this.reader.feedStats(), StateView.store(state), StateView.members(state),
 				new ServerStats.Disk(-1, database.logBytes(), -1, database.snapshotAt()), ServerStats.NONE.port());
 	}
 

@@ -3,12 +3,11 @@ package io.submarine.cluster.internal.server.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -39,6 +38,17 @@ class HousekeeperTests extends LogTestSupport {
 		first.crash();
 		advance(5);
 		assertThat(leaders).containsExactly(second.server.address());
+	}
+
+	@Test
+	void noServerIsReachableDuringAnOutage() {
+		LogInstance first = start("a");
+		start("b");
+		advance(1);
+		assertThat(runtime(first).stats().reachableServers()).isEqualTo(2);
+		this.database.setDown(true);
+		advance(30);
+		assertThat(runtime(first).stats().reachableServers()).isZero();
 	}
 
 	@Test
