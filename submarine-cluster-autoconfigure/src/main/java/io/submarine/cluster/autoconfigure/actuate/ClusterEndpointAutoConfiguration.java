@@ -1,7 +1,9 @@
 package io.submarine.cluster.autoconfigure.actuate;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
@@ -11,7 +13,6 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntri
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterInfoContributor;
 import io.submarine.cluster.internal.actuator.endpoint.CsrfTokens;
-import io.submarine.cluster.internal.actuator.endpoint.ProxiedRequests;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
@@ -27,18 +28,18 @@ import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Auto-configuration for the {@link ClusterEndpoint}, the {@link ClusterBackupEndpoint}
@@ -49,7 +50,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(Cluster.class)
 public final class ClusterEndpointAutoConfiguration {
 
-	private static final String REQUIRE_LOGIN = "management.endpoint.cluster.require-login";
+	private static final Pattern FORWARDING = Pattern.compile("(?i)forwarded|x-forwarded-.*|x-real-ip|via");
 
 	ClusterEndpointAutoConfiguration() {
 	}
@@ -70,8 +71,8 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
 	@ConditionalOnMissingBean
 	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters,
-			ObjectProvider<ClusterInstance> instances, Environment environment) {
-		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(environment));
+			ObjectProvider<ClusterInstance> instances, ApplicationContext context) {
+		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(context));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -85,7 +86,7 @@ public final class ClusterEndpointAutoConfiguration {
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
 		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
 				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()),
-				isLoginRequired(context.getEnvironment()));
+				isLoginRequired(context));
 	}
 
 	@Bean("submarine.clusterInfoContributor")
@@ -97,39 +98,32 @@ public final class ClusterEndpointAutoConfiguration {
 
 	/**
 	 * A separate management port and a loopback address both show that the user has
-	 * restricted who can reach the endpoints.
+	 * restricted who can reach the endpoints, unless a proxy forwards to that address.
 	 */
-	private static BooleanSupplier isLoginRequired(Environment environment) {
-		if (reliesOnLoopback(environment)) {
-			return ProxiedRequests::isCurrent;
-		}
-		boolean required = Binder.get(environment)
-			.bind(REQUIRE_LOGIN, Boolean.class)
-			.orElseGet(() -> ManagementPortType.get(environment) == ManagementPortType.SAME);
-		return () -> required;
+	private static BooleanSupplier isLoginRequired(ApplicationContext context) {
+		Environment environment = context.getEnvironment();
+		// In WebFlux, an endpoint cannot see the request.
+		boolean local = MemberLocation.isLoopback(environment.getProperty("server.address"))
+				&& !(context instanceof ReactiveWebApplicationContext);
+		boolean samePort = ManagementPortType.get(environment) == ManagementPortType.SAME;
+		BindResult<Boolean> set = Binder.get(environment)
+			.bind("management.endpoint.cluster.require-login", Boolean.class);
+		return () -> set.orElseGet(() -> samePort && (!local || isProxied()));
 	}
 
-	private static boolean reliesOnLoopback(Environment environment) {
-		return !Binder.get(environment).bind(REQUIRE_LOGIN, Boolean.class).isBound()
-				&& ManagementPortType.get(environment) == ManagementPortType.SAME
-				&& MemberLocation.isLoopback(environment.getProperty("server.address"));
+	/** A server that applies forwarding headers removes them, but changes the client. */
+	private static boolean isProxied() {
+		return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+				&& (!MemberLocation.isLoopback(current.getRequest().getServerName())
+						|| !MemberLocation.isLoopback(current.getRequest().getRemoteAddr())
+						|| Collections.list(current.getRequest().getHeaderNames())
+							.stream()
+							.anyMatch(FORWARDING.asMatchPredicate()));
 	}
 
 	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterInstance> instances) {
 		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, instances)).toList();
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
-	static final class ReactiveConfiguration {
-
-		@Bean("submarine.proxiedRequestsFilter")
-		ProxiedRequests.Reactive proxiedRequestsFilter(ObjectProvider<PathMappedEndpoints> endpoints,
-				Environment environment) {
-			return new ProxiedRequests.Reactive(reliesOnLoopback(environment) ? endpoints.getIfAvailable() : null);
-		}
-
 	}
 
 }

@@ -8,25 +8,18 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterBackupEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
-import io.submarine.cluster.internal.actuator.endpoint.ProxiedRequests;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import reactor.core.publisher.Mono;
 
-import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.MockHttpServletRequest;
-import org.springframework.mock.web.server.MockServerWebExchange;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
-import org.springframework.web.server.ResponseStatusException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -192,14 +185,6 @@ class ClusterEndpointAutoConfigurationTests {
 		finally {
 			RequestContextHolder.resetRequestAttributes();
 		}
-		PathMappedEndpoints paths = mock(PathMappedEndpoints.class);
-		given(paths.getPath(EndpointId.of("cluster"))).willReturn("/actuator/cluster");
-		MockServerWebExchange exchange = MockServerWebExchange
-			.from(MockServerHttpRequest.get("http://" + host + "/actuator/cluster").header(header, "value"));
-		assertThat(new ProxiedRequests.Reactive(paths).filter(exchange, (admitted) -> Mono.empty())
-			.thenReturn(404)
-			.onErrorResume(ResponseStatusException.class, (ex) -> Mono.just(ex.getStatusCode().value()))
-			.block()).isEqualTo(status);
 	}
 
 }

@@ -150,7 +150,7 @@ public class ClusterEndpointWebExtension {
 					"The request has no login, and this endpoint is served on the application's own port, which "
 							+ "other machines can reach. Require a login for the endpoint in your security configuration, or "
 							+ "set management.server.port to a port that only operators can reach. On a development machine, "
-							+ "set server.address=127.0.0.1. If a gateway already restricts access, set "
+							+ "set server.address=127.0.0.1 (not with WebFlux or a proxy). If a gateway already restricts access, set "
 							+ "management.endpoint.cluster.require-login=false."));
 		}
 		try {

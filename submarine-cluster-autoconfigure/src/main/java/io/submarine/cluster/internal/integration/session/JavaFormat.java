@@ -12,6 +12,9 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.Collections;
 
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ConfigurableObjectInputStream;
@@ -51,7 +54,17 @@ final class JavaFormat implements AttributeFormat {
 
 	@Override
 	public byte[] write(Object value) throws IOException, ClassNotFoundException {
-		ByteArrayOutputStream buffer = new BoundedBuffer();
+		ByteArrayOutputStream buffer = new ByteArrayOutputStream(2048) {
+			@Override
+			public synchronized void write(byte[] bytes, int offset, int length) {
+				// The store reports an attribute that is only somewhat too large.
+				if (length > 4 * RequestLimits.VALUE_BYTES - size()) {
+					throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+							"it exceeds a session's limit of " + RequestLimits.VALUE_BYTES + " bytes", null);
+				}
+				super.write(bytes, offset, length);
+			}
+		};
 		try (Output output = new Output(buffer)) {
 			output.writeObject(value);
 			output.flush();

@@ -43,19 +43,16 @@ public final class CheckedJson {
 	 */
 	public static final int MAX_BYTES = 4 << 20;
 
-	private static final int SMALL_BYTES = 64 << 10;
-
 	private final StoredFields fields = new StoredFields();
 
-	/** Limits the JSON under verification, whose copy takes many times its size. */
-	private final Semaphore checkedBytes = new Semaphore(MAX_BYTES, true);
+	/** Large values take turns, because a copy takes many times the size of its JSON. */
+	private final Semaphore largeCheck = new Semaphore(1);
 
 	private final JsonMapper mapper;
 
 	public CheckedJson(JsonMapper mapper) {
 		this.mapper = mapper.rebuild()
-			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields)
-				.setDeserializerModifier(new QuotedIntegers()))
+			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields))
 			.build();
 	}
 
@@ -182,32 +179,20 @@ public final class CheckedJson {
 	}
 
 	private void check(Object value, byte[] json, Type type, boolean open) {
-		int permits = (json.length > SMALL_BYTES) ? Math.min(json.length, MAX_BYTES) : 0;
-		if (permits > 0) {
-			this.checkedBytes.acquireUninterruptibly(permits);
-		}
+		boolean large = json.length > 256 << 10;
+		this.largeCheck.acquireUninterruptibly(large ? 1 : 0);
 		try {
-			compare(value, json, type, open);
-		}
-		finally {
-			if (permits > 0) {
-				this.checkedBytes.release(permits);
+			String difference = new RoundTrip(this.mapper, this.fields).difference(value, read(json, type), open);
+			if (difference != null) {
+				throw new IllegalArgumentException(difference);
 			}
-		}
-	}
-
-	private void compare(Object value, byte[] json, Type type, boolean open) {
-		Object copy;
-		try {
-			copy = read(json, type);
 		}
 		catch (JacksonException ex) {
 			throw new IllegalArgumentException(value.getClass().getSimpleName()
 					+ " could not be deserialized from its own JSON. Cause: " + ex.getOriginalMessage(), ex);
 		}
-		String difference = new RoundTrip(this.mapper, this.fields).difference(value, copy, open);
-		if (difference != null) {
-			throw new IllegalArgumentException(difference);
+		finally {
+			this.largeCheck.release(large ? 1 : 0);
 		}
 	}
 
@@ -228,6 +213,9 @@ public final class CheckedJson {
 	 */
 	public @Nullable Object readRelated(byte[] json, Type type) {
 		Object value = read(json, type);
+		if (value instanceof Number && json[0] == '"' && !value.toString().equals(read(json, String.class))) {
+			throw new IllegalArgumentException("The JSON is a string that would change if it were read as a number");
+		}
 		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
 				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
 			throw new IllegalArgumentException(
