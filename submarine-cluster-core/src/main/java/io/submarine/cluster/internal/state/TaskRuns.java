@@ -96,6 +96,8 @@ final class TaskRuns {
 				default -> interrupt(task, claim, result.getKind() == Kind.SHUT_DOWN);
 			}
 			if (task.hasRecurrence()) {
+				// A task that has moved to another group has no slot there yet.
+				task.setHoldsSlot(task.getHoldsSlot() && claim.getGroup().equals(task.getGroup()));
 				task.getRecurrenceBuilder().setIdleSinceMillis(TaskChanges.wall(draft));
 				task.setDueMillis((result.getKind() == Kind.FAILED) ? task.getDueMillis() : draft.timeMillis);
 			}

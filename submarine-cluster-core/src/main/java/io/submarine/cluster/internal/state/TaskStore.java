@@ -111,17 +111,18 @@ record TaskStore(TaskHead head, TreePMap<TaskKey, StoredTask> tasks, TreePMap<St
 
 	/**
 	 * Replaces or deletes a registration, and rebuilds the index of a type whose limit
-	 * per group has changed. The index of a type without workers keeps its limit, because
-	 * that limit has no effect, and usually returns with the next worker.
+	 * per group has changed. The index must equal the one that a snapshot produces.
 	 */
 	TaskStore register(TaskKey handler, long worker, @Nullable Registration registration) {
 		TaskWorkers next = this.workers.replace(handler, worker, registration);
 		TreePMap<String, TaskQueue> nextQueues = this.queues;
 		TaskQueue present = TaskKeys.isJob(handler) ? null : this.queues.get(handler.getType());
 		int limit = next.effective(handler).getPolicy().getMaxPerGroup();
-		if (present != null && present.maxPerGroup() != limit && !next.of(handler).isEmpty()) {
+		if (present != null && present.maxPerGroup() != limit) {
 			TaskQueue queue = TaskQueue.empty(limit);
-			for (StoredTask task : from(handler.getType(), "")) {
+			// Nothing prevents a queue of jobs from having the name of a type.
+			Stream<StoredTask> jobs = from("", "").stream().filter((job) -> queueOf(job).equals(handler.getType()));
+			for (StoredTask task : Stream.concat(from(handler.getType(), "").stream(), jobs).toList()) {
 				queue = queue.change(task, TaskTimes.dueAt(task, this.head.getWallOffsetMillis()), 1);
 			}
 			nextQueues = nextQueues.plus(handler.getType(), queue);

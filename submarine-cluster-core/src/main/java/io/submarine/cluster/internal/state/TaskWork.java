@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.internal.protocol.Work;
 import io.submarine.cluster.internal.protocol.WorkResult;
 import io.submarine.cluster.internal.state.TaskQueue.Due;
+import io.submarine.cluster.internal.state.TaskTimes.Step;
 
 /**
  * Applies one {@link Work} command. The state machine grants the claims, so workers need
@@ -148,7 +149,16 @@ final class TaskWork {
 				break;
 			}
 			Registration own = TaskOutlook.permission(this.draft.tasks, this.work, due.key());
-			if (own != null && visit(due.key(), own)) {
+			if (own == null) {
+				continue;
+			}
+			StoredTask task = this.draft.tasks.get(due.key());
+			Step step = TaskTimes.step(task, own, this.draft.timeMillis, this.draft.wallOffsetMillis);
+			if (step == Step.PLAN && due.atMillis() != TaskQueue.ATTENTION && !this.plans.containsKey(due.key())) {
+				// A backlog would starve the task if it could take the free threads.
+				break;
+			}
+			if (visit(task, step)) {
 				hand(due.key());
 				claimed++;
 			}
@@ -157,10 +167,9 @@ final class TaskWork {
 	}
 
 	/** Takes the next step with a task, and returns whether that step was a claim. */
-	private boolean visit(TaskKey key, Registration own) {
-		StoredTask stored = this.draft.tasks.get(key);
+	private boolean visit(StoredTask stored, Step step) {
 		StoredTask.Builder task = stored.toBuilder();
-		TaskRun.Builder run = switch (TaskTimes.step(stored, own, this.draft.timeMillis, this.draft.wallOffsetMillis)) {
+		TaskRun.Builder run = switch (step) {
 			case PLAN -> followPlan(task);
 			case REPORT -> report(task);
 			case SCHEDULED -> followInterval(task);

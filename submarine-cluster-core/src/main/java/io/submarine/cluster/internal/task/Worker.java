@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Outlook;
 import io.submarine.cluster.internal.protocol.Plan;
+import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskResult;
@@ -69,6 +70,11 @@ final class Worker {
 
 	/** The runs of a shutdown that the cluster does not know about yet. */
 	private final Set<Long> shuttingDown = new TreeSet<>();
+
+	/**
+	 * The tasks that are left to other workers, because their schedule is unknown here.
+	 */
+	private final Set<TaskKey> unplannable = new TreeSet<>(TaskKeys.ORDER);
 
 	/** The futures that wait until no run or result is left. */
 	private final List<CompletableFuture<Void>> drains = new ArrayList<>();
@@ -139,7 +145,9 @@ final class Worker {
 	}
 
 	private Work.Builder describe(@Nullable LeaseKeeper keeper) {
-		Work.Builder work = Work.newBuilder().setWorker((keeper != null) ? keeper.id() : 0);
+		Work.Builder work = Work.newBuilder()
+			.setWorker((keeper != null) ? keeper.id() : 0)
+			.addAllAvoided(this.unplannable);
 		for (Run run : this.runs.all()) {
 			if (run.lock.worker() == work.getWorker()) {
 				work.addRunning(run.lock.token());
@@ -182,7 +190,9 @@ final class Worker {
 				.forEach((task) -> this.runs.start(task, this.registrar.handler(task.getKey()),
 						Objects.requireNonNull(keeper)));
 			this.host.report(result);
-			completeDrains();
+			if (this.runs.results().isEmpty()) {
+				completeDrains();
+			}
 			boolean progress = !results.isEmpty() || result.getClaimedCount() > 0 || result.getNoticesCount() > 0
 					|| !offered(plans).equals(result.getOutlook().getOffersList());
 			// A worker that has just finished tasks need not wait for its rivals.
@@ -263,6 +273,8 @@ final class Worker {
 						new Planner(offer.getSchedule()).plan(offer, now, now - able, this.host.maxDelay().toMillis()));
 			}
 			catch (DateTimeException | IllegalArgumentException ex) {
+				this.unplannable.add(offer.getKey());
+				this.loop.schedule(() -> this.unplannable.remove(offer.getKey()), Duration.ofMinutes(1));
 				if (this.warning.onceFor(offer.getSchedule())) {
 					logger.error("This instance cannot evaluate the schedule of {}. Cause: {}",
 							TaskKeys.describe(offer.getKey()), ex.getMessage());
