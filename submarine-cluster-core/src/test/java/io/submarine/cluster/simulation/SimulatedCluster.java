@@ -76,6 +76,8 @@ final class SimulatedCluster {
 
 	private final SimulatedScheduler time;
 
+	private final int formatLevel;
+
 	private final Loop loop;
 
 	private final RandomGenerator random;
@@ -90,6 +92,11 @@ final class SimulatedCluster {
 	private Duration disksPausedUntil = Duration.ZERO;
 
 	SimulatedCluster(SimulatedScheduler time, Observer observer) {
+		this(time, 0, observer);
+	}
+
+	SimulatedCluster(SimulatedScheduler time, int formatLevel, Observer observer) {
+		this.formatLevel = formatLevel;
 		this.time = time;
 		this.loop = time.newLoop("cluster");
 		this.random = time.newRandom();
@@ -101,7 +108,8 @@ final class SimulatedCluster {
 	}
 
 	private ClusterState bootstrap() {
-		Command.Builder configure = Command.newBuilder().setConfigure(Configure.newBuilder().setHistory(newDataSet()));
+		Command.Builder configure = Command.newBuilder()
+			.setConfigure(Configure.newBuilder().setHistory(newDataSet()).setFormatLevel(this.formatLevel));
 		return ClusterStateMachine
 			.apply(ClusterState.empty(NAME, LIMITS),
 					CommandBatch.newBuilder().setTimeMillis(this.time.wallMillis()).addCommands(configure).build())
