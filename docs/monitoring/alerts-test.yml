@@ -671,6 +671,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_jobs_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_jobs_overdue_seconds{deployment="c",cluster="submarine-server",instance="b",name="shop/a.run"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_jobs_overdue_seconds{deployment="d",cluster="submarine-server",instance="c",name="shop/a.run"}', values: '0x30'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterJobOverdue
@@ -678,8 +680,8 @@ tests:
       - eval_time: 18m
         alertname: SubmarineClusterJobOverdue
         exp_alerts:
-          - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "Job shop/a.run on a in cluster c is overdue by more than 15 minutes"}
+          - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, severity: warning}
+            exp_annotations: {summary: "Job shop/a.run in cluster c is overdue by more than 15 minutes"}
       - eval_time: 25m
         alertname: SubmarineClusterJobOverdue
         exp_alerts: []
@@ -717,4 +719,46 @@ tests:
             exp_annotations: {summary: "Job shop/b.run in cluster c missed a run (cause: late)"}
       - eval_time: 45m
         alertname: SubmarineClusterJobMissed
+        exp_alerts: []
+  - name: TaskBacklogGrowing fires for a growing or stuck backlog, but not for one that shrinks in another cluster or for delayed tasks
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_tasks_waiting{deployment="c",cluster="submarine-server",instance="a",type="mail"}', values: '0+10x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",type="mail"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_tasks_waiting{deployment="c",cluster="submarine-server",instance="b",type="mail"}', values: '0+10x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="c",cluster="submarine-server",instance="b",type="mail"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_tasks_waiting{deployment="c",cluster="submarine-server",instance="a",type="stuck"}', values: '1x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",type="stuck"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_tasks_waiting{deployment="c",cluster="submarine-server",instance="a",type="delayed"}', values: '0+10x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",type="delayed"}', values: '0x30'}
+      - {series: 'submarine_cluster_tasks_waiting{deployment="d",cluster="submarine-server",instance="c",type="mail"}', values: '9000-100x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="d",cluster="submarine-server",instance="c",type="mail"}', values: '0+60x30'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: SubmarineClusterTaskBacklogGrowing
+        exp_alerts: []
+      - eval_time: 30m
+        alertname: SubmarineClusterTaskBacklogGrowing
+        exp_alerts:
+          - exp_labels: {deployment: c, cluster: submarine-server, type: mail, severity: warning}
+            exp_annotations: {summary: "Tasks of type mail in cluster c have been due for 30m 0s, and the backlog is not shrinking"}
+          - exp_labels: {deployment: c, cluster: submarine-server, type: stuck, severity: warning}
+            exp_annotations: {summary: "Tasks of type stuck in cluster c have been due for 30m 0s, and the backlog is not shrinking"}
+  - name: TasksFailed fires once for the affected cluster until the tasks are retried or canceled
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_tasks_failed{deployment="c",cluster="submarine-server",instance="a",type="mail"}', values: '0x5 2x5 0x5'}
+      - {series: 'submarine_cluster_tasks_failed{deployment="c",cluster="submarine-server",instance="b",type="mail"}', values: '0x5 2x5 0x5'}
+      - {series: 'submarine_cluster_tasks_failed{deployment="d",cluster="submarine-server",instance="c",type="mail"}', values: '0x17'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SubmarineClusterTasksFailed
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: SubmarineClusterTasksFailed
+        exp_alerts:
+          - exp_labels: {deployment: c, cluster: submarine-server, type: mail, severity: warning}
+            exp_annotations: {summary: "Cluster c keeps 2 failed tasks of type mail"}
+      - eval_time: 15m
+        alertname: SubmarineClusterTasksFailed
         exp_alerts: []

@@ -187,10 +187,11 @@ groups:
           summary: "Leader election {{ $labels.election }} in cluster {{ $labels.deployment }} has {{ $value }} leaders instead of one"
       - alert: SubmarineClusterJobOverdue
         # The threshold is the default of submarine.cluster.jobs.max-delay.
-        expr: submarine_cluster_jobs_overdue_seconds > 900
+        # Every instance that has the job reports it.
+        expr: max by (deployment, cluster, name) (submarine_cluster_jobs_overdue_seconds) > 900
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.deployment }} is overdue by more than 15 minutes"
+          summary: "Job {{ $labels.name }} in cluster {{ $labels.deployment }} is overdue by more than 15 minutes"
       - alert: SubmarineClusterJobLongRunning
         # The threshold is the default of submarine.cluster.jobs.long-run-threshold.
         expr: submarine_cluster_jobs_running_seconds > 900
@@ -206,3 +207,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Job {{ $labels.name }} in cluster {{ $labels.deployment }} missed a run (cause: {{ $labels.cause }})"
+      - alert: SubmarineClusterTaskBacklogGrowing
+        # Delayed tasks also count as waiting, so the rule requires an overdue task. A backlog that is shrinking needs no attention.
+        expr: >
+          max by (deployment, cluster, type) (submarine_cluster_tasks_overdue_seconds) > 900
+          unless on (deployment, cluster, type)
+          max by (deployment, cluster, type) (submarine_cluster_tasks_waiting)
+          < max by (deployment, cluster, type) (submarine_cluster_tasks_waiting offset 15m)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Tasks of type {{ $labels.type }} in cluster {{ $labels.deployment }} have been due for {{ $value | humanizeDuration }}, and the backlog is not shrinking"
+      - alert: SubmarineClusterTasksFailed
+        expr: max by (deployment, cluster, type) (submarine_cluster_tasks_failed) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.deployment }} keeps {{ $value }} failed tasks of type {{ $labels.type }}"

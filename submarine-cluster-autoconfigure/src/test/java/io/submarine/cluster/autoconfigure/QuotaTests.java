@@ -49,7 +49,7 @@ class QuotaTests {
 			assertThat(node(context).raftServer().openBackup(false).readAllBytes())
 				.asString(StandardCharsets.ISO_8859_1)
 				.doesNotContain("access-token", KEY);
-			assertThat(replica(context).quotas()).extracting(QuotaUsage::entries).containsExactly(1, 0, 0);
+			assertThat(replica(context).quotas()).extracting(QuotaUsage::entries).containsExactly(1, 0, 0, 0);
 			assertThat(node(context).transientEntries().getLocal("read", KEY, TIMEOUT).get().getGet().hasEntry())
 				.isTrue();
 		});
@@ -64,7 +64,7 @@ class QuotaTests {
 						Duration.ofHours(1)))
 				.build();
 			node(context).transientEntries().commit("index", Quota.SESSIONS, index, TIMEOUT).get();
-			assertThat(replica(context).quotas()).extracting(QuotaUsage::entries).containsExactly(1, 0, 0);
+			assertThat(replica(context).quotas()).extracting(QuotaUsage::entries).containsExactly(1, 0, 0, 0);
 		});
 	}
 
@@ -82,8 +82,8 @@ class QuotaTests {
 			.withPropertyValues("submarine.cluster.metadata.max-store-size=1600000B");
 		server.withPropertyValues("submarine.cluster.sessions.max-size=1000B",
 				"submarine.cluster.sessions.anonymous-max-size=2000B", "submarine.cluster.rate-limits.max-size=3000B")
-			.run((context) -> awaitSizes(context, 1_000L, 2_000L, 3_000L));
-		server.run((context) -> awaitSizes(context, 800_000L, 800_000L, 200_000L));
+			.run((context) -> awaitSizes(context, 1_000L, 2_000L, 3_000L, 400_000L));
+		server.run((context) -> awaitSizes(context, 800_000L, 800_000L, 200_000L, 400_000L));
 	}
 
 	private static void awaitSizes(ApplicationContext context, Long... sizes) {

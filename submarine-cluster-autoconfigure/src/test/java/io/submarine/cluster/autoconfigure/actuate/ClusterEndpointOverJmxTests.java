@@ -59,7 +59,7 @@ class ClusterEndpointOverJmxTests {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
 			assertThat(Arrays.stream(beans.getMBeanInfo(name).getOperations()).map(MBeanOperationInfo::getName))
-				.containsExactlyInAnyOrder("clusters", "status", "look");
+				.containsExactlyInAnyOrder("clusters", "status", "look", "tasks");
 			await().atMost(TIMEOUT)
 				.until(() -> "LEADER".equals(
 						map(beans.invoke(name, "status", new Object[] { "submarine-server" }, new String[] { STRING }))

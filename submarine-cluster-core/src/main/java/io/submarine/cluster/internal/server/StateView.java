@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -21,7 +22,10 @@ import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MemberState;
+import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.protocol.TaskType;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.QuotaUsage;
@@ -79,7 +83,13 @@ public final class StateView implements ReplicaView {
 
 	@Override
 	public List<QuotaUsage> quotas() {
-		return Quotas.ALL.stream().map(this.state::quota).toList();
+		return Stream.concat(Quotas.ALL.stream().map(this.state::quota), Stream.of(this.state.taskQuota())).toList();
+	}
+
+	@Override
+	public List<TaskType> taskTypes() {
+		Query query = Query.newBuilder().setTasks(TaskQuery.newBuilder().setTypes(true)).build();
+		return this.state.query(query).getTasks().getTypesList();
 	}
 
 	@Override

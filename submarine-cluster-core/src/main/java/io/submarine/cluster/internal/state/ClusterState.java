@@ -220,6 +220,16 @@ public final class ClusterState {
 	}
 
 	/**
+	 * Returns the usage of the quota for tasks, which neither evicts nor counts
+	 * rejections.
+	 * @return the usage
+	 */
+	public QuotaUsage taskQuota() {
+		int count = this.tasks.tasks().tailMap(TaskKeys.of("\0", ""), true).size();
+		return new QuotaUsage(QuotaUsage.TASKS, count, this.tasks.taskBytes(), Quotas.maxTaskBytes(this.limits), 0, 0);
+	}
+
+	/**
 	 * Returns the number of entries that have been evicted from a quota.
 	 * @param quota one of {@link Quotas#ALL}
 	 * @return the number of evictions

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.internal.protocol.Incident;
+import io.submarine.cluster.internal.protocol.TaskType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,12 @@ public interface ReplicaView {
 	 * @return one element per quota
 	 */
 	List<QuotaUsage> quotas();
+
+	/**
+	 * Counts the tasks of each type, as of the last write to the log.
+	 * @return up to 1,000 types that have tasks or workers
+	 */
+	List<TaskType> taskTypes();
 
 	/**
 	 * Returns the revision of the oldest change that the change feed still retains.

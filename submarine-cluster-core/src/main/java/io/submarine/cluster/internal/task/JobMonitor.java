@@ -82,6 +82,11 @@ public final class JobMonitor {
 		if (!known && this.observer != null) {
 			announce(this.observer, name, job);
 		}
+		start();
+	}
+
+	/** Starts reading the due times. The reads end when the client is not running. */
+	void start() {
 		this.loop.scheduleOnce(this.refreshing, this::refresh, TimeUnit.SECONDS.toNanos(1));
 	}
 
@@ -124,7 +129,9 @@ public final class JobMonitor {
 		if (!this.calls.client().isRunning() || this.jobs.values().stream().noneMatch((job) -> job.present)) {
 			return;
 		}
-		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(this.application + "/").build();
+		String prefix = this.application + "/";
+		boolean allOwn = this.jobs.keySet().stream().allMatch((name) -> name.startsWith(prefix));
+		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(allOwn ? prefix : "").build();
 		var unused = this.calls.query("read the time", TaskQuery.newBuilder())
 			.thenAcceptBoth(this.calls.select(selection, Query.Consistency.LOCAL), this::update)
 			.whenComplete((done, failure) -> {

@@ -135,6 +135,7 @@ public final class TaskEngine {
 
 	/** Starts or resumes claiming tasks. */
 	public void start() {
+		this.monitor.start();
 		change(() -> this.registrar.setActive(true));
 	}
 

@@ -165,6 +165,11 @@ public final class TaskTemplate implements ClusterTasks {
 				null);
 	}
 
+	/** Calls the handler of a run in an observation. */
+	public void observe(Run run, Runnable handler) {
+		this.observed.run(run.task(), handler);
+	}
+
 	/** Converts the data of a task. */
 	public Object deserialize(StoredTask task, Type type) {
 		byte[] bytes = task.getData().toByteArray();

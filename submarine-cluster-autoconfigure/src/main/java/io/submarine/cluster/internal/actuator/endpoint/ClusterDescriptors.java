@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.MemberLocation;
 import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.Incident;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
@@ -282,9 +283,15 @@ final class ClusterDescriptors {
 			@Nullable Long next) implements OperationResponseBody {
 
 		static Changes of(ReplicaView replica, long before, int limit, NameFilter names) {
-			List<ReplicaView.Change> changes = replica.recentChanges(limit, before).stream().map(names::apply).toList();
+			List<ReplicaView.Change> changes = replica.recentChanges(limit, before);
 			boolean more = changes.size() >= limit && changes.get(0).revision() > replica.feedFirstRevision();
-			return new Changes(replica.feedFirstRevision(), replica.revision(), changes,
+			// The signal for the workers changes up to 20 times a second and carries no
+			// information.
+			return new Changes(replica.feedFirstRevision(), replica.revision(),
+					changes.stream()
+						.filter((change) -> !change.about().equals(TaskKeys.SIGNAL))
+						.map(names::apply)
+						.toList(),
 					more ? changes.get(0).revision() : null);
 		}
 

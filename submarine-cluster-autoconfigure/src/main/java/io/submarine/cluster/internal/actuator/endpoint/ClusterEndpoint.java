@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +28,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
-import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.TaskEdit.Action;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -99,8 +100,8 @@ public class ClusterEndpoint {
 	 * Returns one part of this instance's local view of a cluster, such as the members or
 	 * the locks.
 	 * @param cluster the name of the cluster
-	 * @param part one of status, servers, members, locations, jobs, locks, entries, tree,
-	 * leases, queue, changes, incidents, quotas, local-state or limits
+	 * @param part one of status, servers, members, locations, jobs, tasks, locks,
+	 * entries, tree, leases, queue, changes, incidents, quotas, local-state or limits
 	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
 	 * for members and 100 for all other parts.
 	 * @param after the name, lease ID or revision after which the page starts
@@ -124,7 +125,8 @@ public class ClusterEndpoint {
 			case "locations" -> ClusterDescriptors.Locations.of(shown);
 			case "jobs" -> JobPage.of(shown, selection, this.showEntries == ShowEntries.VALUES,
 					Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
-			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), selection, names);
+			case "tasks" -> Tasks.types(shown.services());
+			case "locks" -> ClusterDescriptors.Locks.of(services(shown, "locks").locks(), selection, names);
 			case "entries" -> {
 				checkEntriesAreShown();
 				yield Entries.list(data(shown), selection, this.showEntries == ShowEntries.VALUES);
@@ -144,10 +146,77 @@ public class ClusterEndpoint {
 			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					("Unknown part '%s'. The available parts are status, servers, members, locations, jobs, locks, "
+					("Unknown part '%s'. The available parts are status, servers, members, locations, jobs, tasks, locks, "
 							+ "entries, tree, leases, queue, changes, incidents, quotas, local-state and limits.")
 						.formatted(part));
 		};
+	}
+
+	/**
+	 * Returns a page of the tasks of one type, in the order of their IDs.
+	 * @param cluster the name of the cluster
+	 * @param part must be {@code tasks}
+	 * @param state one of waiting, running, paused, failed or all
+	 * @param type the type of the tasks
+	 * @param limit the maximum number of tasks, from 1 to 1,000, by default 100
+	 * @param after the ID after which the page starts
+	 * @return the tasks
+	 */
+	@ReadOperation
+	public OperationResponseBody tasks(@Selector String cluster, @Selector String part, @Selector String state,
+			@Nullable String type, @Nullable Integer limit, @Nullable String after) {
+		checkLengths(part, state, type, after);
+		Services services = services(cluster(this.clusters, cluster), "tasks");
+		if (!part.equals("tasks")) {
+			throw new EndpointProblemException(404, "Only the part 'tasks' can be followed by a state.");
+		}
+		checkEntriesAreShown();
+		return Tasks.list(services, required("type", type), state, Selection.of(null, null, after, limit(limit)),
+				this.showEntries == ShowEntries.VALUES);
+	}
+
+	/**
+	 * Retries, cancels or stops a task, or stops the run of a job.
+	 * @param cluster the name of the cluster
+	 * @param part {@code tasks} or {@code jobs}
+	 * @param action {@code stop}, or for a task also {@code retry} or {@code cancel}
+	 * @param type the type of the task
+	 * @param id the ID of the task
+	 * @param job the name of the job
+	 * @param token the token that the last run must still have, by default any
+	 * @return a description of the result
+	 */
+	@WriteOperation
+	public OperationResponseBody control(@Selector String cluster, @Selector String part, @Selector String action,
+			@Nullable String type, @Nullable String id, @Nullable String job, @Nullable Long token) {
+		checkLengths(part, action, type, id, job);
+		Services services = services(cluster(this.clusters, cluster), "tasks");
+		String operation = part + "/" + action;
+		long expected = (token != null) ? token : 0;
+		try {
+			return new ClusterDescriptors.Done(cluster, operation, switch (operation) {
+				case "jobs/stop" -> Tasks.stopJob(services, required("job", job), expected);
+				case "tasks/retry", "tasks/cancel", "tasks/stop" -> {
+					checkEntriesAreShown();
+					yield Tasks.control(services, Action.valueOf(action.toUpperCase(Locale.ROOT)),
+							required("type", type), required("id", id), expected);
+				}
+				default -> throw new EndpointProblemException(404,
+						"Unknown operation '%s'. Use tasks/retry, tasks/cancel, tasks/stop or jobs/stop."
+							.formatted(operation));
+			});
+		}
+		catch (NotAppliedException ex) {
+			throw (ex.reason() == Reason.INVALID_REQUEST)
+					? new EndpointProblemException(409, String.valueOf(ex.getMessage()), ex) : ex;
+		}
+	}
+
+	private static String required(String name, @Nullable String value) {
+		if (value == null || value.isEmpty()) {
+			throw new EndpointProblemException(400, "The parameter '%s' is missing.".formatted(name));
+		}
+		return value;
 	}
 
 	List<String> clusterNames() {
@@ -190,7 +259,7 @@ public class ClusterEndpoint {
 	private void checkEntriesAreShown() {
 		if (this.showEntries == ShowEntries.NONE) {
 			throw new EndpointProblemException(403,
-					"Access to the entries of the key-value store is disabled. To enable it, set "
+					"Access to the entries of the key-value store is disabled, and so is access to individual tasks. To enable it, set "
 							+ "management.endpoint.cluster.show-entries to 'keys' or 'values'.");
 		}
 	}
@@ -249,15 +318,15 @@ public class ClusterEndpoint {
 		return server(parts).replica().orElseThrow(() -> noServer(parts.cluster()));
 	}
 
-	private static TicketLocks locks(ClusterParts parts) {
+	private static Services services(ClusterParts parts, String what) {
 		Services services = parts.services();
 		if (services == null) {
 			throw new EndpointProblemException(409,
-					("The locks of cluster '%s' cannot be listed because the application has replaced the "
+					("The %s of cluster '%s' cannot be listed because the application has replaced the "
 							+ "auto-configured Cluster bean.")
-						.formatted(parts.cluster().name()));
+						.formatted(what, parts.cluster().name()));
 		}
-		return services.locks();
+		return services;
 	}
 
 	private static EndpointProblemException noServer(Cluster cluster) {
@@ -310,10 +379,10 @@ public class ClusterEndpoint {
 			case "undrain" -> undrain(operated.cluster());
 			case "recover" -> recover(raftServer(operated), lost);
 			case "run-job" ->
-				"A run of job '%s' was requested.".formatted(control(job, operated.cluster().jobs()::runNow));
+				"A run of job '%s' was requested.".formatted(controlJob(job, operated.cluster().jobs()::runNow));
 			case "pause-job" ->
-				"Job '%s' is paused on all instances.".formatted(control(job, operated.cluster().jobs()::pause));
-			case "resume-job" -> "Job '%s' is resumed.".formatted(control(job, operated.cluster().jobs()::resume));
+				"Job '%s' is paused on all instances.".formatted(controlJob(job, operated.cluster().jobs()::pause));
+			case "resume-job" -> "Job '%s' is resumed.".formatted(controlJob(job, operated.cluster().jobs()::resume));
 			case "put" -> {
 				checkEntriesAreShown();
 				yield Entries.put(operated.cluster(), key, modRevision, value, valueBase64);
@@ -330,7 +399,7 @@ public class ClusterEndpoint {
 		return new ClusterDescriptors.Done(cluster, operation, outcome);
 	}
 
-	private static String control(@Nullable String job, Consumer<String> operation) {
+	private static String controlJob(@Nullable String job, Consumer<String> operation) {
 		if (job == null || job.isBlank()) {
 			throw new EndpointProblemException(400, "The parameter 'job' is missing. Set it to the name of the job.");
 		}
@@ -519,20 +588,20 @@ public class ClusterEndpoint {
 
 		/**
 		 * Expose nothing. Requests for {@code entries} and {@code tree} are rejected, as
-		 * are the {@code put} and {@code delete} operations. The other parts hide keys
-		 * and lock names.
+		 * are the {@code put} and {@code delete} operations, and all requests for
+		 * individual tasks. The other parts hide keys and lock names.
 		 */
 		NONE,
 
 		/**
-		 * Expose lock names and the keys, versions and sizes of the entries, but not
-		 * their values.
+		 * Expose lock names, the IDs and groups of tasks, and the keys, versions and
+		 * sizes of the entries, but not their values.
 		 */
 		KEYS,
 
 		/**
-		 * Expose the values and the exception messages of jobs in addition to the keys,
-		 * versions and sizes. Sensitive values are not masked.
+		 * Expose the values and the exception messages of jobs and tasks in addition to
+		 * the keys, versions and sizes. Sensitive values are not masked.
 		 */
 		VALUES
 

@@ -143,6 +143,22 @@ public class ClusterEndpointWebExtension {
 		});
 	}
 
+	/** Returns the result of {@link ClusterEndpoint#tasks} as an HTTP response. */
+	@ReadOperation
+	public WebEndpointResponse<Object> tasks(@Nullable Principal user, @Selector String cluster, @Selector String part,
+			@Selector String state, @Nullable String type, @Nullable Integer limit, @Nullable String after) {
+		return respond(this.loginRequired, user, () -> this.endpoint.tasks(cluster, part, state, type, limit, after));
+	}
+
+	/** Returns the result of {@link ClusterEndpoint#control} as an HTTP response. */
+	@WriteOperation
+	public WebEndpointResponse<Object> control(@Nullable Principal user, @Selector String cluster,
+			@Selector String part, @Selector String action, @Nullable String type, @Nullable String id,
+			@Nullable String job, @Nullable Long token) {
+		return respond(this.loginRequired, user,
+				() -> this.endpoint.control(cluster, part, action, type, id, job, token));
+	}
+
 	static WebEndpointResponse<Object> respond(BooleanSupplier loginRequired, @Nullable Principal user,
 			Supplier<Object> operation) {
 		if (user == null && loginRequired.getAsBoolean()) {

@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
-import java.util.List;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.search.Search;
+import io.micrometer.core.instrument.Meter;
 import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 
@@ -13,12 +15,44 @@ import io.submarine.cluster.job.ClusterScheduler;
  * Registers the meters of each job. The tag is called "name" because Prometheus uses the
  * label "job" to identify the scrape target.
  */
-record JobMeters(JobMonitor jobs, Meters meters) implements JobMonitor.Observer {
+final class JobMeters implements JobMonitor.Observer {
+
+	private final JobMonitor jobs;
+
+	private final Meters meters;
+
+	/** Searching the registry for each removed job would take quadratic time. */
+	private final Map<String, Set<Meter.Id>> byJob = new ConcurrentHashMap<>();
+
+	JobMeters(JobMonitor jobs, Meters meters) {
+		this.jobs = jobs;
+		this.meters = meters;
+		meters.registry()
+			.config()
+			.onMeterAdded((meter) -> index(meter.getId(), true))
+			.onMeterRemoved((meter) -> index(meter.getId(), false));
+		meters.registry().forEachMeter((meter) -> index(meter.getId(), true));
+	}
+
+	private void index(Meter.Id id, boolean added) {
+		boolean own = id.getName().startsWith(Meters.PREFIX + "jobs.")
+				&& this.meters.tags().stream().allMatch(id.getTags()::contains);
+		// Spring's observation for scheduled tasks registers timers for each job.
+		boolean observed = ClusterScheduler.class.getName().equals(id.getTag("code.namespace"));
+		String job = own ? id.getTag("name") : observed ? id.getTag("code.function") : null;
+		if (job != null) {
+			this.byJob.compute(job, (name, known) -> {
+				Set<Meter.Id> ids = new HashSet<>((known != null) ? known : Set.of());
+				boolean changed = added ? ids.add(id) : ids.remove(id);
+				return !changed ? known : ids.isEmpty() ? null : ids;
+			});
+		}
+	}
 
 	@Override
 	public void jobAdded(String job) {
 		Meters named = this.meters.with("name", job);
-		named.time("jobs.overdue", "Time since a run that this instance has not started yet became due",
+		named.time("jobs.overdue", "Time since a run that no instance has started yet became due",
 				() -> this.jobs.overdue(job));
 		named.time("jobs.running", "Duration of the run that is in progress on this instance",
 				() -> this.jobs.running(job));
@@ -26,13 +60,7 @@ record JobMeters(JobMonitor jobs, Meters meters) implements JobMonitor.Observer 
 
 	@Override
 	public void jobRemoved(String job) {
-		List.of("jobs.overdue", "jobs.running", "jobs.missed").forEach(this.meters.with("name", job)::remove);
-		// These are the timers of Spring's observation for scheduled tasks.
-		MeterRegistry registry = this.meters.registry();
-		Search.in(registry)
-			.tags("code.namespace", ClusterScheduler.class.getName(), "code.function", job)
-			.meters()
-			.forEach(registry::remove);
+		this.byJob.getOrDefault(job, Set.of()).forEach(this.meters.registry()::remove);
 	}
 
 	@Override

@@ -12,10 +12,10 @@ import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 
 /**
- * The meters of the quotas for transient entries. A quota gets its meters when it is
- * first used, so that applications without sessions and rate limits export no additional
- * time series. This class does not need a lock, because {@link MeterUpdates} makes one
- * call at a time.
+ * The meters of the quotas for transient entries and tasks. A quota gets its meters when
+ * it is first used, so that applications without sessions and rate limits export no
+ * additional time series. This class does not need a lock, because {@link MeterUpdates}
+ * makes one call at a time.
  */
 final class QuotaMeters {
 
@@ -60,6 +60,9 @@ final class QuotaMeters {
 		quota.bytes()
 			.gauge("quota.limit", "Maximum memory that a quota is allowed to use",
 					() -> read(name, QuotaUsage::maxBytes));
+		if (name.equals(QuotaUsage.TASKS)) {
+			return;
+		}
 		quota.count("quota.rejections", "Number of writes that the cluster rejected because a quota was full",
 				() -> read(name, QuotaUsage::rejections));
 		quota.count("quota.evictions", "Number of entries that the cluster evicted from a full quota",

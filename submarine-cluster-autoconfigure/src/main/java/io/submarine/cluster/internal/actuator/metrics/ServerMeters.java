@@ -58,6 +58,8 @@ final class ServerMeters implements ServerObserver {
 
 	private final QuotaMeters quotas;
 
+	private final TaskMeters tasks;
+
 	/** After construction, only {@link MeterUpdates} accesses this field, in order. */
 	private List<ServerAddress> peers = List.of();
 
@@ -100,8 +102,10 @@ final class ServerMeters implements ServerObserver {
 		bindLog(meters);
 		bindWork(meters);
 		bindStore(meters);
+		this.tasks = new TaskMeters(server, meters, clock);
 		this.quotas = new QuotaMeters(server, meters, clock);
 		this.quotas.bindUsedQuotas();
+		this.tasks.bindTypes();
 		bindCompaction(meters);
 		if (raft) {
 			Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
@@ -252,6 +256,7 @@ final class ServerMeters implements ServerObserver {
 		this.batches.record(count);
 		// Database mode reports no fsyncs.
 		this.quotas.bindUsedQuotas();
+		this.tasks.bindTypes();
 	}
 
 	@Override
@@ -263,6 +268,7 @@ final class ServerMeters implements ServerObserver {
 	public void logFsynced(long nanos) {
 		Objects.requireNonNull(this.logWrites).record(nanos, TimeUnit.NANOSECONDS);
 		this.quotas.bindUsedQuotas();
+		this.tasks.bindTypes();
 	}
 
 	@Override

@@ -96,7 +96,7 @@ final class HandlerMethod {
 
 	private void dispatch(Run run, TaskTemplate tasks) {
 		try {
-			run.execute(() -> invoke(run, tasks));
+			run.execute(() -> tasks.observe(run, () -> invoke(run, tasks)));
 		}
 		catch (Throwable ex) {
 			logger.error("Attempt {} of {} has failed", run.attempt(), TaskKeys.describe(run.task().getKey()), ex);

@@ -12,19 +12,18 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.scheduling.ScheduledJobsRegistrar;
 import io.submarine.cluster.job.ClusterJobs;
+import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobInfo;
+import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.task.ThreadPoolTaskSchedulerCustomizer;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -36,7 +35,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the job API and the endpoint with Spring Boot's scheduler and a real server. */
 @Tag("server")
-@ExtendWith(OutputCaptureExtension.class)
 class JobOperationsTests {
 
 	private static final String NAME = "spring.application.name=shop";
@@ -65,6 +63,13 @@ class JobOperationsTests {
 			assertThat(page(context, Duration.ofMinutes(2)).summary().overdue()).containsExactly(HANG);
 			assertThat(page(context, Duration.ofMinutes(2)).summary().longRunning()).isEmpty();
 			assertThat(page(context, Duration.ofMinutes(16)).summary().longRunning()).contains(HANG);
+			context.getBean(ClusterScheduler.class).schedule("other", JobSchedule.cron("0 0 3 29 2 *"), () -> {
+			});
+			assertThat(jobs.find("other")).isPresent();
+			JobPage.Summary later = page(context, Duration.ofDays(2)).summary();
+			assertThat(later.overdue()).contains(HANG);
+			assertThat(later.longRunning()).contains(HANG);
+			await().until(() -> parts(context).services().engine().monitor().overdue(HANG).toMillis() > 0);
 		}
 		finally {
 			work.released.complete(null);
@@ -87,11 +92,11 @@ class JobOperationsTests {
 			for (String part : List.of("jobs", "changes", "entries")) {
 				String json = JsonMapper.shared()
 					.writeValueAsString(web(operator, shown)
-						.look(null, "submarine-server", part, null, null,
-								part.equals("entries") ? "_cluster/jobs/" : null, null)
+						.look(null, "submarine-server", part, null, null, part.equals("entries") ? "_cluster/" : null,
+								null)
 						.getBody());
 				assertThat(json.contains("SECRET")).as("%s with %s", part, shown)
-					.isEqualTo(shown == ShowEntries.VALUES && !part.equals("changes"));
+					.isEqualTo(shown == ShowEntries.VALUES && part.equals("jobs"));
 			}
 		}
 		assertThat(operate(operator, "resume-job", REPORT)).isEqualTo(200);
@@ -113,7 +118,7 @@ class JobOperationsTests {
 	}
 
 	@Test
-	void jobKeepsRunningIfItsHistoryExceedsTheMaximumValueSize(CapturedOutput output) {
+	void historyOfAJobIsNotLimitedByTheMaximumValueSize() {
 		ConfigurableApplicationContext context = this.instances.start(Work.class, NAME,
 				"submarine.cluster.metadata.max-value-size=1KB");
 		for (int i = 1; i <= 8; i++) {
@@ -121,8 +126,9 @@ class JobOperationsTests {
 			context.getBean(ClusterJobs.class).runNow(REPORT);
 			await().until(() -> context.getBean(Work.class).handled.size() == runs);
 		}
-		assertThat(output).contains("The history of job '" + REPORT + "' cannot be stored")
-			.doesNotContain("could not be recorded");
+		await().untilAsserted(
+				() -> assertThat(context.getBean(ClusterJobs.class).find(REPORT).orElseThrow().history()).hasSize(8)
+					.allMatch((run) -> run.message() != null));
 	}
 
 	private static ClusterParts parts(ConfigurableApplicationContext context) {

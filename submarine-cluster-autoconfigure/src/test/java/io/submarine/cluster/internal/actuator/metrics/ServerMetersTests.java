@@ -18,6 +18,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.TaskType;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -127,6 +128,28 @@ class ServerMetersTests {
 		assertThat(gauge("quota.limit")).isEqualTo(71);
 		assertThat(this.registry.get("submarine.cluster.quota.evictions").functionCounter().count()).isEqualTo(72);
 		assertThat(this.registry.get("submarine.cluster.quota.rejections").functionCounter().count()).isEqualTo(73);
+	}
+
+	@Test
+	void taskTypeHasMetersWhileItExistsAndAScrapeCountsOnce() {
+		ReplicaView replica = mock(ReplicaView.class);
+		TaskType type = TaskType.newBuilder()
+			.setType("shop/mail")
+			.setWaiting(1)
+			.setRunning(2)
+			.setFailed(3)
+			.setOverdueMillis(4_000)
+			.build();
+		given(replica.taskTypes()).willReturn(List.of(type)).willReturn(List.of());
+		given(this.server.replica()).willReturn(Optional.of(replica));
+		this.now += Duration.ofSeconds(1).toNanos();
+		this.meters.logFsynced(1);
+		assertThat(
+				List.of(gauge("tasks.waiting"), gauge("tasks.running"), gauge("tasks.failed"), gauge("tasks.overdue")))
+			.containsExactly(1.0, 2.0, 3.0, 4.0);
+		this.now += Duration.ofSeconds(1).toNanos();
+		this.meters.logFsynced(1);
+		assertThat(this.registry.getMeters()).noneMatch((meter) -> meter.getId().getName().contains(".tasks."));
 	}
 
 	@Test

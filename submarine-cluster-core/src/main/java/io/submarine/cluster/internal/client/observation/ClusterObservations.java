@@ -13,11 +13,12 @@ import io.micrometer.observation.transport.SenderContext;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.StoredTask;
 
 /**
  * Creates the Micrometer observations that are documented in {@code docs/tracing.md}. The
  * trace context is propagated in headers: the tracer injects it into the headers of an
- * outgoing call, and extracts it from the headers of a received event.
+ * outgoing call, and extracts it from the headers of a received event or a task.
  */
 public final class ClusterObservations {
 
@@ -60,14 +61,34 @@ public final class ClusterObservations {
 		if (registry.isNoop()) {
 			return Observation.NOOP;
 		}
-		ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
-		context.setCarrier(event.headers());
-		context.setRemoteServiceName(cluster);
-		return create(registry, "submarine.cluster.event.listen", event.type() + " process", context,
+		return create(registry, "submarine.cluster.event.listen", event.type() + " process",
+				receiver(cluster, event.headers()),
 				KeyValues.of("cluster", cluster, "listener", listener, "type", event.type()))
 			.highCardinalityKeyValue("event.id", event.id())
 			.highCardinalityKeyValue("event.origin", event.origin().isEmpty() ? "none" : event.origin())
 			.highCardinalityKeyValue("revision", Long.toString(event.revision()));
+	}
+
+	static Observation enqueue(ObservationRegistry registry, String cluster, String type, Map<String, String> headers) {
+		return create(registry, "submarine.cluster.task.enqueue", type + " enqueue",
+				sender(Kind.PRODUCER, cluster, headers), KeyValues.of("cluster", cluster, "type", type));
+	}
+
+	/** The ID and the group of a task can be private, so they are not tags. */
+	static Observation run(ObservationRegistry registry, String cluster, StoredTask task) {
+		Map<String, String> headers = new HashMap<>();
+		task.getHeadersList().forEach((header) -> headers.put(header.getName(), header.getValue()));
+		String type = task.getKey().getType();
+		return create(registry, "submarine.cluster.task.run", type + " process", receiver(cluster, headers),
+				KeyValues.of("cluster", cluster, "type", type, "outcome", "UNKNOWN"))
+			.highCardinalityKeyValue("attempt", Integer.toString(task.getRuns(0).getAttempt()));
+	}
+
+	private static ReceiverContext<Map<String, String>> receiver(String cluster, Map<String, String> headers) {
+		ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
+		context.setCarrier(headers);
+		context.setRemoteServiceName(cluster);
+		return context;
 	}
 
 	private static SenderContext<Map<String, String>> sender(Kind kind, String cluster, Map<String, String> headers) {

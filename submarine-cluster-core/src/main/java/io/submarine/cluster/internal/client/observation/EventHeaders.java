@@ -1,16 +1,19 @@
 package io.submarine.cluster.internal.client.observation;
 
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Header;
 import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.Transaction;
 
 /**
- * Adds headers, such as the trace context, to all events that a command publishes. An
- * added header replaces any existing header with the same name.
+ * Adds headers, such as the trace context, to all events that a command publishes, and to
+ * all tasks that it stores. An added header replaces any existing header with the same
+ * name.
  */
 final class EventHeaders {
 
@@ -26,13 +29,23 @@ final class EventHeaders {
 			add(changed.getPublishBuilder().getEventBuilder(), headers);
 			return changed.build();
 		}
-		return publishes(command.getTransaction())
-				? command.toBuilder().setTransaction(add(command.getTransaction(), headers)).build() : command;
+		if (command.hasTaskEdit()) {
+			return command.toBuilder().setTaskEdit(add(command.getTaskEdit(), headers)).build();
+		}
+		Transaction transaction = command.getTransaction();
+		boolean carriers = Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())
+			.anyMatch((operation) -> operation.hasPublish() || operation.hasTaskEdit());
+		return carriers ? command.toBuilder().setTransaction(add(transaction, headers)).build() : command;
 	}
 
-	private static boolean publishes(Transaction transaction) {
-		return transaction.getSuccessList().stream().anyMatch(Operation::hasPublish)
-				|| transaction.getFailureList().stream().anyMatch(Operation::hasPublish);
+	static TaskEdit add(TaskEdit edit, Map<String, String> headers) {
+		TaskEdit.Builder changed = edit.toBuilder();
+		headers.forEach((name, value) -> changed.addHeaders(Header.newBuilder().setName(name).setValue(value)));
+		return stores(edit) ? changed.build() : edit;
+	}
+
+	static boolean stores(TaskEdit edit) {
+		return edit.getAction() == TaskEdit.Action.ENQUEUE || edit.getAction() == TaskEdit.Action.PUT;
 	}
 
 	private static Transaction add(Transaction transaction, Map<String, String> headers) {
@@ -45,6 +58,9 @@ final class EventHeaders {
 	private static void add(Operation.Builder operation, Map<String, String> headers) {
 		if (operation.hasPublish()) {
 			add(operation.getPublishBuilder().getEventBuilder(), headers);
+		}
+		else if (operation.hasTaskEdit()) {
+			operation.setTaskEdit(add(operation.getTaskEdit(), headers));
 		}
 	}
 

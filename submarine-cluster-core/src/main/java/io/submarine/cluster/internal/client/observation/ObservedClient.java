@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +46,11 @@ public final class ObservedClient {
 			return this.client.write(what, command, timeout);
 		}
 		Map<String, String> headers = new HashMap<>();
-		Observation observation = command.hasPublish() ? ClusterObservations.publish(this.registry,
-				this.client.cluster(), command.getPublish().getEvent(), headers)
-				: writeObservation(operation(command), headers);
+		Observation observation = command.hasPublish()
+				? ClusterObservations.publish(this.registry, this.client.cluster(), command.getPublish().getEvent(),
+						headers)
+				: command.hasTaskEdit() ? editObservation(command.getTaskEdit(), headers)
+						: writeObservation(operation(command), headers);
 		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
 				Reply::getRevision);
 	}
@@ -68,9 +71,42 @@ public final class ObservedClient {
 				.accept(EventHeaders.add(Command.newBuilder().setPublish(publish).build(), headers).getPublish()));
 	}
 
-	/** Passes a change of a task to the outbox. */
+	/** Observes a change of a task that is stored in the outbox and sent later. */
 	public void store(TaskEdit edit, Consumer<TaskEdit> store) {
-		store.accept(edit);
+		if (this.registry.isNoop()) {
+			store.accept(edit);
+			return;
+		}
+		Map<String, String> headers = new HashMap<>();
+		editObservation(edit, headers).highCardinalityKeyValue("revision", "0")
+			.observe(() -> store.accept(EventHeaders.add(edit, headers)));
+	}
+
+	private Observation editObservation(TaskEdit edit, Map<String, String> headers) {
+		return EventHeaders.stores(edit)
+				? ClusterObservations.enqueue(this.registry, this.client.cluster(), edit.getKey().getType(), headers)
+				: writeObservation("task", headers);
+	}
+
+	/**
+	 * Observes the handler of a task, in the trace of the call that enqueued the task.
+	 */
+	public void run(StoredTask task, Runnable handler) {
+		if (this.registry.isNoop()) {
+			handler.run();
+			return;
+		}
+		Observation observation = ClusterObservations.run(this.registry, this.client.cluster(), task);
+		observation.observe(() -> {
+			String outcome = "ERROR";
+			try {
+				handler.run();
+				outcome = "SUCCESS";
+			}
+			finally {
+				observation.lowCardinalityKeyValue("outcome", outcome);
+			}
+		});
 	}
 
 	private static String operation(Command command) {
@@ -79,7 +115,6 @@ public final class ObservedClient {
 			case INCREMENT -> "increment";
 			case DELETE -> "delete";
 			case TRANSACTION -> "commit";
-			case TASK_EDIT -> "task";
 			case LEASE_GRANT -> "grant";
 			case LEASE_REVOKE -> "revoke";
 			default -> "other";

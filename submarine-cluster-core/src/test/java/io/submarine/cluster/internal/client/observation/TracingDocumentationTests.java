@@ -24,6 +24,9 @@ import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskRun;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,6 +68,10 @@ class TracingDocumentationTests {
 			Event event = Event.newBuilder().setId("1").setType("moved").build();
 			await(observed.write("publish",
 					Command.newBuilder().setPublish(Publish.newBuilder().setEvent(event)).build(), LIMIT));
+			observed.store(TaskEdit.getDefaultInstance(), (edit) -> {
+			});
+			observed.run(StoredTask.newBuilder().addRuns(TaskRun.getDefaultInstance()).build(), () -> {
+			});
 		}
 		EventPublished event = mock(EventPublished.class);
 		given(event.id()).willReturn("1");

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.testing.FreePorts;
@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
 class ConsoleJobsTests {
 
-	private static final CompletableFuture<Void> released = new CompletableFuture<>();
+	private static final CountDownLatch released = new CountDownLatch(1);
 
 	private static final AtomicInteger imports = new AtomicInteger();
 
@@ -37,7 +37,7 @@ class ConsoleJobsTests {
 
 	@AfterEach
 	void stop() {
-		released.complete(null);
+		released.countDown();
 		this.servers.forEach(ConsoleApplication::close);
 	}
 
@@ -79,10 +79,10 @@ class ConsoleJobsTests {
 			await().atMost(Duration.ofMinutes(1)).until(() -> refreshes.get() > before + 1);
 			window.awaitText(row("pollMailbox"), "Long-running");
 			window.takeScreenshot("job-hung");
-			window.click("nav", "Locks");
-			window.awaitText("[aria-label=Locks]", "Scheduled jobs", "jobs/shop/work.pollMailbox");
+			operate(window, "pollMailbox", "Stop");
+			window.awaitGone(row("pollMailbox") + " [data-key=stop]");
+			assertThat(window.find(row("pollMailbox")).getText()).doesNotContain("Long-running", "Succeeded");
 
-			released.complete(null);
 			this.servers.get(0).cluster().drain(ChronoUnit.FOREVER.getDuration());
 			window.click("nav", "Overview");
 			window.awaitText("[aria-label=Servers] [data-key='127.0.0.1:%s']".formatted(ports.get(0)), "Drained",
@@ -118,8 +118,8 @@ class ConsoleJobsTests {
 		}
 
 		@Scheduled(cron = "0 0 3 29 2 *", scheduler = "clusterScheduler")
-		void pollMailbox() {
-			released.join();
+		void pollMailbox() throws InterruptedException {
+			released.await();
 		}
 
 		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")

@@ -293,7 +293,6 @@ class ConsoleTests {
 			search("locks", URI.create(application.url("")).getAuthority(), "/var/data/report.csv",
 					"scheduled-tasks/mine");
 			search("locks", "/var/data/", Long.toString(path.token()));
-			search("locks", "Scheduled jobs", "Scheduled jobs");
 			assertThat(this.window.count("[data-key='scheduled-tasks/mine']")).isZero();
 			search("locks", "scheduled-tasks/mine", Long.toString(own.token()));
 			search("changes", "Lock: /var/data/report.csv", "Put");
@@ -321,7 +320,7 @@ class ConsoleTests {
 		assertThat(this.window.find("tbody").getText()).doesNotContain("routine");
 		this.window.click(".view", "Next");
 		this.window.awaitText("tbody tr:first-child", "oldest");
-		this.window.click(".view", "Include jobs and locks");
+		this.window.click(".view", "Include internal changes");
 		this.window.awaitText("tbody", "Lock: routine");
 	}
 

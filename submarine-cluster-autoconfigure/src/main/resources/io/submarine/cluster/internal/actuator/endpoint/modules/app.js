@@ -1,6 +1,6 @@
 /** The <cluster-console> element, which owns the route, the status and the names of the instances, and displays the current view. */
 
-import { figures, incidentReport, jobReport, localStateReport, quotaReport, readIncidents, readLocalState, readQuotas, storeReport, verdict } from './banner.js';
+import { figures, incidentReport, jobReport, localStateReport, quotaReport, readIncidents, readLocalState, readQuotas, storeReport, taskReport, verdict } from './banner.js';
 import { badge, button, h, isPresent, show } from './dom.js';
 import { ENDPOINT, request } from './endpoint.js';
 import { capitalized, instance, sentence, text } from './format.js';
@@ -58,6 +58,7 @@ export class ClusterConsole extends HTMLElement {
 	#paused = false;
 	#answeredAt;
 	#jobs;
+	#taskTypes = [];
 	#quotas = [];
 	#localState = [];
 	#incidents = [];
@@ -156,6 +157,7 @@ export class ClusterConsole extends HTMLElement {
 		});
 		return [
 			poll(() => this.read('jobs', { limit: 1 }), (page) => { this.#jobs = page?.summary; }),
+			poll(() => this.read('tasks'), (answer) => { this.#taskTypes = answer?.types ?? []; }),
 			poll(() => readLocalState(this), (findings) => { this.#localState = findings ?? this.#localState; }),
 			poll(() => readQuotas(this), (quotas) => { this.#quotas = quotas ?? []; }),
 			poll(() => this.read('locations'), (answer) => this.#locate(Object.entries(answer?.locations ?? {}))),
@@ -232,8 +234,8 @@ export class ClusterConsole extends HTMLElement {
 	#draw() {
 		const { status, settings, failure } = this;
 		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
-		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), [...storeReport(status), ...quotaReport(this.#quotas)], localStateReport(this, this.#localState),
-			incidentReport(this, this.#incidents))
+		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs), taskReport(this, this.#taskTypes),
+			[...storeReport(status), ...quotaReport(this.#quotas)], localStateReport(this, this.#localState), incidentReport(this, this.#incidents))
 			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
 				: { tone: 'bad', title: failure.kind === 'forbidden' || failure.status === 403 ? 'Access denied' : 'No response',
 					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };

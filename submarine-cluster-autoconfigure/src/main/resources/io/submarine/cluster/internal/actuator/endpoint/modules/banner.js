@@ -7,7 +7,7 @@ import { bytes, count, duration, instance, isoMillis, number, sentence, text, ti
 const COMPACTION_WARNING_MILLIS = 900_000;
 
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
-export function verdict(status, jobs, quotas, localState, incidents) {
+export function verdict(status, jobs, tasks, quotas, localState, incidents) {
 	const { quorum, database, reason, waitingFor, serverFailure } = status;
 	// Only the instance that compacts the log knows at once that it has succeeded.
 	const uncompacted = database && status.role === 'LEADER' && isoMillis(database.compactionDelay) > COMPACTION_WARNING_MILLIS;
@@ -27,7 +27,8 @@ export function verdict(status, jobs, quotas, localState, incidents) {
 				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.`
 				: '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
-	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : quotas.length ? 'a quota is running out' : incidents ? 'a failure occurred recently'
+	const concern = tone === 'good' && (jobs.needAttention ? 'jobs need attention' : tasks.length ? 'tasks need attention'
+		: quotas.length ? 'a quota is running out' : incidents ? 'a failure occurred recently'
 		: localState && 'some state is not shared');
 	return { tone: concern ? 'warn' : tone, title: concern ? `${title}, but ${concern}` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
@@ -35,6 +36,7 @@ export function verdict(status, jobs, quotas, localState, incidents) {
 		uncompacted && [h('b', {}, 'Compaction: '), `Compaction is ${duration(isoMillis(database.compactionDelay))} overdue, so the log keeps growing. Check this instance's log for the cause.`],
 		incidents,
 		...jobs.lines,
+		...tasks,
 		...quotas,
 		localState,
 		!available && status.status !== 'STARTING' && 'The information below is the last state known to this instance and may be out of date.'] };
@@ -46,6 +48,13 @@ export function jobReport(app, summary) {
 	const links = (names) => [names.slice(0, 3).map((name, index) => [index > 0 && ', ', h('a', { href: app.link({ view: 'jobs', search: name }) }, text(name))]),
 		names.length > 3 && ` and ${number(names.length - 3)} more`];
 	return { needAttention: kinds.some(([kind]) => kind !== 'paused'), lines: kinds.map(([kind, label]) => [h('b', {}, `${label}: `), links(summary[kind])]) };
+}
+
+/** Returns the banner's lines about the types whose tasks have failed or cannot start. */
+export function taskReport(app, types) {
+	const kinds = { 'Tasks without a worker': types.filter(({ waiting, workers }) => waiting && !workers), 'Failed tasks': types.filter(({ failed }) => failed) };
+	return Object.entries(kinds).filter(([, found]) => found.length).map(([label, found]) => [h('b', {}, `${label}: `),
+		found.slice(0, 3).map(({ type }, index) => [index > 0 && ', ', h('a', { href: app.link({ view: 'tasks' }) }, text(type))]), found.length > 3 && ` and ${number(found.length - 3)} more`]);
 }
 
 /** Returns whether the instance is a server that has caught up. Until then, the store would wrongly appear to be empty. */
@@ -60,8 +69,8 @@ export function figures(app) {
 	});
 }
 
-export const QUOTA_TITLES = { sessions: 'Sessions of authenticated users', 'anonymous-sessions': 'Anonymous sessions', 'rate-limits': 'Rate limits' };
-const QUOTA_PROPERTIES = { sessions: 'sessions.max-size', 'anonymous-sessions': 'sessions.anonymous-max-size', 'rate-limits': 'rate-limits.max-size' };
+export const QUOTA_TITLES = { sessions: 'Sessions of authenticated users', 'anonymous-sessions': 'Anonymous sessions', 'rate-limits': 'Rate limits', tasks: 'Tasks' };
+const QUOTA_PROPERTIES = { sessions: 'sessions.max-size', 'anonymous-sessions': 'sessions.anonymous-max-size', 'rate-limits': 'rate-limits.max-size', tasks: 'tasks.max-size' };
 
 /** The threshold of the alert SubmarineClusterQuotaNearlyFull. */
 export const QUOTA_WARNING = 0.8;
@@ -71,7 +80,7 @@ export const readQuotas = async (app) => (hasData(app.status) ? (await app.read(
 /** Returns the banner's lines about the quotas that are nearly full. */
 export function quotaReport(quotas) {
 	return quotas.filter((quota) => quota.bytes > QUOTA_WARNING * quota.maxBytes).map((quota) => [h('b', {}, `${QUOTA_TITLES[quota.name] ?? quota.name}: `),
-		`The quota is ${Math.round(100 * quota.bytes / quota.maxBytes)}% full. A full quota evicts entries.`,
+		`The quota is ${Math.round(100 * quota.bytes / quota.maxBytes)}% full. A full quota ${quota.name === 'tasks' ? 'rejects new tasks' : 'evicts entries'}.`,
 		QUOTA_PROPERTIES[quota.name] && [' Check for a flood of requests, or increase ', h('code', {}, `submarine.cluster.${QUOTA_PROPERTIES[quota.name]}`), '.']]);
 }
 

@@ -12,7 +12,7 @@ const MEMBER_KEY = /^_cluster\/(?:servers|interpreters)\/(.+)$/s;
 const JOB_KEY = /^_cluster\/jobs\/(?!!outbox\/)(.+)$/s;
 const LOCK_KEY = /^_cluster\/locks\/(.+?)(?:\/![^/]*)?$/s;
 
-/** A frequent job changes these keys so often that they would displace all other rows. */
+/** Locks and the receipts of the outbox change so often that they would displace all other rows. */
 const isRoutine = ({ about }) => /^_cluster\/(?:jobs|locks)\//.test(about);
 
 const changeLabel = ({ kind, details }) => (details.cause?.endsWith('EXPIRED') ? 'Expired' : capitalized(kind));
@@ -43,7 +43,7 @@ export function changesView(app) {
 	return listSection(app, {
 		part: 'changes', title: 'Changes', empty: 'No changes to show.', key: ({ revision }) => revision, rows: newestFirst,
 		filter: () => !showRoutine && ((change) => !isRoutine(change)),
-		remark: (_app, _answer, restart) => !app.route.search && button('Include jobs and locks', () => {
+		remark: (_app, _answer, restart) => !app.route.search && button('Include internal changes', () => {
 			showRoutine = !showRoutine;
 			restart();
 		}, { 'aria-pressed': String(showRoutine) }),

@@ -12,6 +12,7 @@ import { sentence } from './format.js';
  * @property {import('./dom.js').Content} title
  * @property {import('./dom.js').Content} content
  * @property {string} action the label of the button that runs the operation
+ * @property {string} [dismiss] the label of the button that closes the dialog, if "Cancel" would be ambiguous
  * @property {boolean} [dangerous]
  * @property {() => Record<string, string>} [parameters] returns the request's body, or throws if the input is invalid
  * @property {() => string | false} [unnecessary] returns a message if the operation would change nothing
@@ -32,11 +33,11 @@ const unsettled = new Set();
  * @param {App} app
  * @param {Operation} options
  */
-export function confirmOperation(app, { operation, title, content, action, dangerous, parameters = () => ({}), unnecessary, dirty, check, done }) {
+export function confirmOperation(app, { operation, title, content, action, dismiss = 'Cancel', dangerous, parameters = () => ({}), unnecessary, dirty, check, done }) {
 	const { cluster } = app;
 	const failure = h('div', { role: 'alert' });
 	const warning = h('div', { role: 'alert' });
-	const cancel = button('Cancel', () => leave());
+	const cancel = button(dismiss, () => leave());
 	const submit = h('button', { class: dangerous ? 'bad' : 'accent' }, action);
 	const listeners = new AbortController();
 	let running = false;
@@ -103,7 +104,7 @@ export function confirmOperation(app, { operation, title, content, action, dange
 		setRunning(true);
 		try {
 			const body = parameters();
-			target = JSON.stringify([cluster, operation, body.key ?? body.job ?? body.member ?? body.self]);
+			target = JSON.stringify([cluster, operation, body.key ?? body.job ?? body.member ?? body.self, body.type, body.id]);
 			const unchanged = !unsettled.has(target) && unnecessary?.();
 			finish(unchanged || (await post(`/${encodeURIComponent(cluster)}/${operation}`, body)).outcome);
 		}

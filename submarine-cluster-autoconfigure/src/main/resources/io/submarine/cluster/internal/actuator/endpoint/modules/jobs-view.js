@@ -13,7 +13,7 @@ function jobRun(app, run) {
 		run.failure && h('small', { class: 'failure' }, text(run.failure), isPresent(run.message) && [': ', h('bdi', {}, visible(run.message))])];
 }
 
-function jobRuns(app, { lastRun, lastFailure, history: runs }) {
+export function runHistory(app, { lastRun, lastFailure, history: runs }) {
 	const item = (run) => h('div', { class: 'job-run unsearched', 'data-key': run.token }, jobRun(app, run), h('small', {}, 'started ', new Date(run.started).toLocaleString()));
 	return !lastRun ? 'None yet' : [jobRun(app, lastRun),
 		lastFailure && lastFailure.token !== lastRun.token && h('details', { 'data-key': 'failure' }, h('summary', {}, 'Last failure ', time(lastFailure.started)), item(lastFailure)),
@@ -35,24 +35,27 @@ export const JOBS = {
 	columns: (app) => [
 		{ title: 'Job', kind: 'widest', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
 			disabled && !removed && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
-		{ title: 'Last run', kind: 'medium', cell: (job) => jobRuns(app, job) },
+		{ title: 'Last run', kind: 'medium', cell: (job) => runHistory(app, job) },
 		{ title: 'Next run', cell: nextJobRun },
 		{ title: 'Missed runs', kind: 'narrow', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
-		app.writable && { title: 'Actions', kind: 'actions', cell: ({ name, paused, disabled }) => h('div', { class: 'row' },
-			!disabled && jobButton(app, name, 'run'), jobButton(app, name, paused ? 'resume' : 'pause')) },
+		app.writable && { title: 'Actions', kind: 'actions', cell: ({ name, paused, disabled, lastRun }) => h('div', { class: 'row' },
+			!disabled && jobButton(app, name, 'run'), jobButton(app, name, paused ? 'resume' : 'pause'),
+			lastRun?.outcome === 'RUNNING' && jobButton(app, name, 'stop', lastRun.token)) },
 	],
 };
 
 const JOB_OPERATIONS = {
 	run: ['Run now', 'The job runs once, even if it is paused. If a run is in progress, the new run starts when that run has finished.'],
 	pause: ['Pause', 'No instance starts a scheduled run until you resume the job, even after a deployment. A run that is in progress continues.'],
+	stop: ['Stop', 'The run that is in progress loses its lock, and its thread is interrupted. Later runs start as scheduled.'],
 	resume: ['Resume', 'Cron runs that were due during the pause are not caught up. A job with a fixed rate or delay runs immediately if its interval has elapsed.'],
 };
 
-/** The buttons for pausing and resuming share a key, so that the keyboard focus survives the change. */
-function jobButton(app, job, verb) {
+/** The buttons for pausing and resuming share a key, so that the keyboard focus survives the change. The token identifies the run to stop. */
+function jobButton(app, job, verb, token) {
 	const [action, explanation] = JOB_OPERATIONS[verb];
 	return button(action, () => confirmOperation(app, {
-		operation: `${verb}-job`, action, title: [`${capitalized(verb)} `, text(job), '?'], parameters: () => ({ job }), content: h('p', {}, explanation),
-	}), { 'aria-label': `${action}: ${visible(job)}`, 'data-key': verb === 'run' ? 'run' : 'pause' });
+		operation: verb === 'stop' ? 'jobs/stop' : `${verb}-job`, action, dangerous: verb === 'stop', title: [`${capitalized(verb)} `, text(job), '?'],
+		parameters: () => ({ job, token: token && String(token) }), content: h('p', {}, explanation),
+	}), { 'aria-label': `${action}: ${visible(job)}`, 'data-key': verb === 'resume' ? 'pause' : verb });
 }

@@ -13,6 +13,7 @@ import { PAGE_SIZE, Pages, panel, searchBox } from './panel.js';
  * @property {string} empty the text for a list without rows
  * @property {(row: any) => string} key identifies a row, and is the "after" parameter for the rows that follow it
  * @property {(app: App, answer: any) => (import('./dom.js').Column | false)[]} columns
+ * @property {(app: App, page: object) => Promise<any>} [read] requests a page, if that needs more than the name of the part
  * @property {(answer: any) => any[]} [rows] returns the rows of a response in the order in which they are displayed
  * @property {(app: App) => ((row: any) => boolean) | false} [filter] selects the rows to show when there is no search
  * @property {(app: App, answer: any, restart: () => void) => import('./dom.js').Content} [remark] appears next to the title
@@ -42,7 +43,8 @@ async function loadPage(app, list, { limit, after, search }) {
 	const filter = list.filter?.(app);
 	const rows = [];
 	for (let examined = SCAN_BATCH; ; examined += SCAN_BATCH) {
-		const answer = await app.read(list.part, { limit: search || filter ? SCAN_BATCH : limit, after });
+		const page = { limit: search || filter ? SCAN_BATCH : limit, after };
+		const answer = await (list.read?.(app, page) ?? app.read(list.part, page));
 		const columns = list.columns(app, answer);
 		for (const row of list.rows?.(answer) ?? answer[list.part]) {
 			if (search ? isFound(columns, row, search) : !filter || filter(row)) {

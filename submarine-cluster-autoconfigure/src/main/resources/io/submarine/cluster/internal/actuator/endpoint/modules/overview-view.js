@@ -9,12 +9,13 @@ import { LOCKS } from './locks-view.js';
 import { MEMBERS } from './members-view.js';
 import { optionalSection } from './panel.js';
 import { serversSection } from './servers.js';
+import { typeTable } from './tasks-view.js';
 
 /** @typedef {import('./app.js').ClusterConsole} App */
 
 /** @param {App} app */
-export const overviewView = (app) => [localStateSection(app), serversSection(app), incidentsSection(app), listSection(app, JOBS, true), quotasSection(app),
-	listSection(app, MEMBERS, true), listSection(app, LOCKS, true)];
+export const overviewView = (app) => [localStateSection(app), serversSection(app), incidentsSection(app), listSection(app, JOBS, true),
+	optionalSection(app, 'Tasks', async () => (await app.read('tasks')).types, (types) => typeTable(app, types)), quotasSection(app), listSection(app, MEMBERS, true), listSection(app, LOCKS, true)];
 
 function quotasSection(app) {
 	const load = async () => (await readQuotas(app))
@@ -24,7 +25,7 @@ function quotasSection(app) {
 		gauge('Memory', 'bytes', 'maxBytes', bytes, QUOTA_WARNING),
 		{ title: 'Entries', cell: ({ entries }) => number(entries) },
 		{ title: 'Evictions', cell: ({ evictions }) => number(evictions) },
-		{ title: 'Rejections', cell: ({ rejections }) => (rejections ? badge(number(rejections), 'warn') : 0) },
+		{ title: 'Rejections', cell: ({ name, rejections }) => (name === 'tasks' ? '–' : rejections ? badge(number(rejections), 'warn') : 0) },
 	], quotas.map((quota) => ({ ...quota, usage: quota })), ({ name }) => name));
 }
 

@@ -14,6 +14,7 @@ import { LOCKS } from './locks-view.js';
 import { MEMBERS } from './members-view.js';
 import { overviewView } from './overview-view.js';
 import { raftView } from './raft-view.js';
+import { tasksView } from './tasks-view.js';
 
 /** @typedef {import('./app.js').ClusterConsole} App */
 
@@ -28,6 +29,7 @@ export const VIEWS = {
 	overview: { render: overviewView },
 	members: { render: (app) => listSection(app, MEMBERS) },
 	jobs: { render: (app) => listSection(app, JOBS) },
+	tasks: { render: tasksView },
 	locks: { render: (app) => listSection(app, LOCKS) },
 	changes: { render: changesView },
 	entries: { render: entriesView },
