@@ -20,6 +20,7 @@
 		<module>product</module>
 		<module>sessions-compared</module>
 		<module>pub-sub</module>
+		<module>tasks-compared</module>
 	</modules>
 
 	<properties>

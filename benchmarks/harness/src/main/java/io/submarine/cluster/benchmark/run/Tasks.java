@@ -1,0 +1,126 @@
+package io.submarine.cluster.benchmark.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+import io.submarine.cluster.testing.PostgresServer;
+
+/**
+ * Compares tasks and jobs with db-scheduler and JobRunr on one PostgreSQL server, and
+ * prints each result beside its target.
+ */
+public final class Tasks {
+
+	private static final List<String> SYSTEMS = List.of("database", "server-list", "db-scheduler", "jobrunr");
+
+	/** The order matters, because the last two scenarios leave a backlog and a crash. */
+	private static final List<Scenario> SCENARIOS = List.of(
+			new Scenario("throughput", "Empty tasks per second", "db-scheduler", SYSTEMS),
+			new Scenario("slow-commits", "The same with 2 ms commits", "",
+					List.of("database", "db-scheduler", "jobrunr")),
+			new Scenario("latency", "Enqueue to start, p99 (ms)", "200", SYSTEMS),
+			new Scenario("jobs", "Jobs of 50 ms (s)", "3.6", List.of("database", "server-list", "db-scheduler")),
+			new Scenario("commands", "Work commands per task", "3", List.of("database")),
+			new Scenario("claim", "Applying a claim (ms)", "1", List.of("database", "server-list")),
+			new Scenario("heap", "Heap of waiting tasks (MB)", "64", List.of("database", "server-list")),
+			new Scenario("crash", "Crash to repetition (s)", "11", SYSTEMS));
+
+	private final Path folder = Path.of("benchmarks/target/tasks-" + ProcessHandle.current().pid()).toAbsolutePath();
+
+	private final Map<String, Integer> sizes = new HashMap<>();
+
+	/** The table's cells, by the names of the scenario and the system. */
+	private final Map<List<String>, String> cells = new HashMap<>();
+
+	private List<String> systems = SYSTEMS;
+
+	private List<Scenario> scenarios = SCENARIOS;
+
+	private Tasks() {
+	}
+
+	public static void main(String[] arguments) throws IOException {
+		Tasks benchmark = new Tasks();
+		List.of(arguments).forEach(benchmark::parse);
+		Files.createDirectories(benchmark.folder);
+		try (PostgresServer postgres = PostgresServer.start(true)) {
+			benchmark.systems.forEach((system) -> benchmark.measure(system, postgres.createDatabase()));
+		}
+		benchmark.print();
+		if (benchmark.cells.containsValue("failed")) {
+			throw new IllegalStateException("Some measurements have failed. See %s.".formatted(benchmark.folder));
+		}
+	}
+
+	private void parse(String argument) {
+		int equals = argument.indexOf('=');
+		List<String> values = List.of(argument.substring(equals + 1).split(",", -1));
+		if (argument.equals("--smoke-test")) {
+			this.sizes.putAll(Map.of("--tasks", 3_000, "--jobs", 20, "--samples", 10));
+		}
+		else if (argument.matches("--(tasks|jobs|samples|seconds)=[1-9][0-9]*")) {
+			this.sizes.put(argument.substring(0, equals), Integer.valueOf(values.get(0)));
+		}
+		else if (argument.startsWith("--systems=") && SYSTEMS.containsAll(values)) {
+			this.systems = values;
+		}
+		else if (argument.startsWith("--only=")
+				&& SCENARIOS.stream().map(Scenario::name).toList().containsAll(values)) {
+			this.scenarios = SCENARIOS.stream().filter((scenario) -> values.contains(scenario.name())).toList();
+		}
+		else {
+			throw new IllegalArgumentException("Unknown option '%s'. See benchmarks/README.md.".formatted(argument));
+		}
+	}
+
+	/** A failure ends only this system's turn, so that the other results are not lost. */
+	private void measure(String system, String url) {
+		List<String> names = this.scenarios.stream()
+			.filter((scenario) -> scenario.systems().contains(system))
+			.map(Scenario::name)
+			.toList();
+		if (names.isEmpty()) {
+			return;
+		}
+		try (TaskCluster cluster = new TaskCluster()) {
+			Benchmark.progress("starting " + system);
+			cluster.start(system, url, this.folder);
+			TaskScenarios running = new TaskScenarios(cluster, url, this.sizes);
+			for (String name : names) {
+				String result = running.measure(name);
+				this.cells.put(List.of(name, system), result);
+				Benchmark.progress("%s, %s: %s".formatted(system, name, result));
+			}
+		}
+		catch (IOException | SQLException | RuntimeException ex) {
+			Benchmark.progress("%s has failed: %s".formatted(system, ex));
+			names.forEach((name) -> this.cells.putIfAbsent(List.of(name, system), "failed"));
+		}
+	}
+
+	private void print() {
+		System.out.println();
+		printRow("", "Target", (system) -> system);
+		for (Scenario scenario : this.scenarios) {
+			printRow(scenario.title(), scenario.target(),
+					(system) -> this.cells.getOrDefault(List.of(scenario.name(), system), "-"));
+		}
+		System.out.println("\nA number in parentheses is the reduced number of tasks of a slow run.");
+	}
+
+	private void printRow(String title, String target, UnaryOperator<String> cell) {
+		System.out.printf("%-28s %12s", title, target);
+		this.systems.forEach((system) -> System.out.printf(" %14s", cell.apply(system)));
+		System.out.println();
+	}
+
+	private record Scenario(String name, String title, String target, List<String> systems) {
+	}
+
+}

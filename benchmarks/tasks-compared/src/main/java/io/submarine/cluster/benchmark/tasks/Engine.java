@@ -1,0 +1,26 @@
+package io.submarine.cluster.benchmark.tasks;
+
+import java.util.List;
+
+/** One instance of a system that runs tasks. */
+interface Engine {
+
+	/** The number of threads for tasks on each instance. */
+	int THREADS = 20;
+
+	/** The number of threads for jobs on each instance. */
+	int JOB_THREADS = 8;
+
+	void enqueue(String data);
+
+	/** Enqueues the tasks with the system's API for bulk inserts. */
+	void enqueueAll(List<String> data);
+
+	/** Registers the given number of jobs with the same cron expression in UTC. */
+	void scheduleJobs(int count, String cron);
+
+	/** Shortens the time to detect a crash, if the system's default is minutes. */
+	default void expectCrash() {
+	}
+
+}
