@@ -238,6 +238,25 @@ class TaskScenarioTests {
 		assertThat(this.sim.commands.size()).isBetween(80, 120);
 	}
 
+	@Test
+	void shortRunsThatStartedTogetherAreReportedInOneCommand() {
+		enqueue("a", "");
+		enqueue("b", "");
+		this.sim.onStart = (started) -> {
+			if (started.run().id().equals("a")) {
+				started.run().end(null);
+			}
+			else {
+				this.sim.time.newLoop("handler").schedule(() -> started.run().end(null), Duration.ofMillis(1));
+			}
+		};
+		start();
+		awaitNoTasks();
+		assertThat(this.sim.commands).map((command) -> command.getWork().getResultsCount())
+			.filteredOn((count) -> count > 0)
+			.containsExactly(2);
+	}
+
 	private Instance start() {
 		return this.sim.start(TaskSimulation.type(TYPE, this.policy));
 	}

@@ -47,6 +47,9 @@ final class Runs {
 	/** How long a revoked run keeps its claim while its thread does not return. */
 	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
+	/** A run that ends within this time is cheaper than the command that reports it. */
+	private static final Duration SHORT_RUN = Duration.ofMillis(3);
+
 	private final ClusterClient client;
 
 	private final Loop loop;
@@ -83,6 +86,19 @@ final class Runs {
 
 	List<TaskResult> results() {
 		return this.results;
+	}
+
+	/**
+	 * Returns how long the result of a short run should wait for the runs that have just
+	 * started. Otherwise, the first result would take a commit of its own, and all other
+	 * threads would be idle during that commit.
+	 */
+	long nanosToGatherResults() {
+		if (this.results.stream().noneMatch((result) -> result.getDurationMillis() < SHORT_RUN.toMillis())) {
+			return 0;
+		}
+		long now = this.loop.clock().nanoTime();
+		return all().stream().mapToLong((run) -> run.claimedNanos + SHORT_RUN.toNanos() - now).max().orElse(0);
 	}
 
 	int free(String queue, int concurrency) {

@@ -175,6 +175,12 @@ final class Worker {
 	}
 
 	private void work(List<Plan> plans) {
+		long wait = this.runs.nanosToGatherResults();
+		if (wait > 0) {
+			this.timer.cancel();
+			this.timer = this.loop.schedule(this::step, wait);
+			return;
+		}
 		LeaseKeeper keeper = this.lease.current();
 		List<TaskResult> results = this.runs.results().stream().limit(MAX_RESULTS).toList();
 		List<Long> announced = List.copyOf(this.shuttingDown);
