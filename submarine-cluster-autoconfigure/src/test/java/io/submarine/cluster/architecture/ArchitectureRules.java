@@ -97,18 +97,27 @@ final class ArchitectureRules {
 	}
 
 	ArchRule serverClassesHaveNoCycles() {
-		DescribedPredicate<JavaClass> inServer = this.layers.in("internal.server");
+		return classesHaveNoCycles(this.layers.in("internal.server"));
+	}
+
+	ArchRule taskClassesHaveNoCycles() {
+		return classesHaveNoCycles(this.layers.in("internal.task")
+			.or(this.layers.in("internal.state")
+				.and(DescribedPredicate.describe("belong to tasks", (type) -> type.getName().contains(".Task")))));
+	}
+
+	private static ArchRule classesHaveNoCycles(DescribedPredicate<JavaClass> selected) {
 		SliceAssignment bySourceFile = new SliceAssignment() {
 
 			@Override
 			public SliceIdentifier getIdentifierOf(JavaClass type) {
-				return inServer.test(type) ? SliceIdentifier.of(type.getName().replaceAll(".*\\.|\\$.*", ""))
+				return selected.test(type) ? SliceIdentifier.of(type.getName().replaceAll(".*\\.|\\$.*", ""))
 						: SliceIdentifier.ignore();
 			}
 
 			@Override
 			public String getDescription() {
-				return "the top-level classes of the server";
+				return "the top-level classes";
 			}
 
 		};
@@ -316,6 +325,7 @@ final class ArchitectureRules {
 			.and(not(simpleName("ConditionFailedException")))
 			.and(not(simpleName("MetadataTemplates")))
 			.and(not(simpleName("JobSchedule")))
+			.and(not(simpleName("Planner")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))
 			.because("the engine and its vocabulary are plain Java; Spring is for what users meet");

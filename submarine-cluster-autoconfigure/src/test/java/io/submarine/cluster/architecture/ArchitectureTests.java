@@ -64,8 +64,8 @@ class ArchitectureTests {
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
 				rules.clocksAndThreadsStayInOnePackage(), rules.stateUsesOnlyTheProtocol(),
-				rules.serverClassesHaveNoCycles(), rules.serverStateIsPrivate(), rules.serverIsHiddenFromTheFeatures(),
-				rules.apiDoesNotUseItsImplementation());
+				rules.serverClassesHaveNoCycles(), rules.taskClassesHaveNoCycles(), rules.serverStateIsPrivate(),
+				rules.serverIsHiddenFromTheFeatures(), rules.apiDoesNotUseItsImplementation());
 	}
 
 	@ParameterizedTest
@@ -199,7 +199,7 @@ class ArchitectureTests {
 				// These open the members of other libraries.
 				"Components", "DirectApply", "Eviction", "LockedRefreshPostProcessor",
 				// These open the classes of the application or of this library.
-				"ListenerMethod", "MetadataTemplates", "StoredFields");
+				"AwaitedMethod", "ListenerMethod", "MetadataTemplates", "StoredFields");
 		assertThat(callers(new ClassFileImporter().importClasses(OpensMembers.class), OPENS_MEMBER)).hasSize(3);
 		// A class in a foreign package could use that package's members directly.
 		assertThat(LIBRARY.stream().map((type) -> type.getName())).allMatch((name) -> name.startsWith(BASE + "."));

@@ -65,7 +65,7 @@ class PublicApiTests {
 	 */
 	private static final Set<String> FOREIGN_NAMES = Set.of("comparison.md: Election", "sessions.md: Session",
 			"sessions.md: HttpSessionEvent", "submarine.md: ClusterClient", "submarine.md: ClusterStateMachine",
-			"testing.md: Jobs", "topics.md: EventSource", "tracing.md: Observation");
+			"recipes.md: Worker", "testing.md: Jobs", "topics.md: EventSource", "tracing.md: Observation");
 
 	@Test
 	void publicSignaturesMatchTheCommittedFile() throws IOException {

@@ -10,10 +10,10 @@ import io.submarine.cluster.ReadFailedException;
 /**
  * Inspects and controls jobs. A method that is annotated with
  * {@code @Scheduled(scheduler = "clusterScheduler")} has the name
- * {@code <spring.application.name>/<bean name>.<method name>}, and a job that is
- * registered with {@link ClusterScheduler} has the name
- * {@code <spring.application.name>/<registered name>}. For a job of your own application,
- * you can omit the application name and the slash.
+ * {@code <spring.application.name>/<bean name>.<method name>} unless {@link JobOptions}
+ * sets another one, and a job that is registered with {@link ClusterScheduler} has the
+ * name {@code <spring.application.name>/<registered name>}. For a job of your own
+ * application, you can omit the application name and the slash.
  * <p>
  * All operations apply to the whole cluster and work on any instance, including one that
  * does not define the job. Changes are stored in the cluster, so they survive
@@ -43,7 +43,7 @@ public interface ClusterJobs {
 
 	/**
 	 * Requests a run, and returns without waiting for that run. The run starts at most
-	 * once, on the instance that runs the job, and holds the job's lock. If a run is in
+	 * once, on any instance that has the job, and holds the job's lock. If a run is in
 	 * progress, the requested run starts afterward. The next run that starts fulfills all
 	 * waiting requests, even if it is a scheduled run. A paused job runs and remains
 	 * paused.

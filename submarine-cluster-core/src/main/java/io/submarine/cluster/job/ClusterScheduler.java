@@ -10,16 +10,17 @@ import io.submarine.cluster.NotAppliedException;
  * starts on at most one instance, and holds the job's lock. You can inspect and control
  * the job with {@link ClusterJobs}.
  * <p>
- * <b>All methods affect only this instance</b>, because a {@code Runnable} cannot be
- * shared. Make the same calls on every instance that should be able to run the job. The
- * calls do not have to happen at the same moment. A job runs for as long as at least one
- * instance has registered it. If the instances still disagree about a schedule or a
- * removal after five minutes, the library logs a warning.
+ * A {@code Runnable} cannot be shared, so call {@link #schedule} on every instance that
+ * should be able to run the job. The instance that has registered the job last sets the
+ * schedule. <b>{@link #reschedule} and {@link #remove} apply to all instances</b>, until
+ * the job is rescheduled or an instance registers it anew, for example at its startup. A
+ * schedule that must outlive restarts is a recurring
+ * {@link io.submarine.cluster.task.Task}.
  * <p>
- * Implementations are thread-safe. The methods send no requests and do not need a quorum.
- * They take effect within about a second, but not before the application context has been
- * refreshed, and they are not part of the caller's database transaction. A change inside
- * a transaction causes a warning.
+ * Implementations are thread-safe. The methods do not wait for the cluster, unless stated
+ * otherwise. Changes are sent in order and before later {@link ClusterJobs} calls, but
+ * not before the application context has been refreshed. They are not part of the
+ * caller's database transaction, and a change inside a transaction causes a warning.
  */
 public interface ClusterScheduler {
 
@@ -34,16 +35,19 @@ public interface ClusterScheduler {
 	 * @param task the work of one run. It runs on the application's
 	 * {@code TaskScheduler}, or on a spare thread while that scheduler is busy
 	 * @throws NotAppliedException with the reason {@code INVALID_REQUEST} if the name is
-	 * invalid, or if this instance already has a job with that name. Nothing is changed
-	 * in that case
+	 * invalid, or if this instance already has a job with that name that no instance has
+	 * removed. To find that out, the method reads from the cluster, and the reason is
+	 * {@code NO_QUORUM} if the read fails. Nothing is changed in these cases
 	 */
 	void schedule(String name, JobSchedule schedule, Runnable task);
 
 	/**
-	 * Changes the schedule of a registered job. A run that is in progress continues.
-	 * Times of a new cron schedule that precede this call are not caught up, and a new
-	 * interval is measured from the job's last run. Does nothing if the schedule is
-	 * unchanged.
+	 * Changes the schedule of a registered job on all instances, even if another instance
+	 * has removed the job. A run that is in progress continues. Times of a new cron
+	 * schedule that precede this call are not caught up, and a new interval is measured
+	 * from the job's last run. The job keeps its repetition unless the new schedule
+	 * {@linkplain JobSchedule#specifiesRepetition() specifies one}. Nothing is written if
+	 * the cluster already has that schedule.
 	 * @param name the name with which the job was registered
 	 * @param schedule the new schedule
 	 * @throws NotAppliedException with the reason {@code INVALID_REQUEST} if no job with
@@ -52,10 +56,10 @@ public interface ClusterScheduler {
 	void reschedule(String name, JobSchedule schedule);
 
 	/**
-	 * Removes a registered job. A run that is in progress continues. Once no instance has
-	 * the job, its scheduled runs are neither caught up nor counted as missed. The
-	 * cluster keeps the history and a pause until 30 days after the time at which the
-	 * next run would have been due.
+	 * Removes a registered job from all instances, or only from this instance while its
+	 * application context is closing. A run that is in progress continues. Later
+	 * scheduled runs are neither caught up nor counted as missed. The cluster keeps the
+	 * history and a pause for 30 days after the last instance with the job has left.
 	 * @param name the name with which the job was registered
 	 * @return {@code false} if no job with that name was registered on this instance
 	 */
@@ -63,7 +67,7 @@ public interface ClusterScheduler {
 
 	/**
 	 * Returns the jobs that are registered on this instance, without {@code @Scheduled}
-	 * methods.
+	 * methods. The result does not reflect the calls of other instances.
 	 * @return an immutable copy of the schedules, by the names with which the jobs were
 	 * registered
 	 */

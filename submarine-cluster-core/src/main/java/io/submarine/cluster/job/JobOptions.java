@@ -17,7 +17,8 @@ public @interface JobOptions {
 	/**
 	 * The name of the job, without the application name. When you rename the bean or the
 	 * method, set this attribute to the old name, so that the job keeps its history and
-	 * does not run twice during the deployment.
+	 * does not run twice during the deployment. The name must be unique, and follow the
+	 * rules of {@link ClusterScheduler#schedule}.
 	 * @return the name, or an empty string for {@code <bean name>.<method name>}
 	 */
 	String name() default "";

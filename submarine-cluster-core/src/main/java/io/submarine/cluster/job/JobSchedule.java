@@ -40,7 +40,9 @@ public final class JobSchedule {
 	}
 
 	/**
-	 * Creates a cron schedule in the default time zone of the instance.
+	 * Creates a cron schedule in the default time zone. For a job, that is the zone of
+	 * the task scheduler's clock. For a recurring task, it is the JVM's zone on the
+	 * instance that stores the task.
 	 * @param expression a Spring {@link CronExpression} with six fields, or {@code -} to
 	 * disable the job
 	 * @return the schedule

@@ -22,7 +22,6 @@ import java.lang.annotation.Target;
  * <li>The run threw an exception while it still held the lock.</li>
  * <li>Another run is due, which then starts instead.</li>
  * <li>The job was paused, disabled or removed.</li>
- * <li>A restore or a recovery may have lost the record of the run's end.</li>
  * </ul>
  */
 @Documented

@@ -6,12 +6,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import org.springframework.aot.hint.annotation.Reflective;
-
 /**
  * Marks the method of a singleton bean that runs the tasks of one type. The method can
  * declare a parameter for the task's data, and one for the {@link TaskContext}. If it
- * returns a future or a publisher, the run lasts until that has completed.
+ * returns a future or a publisher, the run lasts until that has completed, as it does for
+ * a suspending function. A {@code void} method with {@code @Async} fails the startup.
  * <p>
  * <b>The method must be idempotent</b>, because a task runs again after a failure or a
  * crash. If the instances disagree about the limits, the instance that has started last
@@ -20,7 +19,6 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
-@Reflective
 public @interface TaskHandler {
 
 	/**

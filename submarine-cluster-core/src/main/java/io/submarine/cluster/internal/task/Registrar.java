@@ -126,7 +126,7 @@ final class Registrar {
 	}
 
 	/** Gives a job another schedule, on this instance and in the whole cluster. */
-	void reschedule(Handler handler) {
+	void reschedule(Handler handler, boolean withPolicy) {
 		Local local = this.handlers.get(handler.key());
 		boolean differs = local != null && !local.handler.registration().equals(handler.registration());
 		if (differs) {
@@ -135,7 +135,11 @@ final class Registrar {
 			this.handlers.put(handler.key(), next);
 			this.changed.add(handler.key());
 		}
-		instruct(handler.registration(), differs);
+		// An instruction that is still waiting may have changed the policy.
+		Instruction earlier = this.instructions.get(handler.key());
+		boolean keepsPolicy = !withPolicy && (earlier == null || !earlier.override.hasPolicy());
+		instruct(keepsPolicy ? handler.registration().toBuilder().clearPolicy().build() : handler.registration(),
+				differs);
 	}
 
 	/**
@@ -264,6 +268,7 @@ final class Registrar {
 			views.forEach((view) -> found.put(view.getTask().getKey(), view));
 			Register.Builder register = Register.newBuilder();
 			batch.stream()
+				.map((each) -> each.completedBy(found.get(each.override.getKey())))
 				.filter((each) -> each.changes(found.get(each.override.getKey())))
 				.forEach((each) -> register.addOverrides(each.override));
 			return (register.getOverridesCount() == 0) ? CompletableFuture.completedFuture(Reply.getDefaultInstance())
@@ -300,6 +305,12 @@ final class Registrar {
 	}
 
 	private record Instruction(Registration override, boolean always) {
+
+		/** An override without a policy keeps the policy that the job has. */
+		Instruction completedBy(@Nullable TaskView job) {
+			return (job == null || this.override.hasPolicy()) ? this
+					: new Instruction(this.override.toBuilder().setPolicy(job.getPolicy()).build(), this.always);
+		}
 
 		boolean changes(@Nullable TaskView job) {
 			return job != null

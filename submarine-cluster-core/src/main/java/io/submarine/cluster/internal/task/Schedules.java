@@ -10,12 +10,13 @@ import io.submarine.cluster.internal.protocol.Recurrence;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.job.JobSchedule;
-import org.springframework.scheduling.annotation.Scheduled;
 
 /**
  * Converts schedules to their stored form, and describes them.
  */
 public final class Schedules {
+
+	private static final String CRON_DISABLED = "-";
 
 	private Schedules() {
 	}
@@ -34,7 +35,7 @@ public final class Schedules {
 	}
 
 	public static TaskSchedule cron(String expression, ZoneId zone) {
-		if (Scheduled.CRON_DISABLED.equals(expression)) {
+		if (CRON_DISABLED.equals(expression)) {
 			return TaskSchedule.newBuilder().setDisabled(true).build();
 		}
 		// Hosts use different names for UTC, which must not look like different

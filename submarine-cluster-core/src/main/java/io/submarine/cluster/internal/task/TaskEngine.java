@@ -96,9 +96,14 @@ public final class TaskEngine {
 		change(() -> this.registrar.remove(handler));
 	}
 
-	/** Changes the schedule of an added job in the whole cluster. */
+	/** Changes the schedule and the repetition of an added job in the whole cluster. */
 	public void reschedule(Handler job) {
-		change(() -> this.registrar.reschedule(job));
+		change(() -> this.registrar.reschedule(job, true));
+	}
+
+	/** Reschedules a job, and keeps the repetition that it has in the cluster. */
+	public void retime(Handler job) {
+		change(() -> this.registrar.reschedule(job, false));
 	}
 
 	/** Removes a job from the whole cluster, until it is rescheduled or added again. */

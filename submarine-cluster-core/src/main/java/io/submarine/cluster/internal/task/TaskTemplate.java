@@ -41,7 +41,6 @@ import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Implements {@link ClusterTasks}. Thread-safe.
@@ -212,7 +211,7 @@ public final class TaskTemplate implements ClusterTasks {
 			this.observed.store(edit,
 					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
 		}
-		else if (CallingThread.isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+		else if (CallingThread.isInWritableTransaction()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
 					+ "transaction, which is not a JDBC transaction whose database has the table submarine_outbox. "
 					+ "Create that table, or make the call in a @TransactionalEventListener method.");

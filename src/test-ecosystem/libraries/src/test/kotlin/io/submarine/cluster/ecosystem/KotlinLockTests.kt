@@ -140,10 +140,11 @@ class KotlinLockTests(
 	}
 
 	@Test
-	fun suspendingJobsDoNotOverlapWithAFixedDelayOrALock() {
-		await().atMost(Duration.ofSeconds(30)).until { jobs.delayed.ended.get() >= 3 && jobs.locked.ended.get() >= 3 }
+	fun suspendingJobsDoNotOverlap() {
+		await().atMost(Duration.ofSeconds(30)).until { jobs.delayed.ended.get() >= 3 && jobs.locked.ended.get() >= 3 && jobs.rated.ended.get() >= 3 }
 		assertThat(jobs.delayed.overlaps).hasValue(0)
 		assertThat(jobs.locked.overlaps).hasValue(0)
+		assertThat(jobs.rated.overlaps).hasValue(0)
 	}
 
 	open class Stock {
@@ -158,6 +159,11 @@ class KotlinLockTests(
 		open val delayed = Work()
 
 		open val locked = Work()
+
+		open val rated = Work()
+
+		@Scheduled(fixedRate = 250, scheduler = "clusterScheduler")
+		open suspend fun withRate() = rated.run()
 
 		@Scheduled(fixedDelay = 100, scheduler = "clusterScheduler")
 		open suspend fun withDelay() = delayed.run()

@@ -86,7 +86,7 @@ final class Checks {
 				"To run it on only one instance, inject ClusterScheduler and let every instance call schedule(name, schedule, task) instead. If the task is meant to be local, ignore this finding."));
 		checks.add(new Check("task-scheduler", RecurringTasks::schedulerUsers,
 				"This bean uses a scheduler directly. A task that it schedules at startup runs on every instance, and a task cannot be canceled from another instance.",
-				"For recurring tasks, inject ClusterScheduler and let every instance call schedule(name, schedule, task) instead. Store one-time tasks in a database table, and process the due rows in a job. "
+				"For recurring tasks, inject ClusterScheduler and let every instance call schedule(name, schedule, task) instead. For one-time work, call ClusterTasks.enqueue, and run the task in a @TaskHandler method. "
 						+ "If the tasks are meant to be local, ignore this finding."));
 		checks.add(new Check("poller", RecurringTasks::pollers,
 				"This Spring Integration adapter polls its source on every instance.",

@@ -6,7 +6,7 @@ import java.util.Objects;
 import io.submarine.cluster.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.convert.DurationStyle;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.StringValueResolver;
 
 /**
@@ -33,7 +33,7 @@ record Attributes(String subject, StringValueResolver resolver) {
 		String problem = "The attribute %s is '%s', but must be a duration of at least %s ms, such as 10s."
 			.formatted(name, text, minMillis);
 		try {
-			Duration duration = DurationStyle.detectAndParse(text);
+			Duration duration = DurationFormatterUtils.detectAndParse(text);
 			if (duration.compareTo(Duration.ofMillis(minMillis)) < 0) {
 				throw invalid(problem);
 			}

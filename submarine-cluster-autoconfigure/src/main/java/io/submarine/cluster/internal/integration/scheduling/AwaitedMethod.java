@@ -50,7 +50,7 @@ record AwaitedMethod(Object bean, Method method) {
 					("%s is annotated with @Async and returns void, so the library cannot wait for its work. Its "
 							+ "runs would overlap, and its failures would be lost.")
 						.formatted(ClassUtils.getQualifiedMethodName(method, type)),
-					"Remove @Async, or return a CompletableFuture.");
+					"Remove @Async, or return a Future.");
 		}
 	}
 

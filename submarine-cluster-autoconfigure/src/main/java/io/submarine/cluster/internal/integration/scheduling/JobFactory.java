@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.internal.protocol.Registration;
 import io.submarine.cluster.internal.protocol.TaskKeys;
@@ -26,6 +27,13 @@ import org.springframework.scheduling.support.TaskUtils;
  * Creates jobs that run on the application's task scheduler. Thread-safe.
  */
 final class JobFactory {
+
+	static final String NAME_RULE = "The name must consist of 1 to 200 characters other than slashes and control "
+			+ "characters, and must not start or end with whitespace.";
+
+	private static final Pattern NAME = Pattern.compile("(?U)(?!\\s)[^/\\p{Cc}\\p{Cs}]+(?<!\\s)");
+
+	private static final int MAX_NAME_LENGTH = 200;
 
 	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
@@ -50,7 +58,11 @@ final class JobFactory {
 		this.target = target;
 	}
 
-	Clock clock() {
+	static boolean isValidName(String name) {
+		return name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches();
+	}
+
+	private Clock clock() {
 		return this.target.getClock();
 	}
 
@@ -89,8 +101,7 @@ final class JobFactory {
 		try {
 			if (!run.awaitStart(wait)) {
 				// The future of a thread pool is the queued task itself. Running it
-				// applies
-				// the scheduler's TaskDecorator and ErrorHandler on this thread too.
+				// applies the scheduler's TaskDecorator and ErrorHandler here too.
 				((queued instanceof Runnable decorated) ? decorated
 						: TaskUtils.decorateTaskWithErrorHandler(task, null, true))
 					.run();

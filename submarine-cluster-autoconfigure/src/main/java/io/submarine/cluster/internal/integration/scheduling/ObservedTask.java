@@ -35,11 +35,21 @@ final class ObservedTask extends DefaultScheduledTaskObservationConvention imple
 
 	@Override
 	public void run() {
-		ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(this.task, RUN);
+		observe(new ScheduledTaskObservationContext(this.task, RUN), this, this.registry, this.task);
+	}
+
+	/** Returns a task that awaits an annotated method, and is observed as Spring's is. */
+	static Runnable of(AwaitedMethod target, ObservationRegistry registry) {
+		return () -> observe(new ScheduledTaskObservationContext(target.bean(), target.method()),
+				new DefaultScheduledTaskObservationConvention(), registry, () -> target.call(registry));
+	}
+
+	private static void observe(ScheduledTaskObservationContext context,
+			DefaultScheduledTaskObservationConvention convention, ObservationRegistry registry, Runnable work) {
 		ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-			.observation(null, this, () -> context, this.registry)
+			.observation(null, convention, () -> context, registry)
 			.observe(() -> {
-				this.task.run();
+				work.run();
 				context.setComplete(true);
 			});
 	}

@@ -11,17 +11,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.task.Handler;
 import io.submarine.cluster.internal.task.Schedules;
-import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobSchedule;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextPausedEvent;
@@ -48,10 +48,6 @@ import org.springframework.scheduling.support.CronTrigger;
  */
 final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		ApplicationListener<ApplicationContextEvent>, DisposableBean {
-
-	private static final int MAX_NAME_LENGTH = 200;
-
-	private static final Pattern NAME = Pattern.compile("(?U)(?!\\s)[^/\\p{Cc}\\p{Cs}]+(?<!\\s)");
 
 	/**
 	 * Finds a task scheduler, or creates a thread, if scheduling is not enabled.
@@ -96,22 +92,40 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 	public void schedule(String name, JobSchedule schedule, Runnable task) {
 		Objects.requireNonNull(schedule, "'schedule' must not be null");
 		Objects.requireNonNull(task, "'task' must not be null");
-		if (name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
-			throw rejected(("Job '%.400s' was not registered because its name is invalid. The name must consist of 1 "
-					+ "to %s characters other than slashes and control characters, and must not start or end with "
-					+ "whitespace.")
-				.formatted(name, MAX_NAME_LENGTH));
+		if (!JobFactory.isValidName(name)) {
+			throw rejected("Job '%.400s' was not registered because its name is invalid. %s".formatted(name,
+					JobFactory.NAME_RULE));
 		}
 		checkNotAnnotated(Set.of(name));
+		Registration replaced = removedElsewhere(name);
 		synchronized (this) {
-			if (this.registrations.putIfAbsent(name, new Registration(name, schedule, task)) != null) {
+			Registration present = this.registrations.get(name);
+			if (present != null && !present.equals(replaced)) {
 				throw rejected(("Job '%s' was not registered because this instance already has a job with that name. "
 						+ "To change the schedule of a job, call reschedule. To replace its task, remove the job first.")
 					.formatted(name));
 			}
+			if (present != null) {
+				present.stop();
+			}
+			this.registrations.put(name, new Registration(name, schedule, task));
 		}
 		warnIfInTransaction(name);
 		activate(Set.of(name));
+	}
+
+	/**
+	 * Returns the job of this instance if another instance has removed it. Blocks only if
+	 * the name is taken.
+	 */
+	private @Nullable Registration removedElsewhere(String name) {
+		Registration present;
+		Runner current;
+		synchronized (this) {
+			present = this.registrations.get(name);
+			current = this.runner;
+		}
+		return (present != null && current != null && current.isRemoved(name)) ? present : null;
 	}
 
 	private void warnIfInTransaction(String name) {
@@ -124,9 +138,9 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 	}
 
 	private void checkNotAnnotated(Set<String> names) {
-		annotated().jobNames().stream().filter(names::contains).findFirst().ifPresent((name) -> {
+		names.stream().filter(annotated()::hasJob).findFirst().ifPresent((name) -> {
 			throw rejected(("Job '%s' cannot be registered because a @Scheduled method has the same job name, which "
-					+ "consists of its bean name and its method name. Choose another name.")
+					+ "by default consists of its bean name and its method name. Choose another name.")
 				.formatted(name));
 		});
 	}
@@ -140,29 +154,36 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 					+ "instance. Use the name that was passed to schedule, without the application name.")
 				.formatted(name));
 		}
-		if (!schedule.equals(registration.schedule)) {
+		JobSchedule next = schedule.specifiesRepetition() ? schedule
+				: schedule.repeatIfInterrupted(registration.schedule.maxAttempts());
+		boolean changed = !next.equals(registration.schedule);
+		if (changed) {
 			warnIfInTransaction(name);
-			registration.schedule = schedule;
-			if (registration.isActive()) {
-				Objects.requireNonNull(this.runner).start(registration);
-			}
+			registration.schedule = next;
+			registration.job = null;
+		}
+		if (this.runner != null && isOpen()) {
+			this.runner.reschedule(registration, changed, schedule.specifiesRepetition());
 		}
 	}
 
 	@Override
 	public synchronized boolean remove(String name) {
 		Registration registration = this.registrations.remove(name);
-		if (registration != null) {
-			warnIfInTransaction(name);
+		if (registration == null) {
+			return false;
 		}
-		if (registration != null && registration.isActive()) {
-			Handler job = registration.job;
-			registration.stop();
-			if (job != null) {
-				Objects.requireNonNull(this.runner).removed(job);
-			}
+		warnIfInTransaction(name);
+		registration.stop();
+		// An instance that cleans up during its shutdown must not stop the other ones.
+		if (this.runner != null && isOpen()) {
+			this.runner.removed(registration);
 		}
-		return registration != null;
+		return true;
+	}
+
+	private boolean isOpen() {
+		return !((ConfigurableApplicationContext) context()).isClosed();
 	}
 
 	@Override
@@ -227,9 +248,9 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		}
 		ScheduledJobs annotated = annotated();
 		Services services = annotated.services();
+		TaskScheduler target = Objects.requireNonNullElse(annotated.taskScheduler(), this.defaultScheduler);
 		Runner created = (services == null) ? new LocalRunner(annotated.fallback("'" + example + "'"))
-				: new ClusterRunner(services,
-						new JobFactory(Objects.requireNonNullElse(annotated.taskScheduler(), this.defaultScheduler)),
+				: new ClusterRunner(services, new JobFactory(target), annotated.zoneOf(target),
 						context().getBeanProvider(ObservationRegistry.class)
 							.getIfUnique(() -> ObservationRegistry.NOOP));
 		synchronized (this) {
@@ -258,10 +279,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 
 		private JobSchedule schedule;
 
-		/**
-		 * The definition that the cluster runs, or null if the job is inactive or
-		 * disabled.
-		 */
+		/** The handler for the current schedule, once the cluster has needed it. */
 		private @Nullable Handler job;
 
 		/**
@@ -288,17 +306,20 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 				this.onStop.run();
 			}
 			this.onStop = null;
-			this.job = null;
 		}
 
 	}
 
 	private interface Runner {
 
-		/**
-		 * Activates a job with its current schedule, even if the job is already active.
-		 */
 		void start(Registration registration);
+
+		default void reschedule(Registration registration, boolean changed, boolean withRepetition) {
+			if (changed && registration.isActive()) {
+				registration.stop();
+				start(registration);
+			}
+		}
 
 		/**
 		 * Is called before {@link #start} and without the monitor, so it may look up
@@ -307,30 +328,35 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		default void prepare() {
 		}
 
-		default void removed(Handler job) {
+		default void removed(Registration registration) {
+		}
+
+		/** Returns whether the job was removed from the cluster. Can block. */
+		default boolean isRemoved(String name) {
+			return false;
 		}
 
 	}
 
-	private record ClusterRunner(Services services, JobFactory factory,
+	private record ClusterRunner(Services services, JobFactory factory, ZoneId zone,
 			ObservationRegistry observations) implements Runner {
 
 		@Override
 		public void start(Registration registration) {
-			TaskEngine engine = this.services.engine();
-			JobSchedule schedule = registration.schedule;
-			Handler job = this.factory.create(engine,
-					new JobFactory.Definition(registration.name, Schedules.of(schedule, this.factory.clock().getZone()),
-							schedule.initialDelay(), schedule.maxAttempts(), null),
-					true, new ObservedTask(qualified(registration.name), registration.task, this.observations));
-			if (registration.job != null) {
-				engine.reschedule(job);
+			Handler job = handler(registration);
+			this.services.engine().add(job);
+			registration.onStop = () -> this.services.engine().withdraw(job.registration().getKey());
+		}
+
+		/** Another instance may have changed the job, which only the engine can tell. */
+		@Override
+		public void reschedule(Registration registration, boolean changed, boolean withRepetition) {
+			if (withRepetition) {
+				this.services.engine().reschedule(handler(registration));
 			}
 			else {
-				engine.add(job);
+				this.services.engine().retime(handler(registration));
 			}
-			registration.job = job;
-			registration.onStop = () -> engine.withdraw(job.registration().getKey());
 		}
 
 		@Override
@@ -339,12 +365,34 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		}
 
 		@Override
-		public void removed(Handler job) {
-			this.services.engine().remove(job);
+		public void removed(Registration registration) {
+			this.services.engine().remove(handler(registration));
 		}
 
-		private String qualified(String name) {
-			return this.services.applicationName() + "/" + name;
+		@Override
+		public boolean isRemoved(String name) {
+			try {
+				return this.services.jobs()
+					.view(name)
+					.filter((view) -> view.getTask().getRecurrence().getSchedule().hasRemoved())
+					.isPresent();
+			}
+			catch (ReadFailedException ex) {
+				throw new NotAppliedException(Reason.NO_QUORUM,
+						"Job '%s' was not registered again. Cause: %s".formatted(name, ex.getMessage()), ex);
+			}
+		}
+
+		private Handler handler(Registration registration) {
+			JobSchedule schedule = registration.schedule;
+			if (registration.job == null) {
+				registration.job = this.factory.create(this.services.engine(),
+						new JobFactory.Definition(registration.name, Schedules.of(schedule, this.zone),
+								schedule.initialDelay(), schedule.maxAttempts(), null),
+						true, new ObservedTask(this.services.applicationName() + "/" + registration.name,
+								registration.task, this.observations));
+			}
+			return registration.job;
 		}
 
 	}
@@ -358,7 +406,6 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 
 		@Override
 		public void start(Registration registration) {
-			registration.stop();
 			Future<?> future = (this.scheduler == null || registration.isDisabled()) ? null
 					: schedule(this.scheduler, registration.schedule, registration.task);
 			registration.onStop = () -> {

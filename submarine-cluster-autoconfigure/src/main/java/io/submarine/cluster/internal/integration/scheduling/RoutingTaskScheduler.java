@@ -4,8 +4,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -58,12 +60,16 @@ final class RoutingTaskScheduler implements TaskScheduler {
 
 	// The fields below are guarded by "this".
 
-	private final List<ClusterTask> tasks = new ArrayList<>();
+	private final Set<ClusterTask> tasks = new LinkedHashSet<>();
 
 	/**
-	 * The tasks that withdraw the declarations of disabled jobs.
+	 * The active tasks of each job. A job has several if its bean has several objects,
+	 * and the engine runs the last one.
 	 */
-	private final List<Runnable> disabled = new ArrayList<>();
+	private final Map<String, Deque<Handler>> active = new HashMap<>();
+
+	/** The actions that withdraw the disabled jobs, by name. */
+	private final Map<String, Runnable> disabled = new HashMap<>();
 
 	/**
 	 * The scheduled warnings about canceled jobs, by job name.
@@ -88,7 +94,8 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
 		return route(task, (scheduler) -> scheduler.schedule(task, trigger),
-				() -> new Timing(Schedules.cron(trigger.toString(), getClock().getZone()), Duration.ZERO));
+				() -> new Timing(Schedules.cron(trigger.toString(), this.application.zoneOf(this.target)),
+						Duration.ZERO));
 	}
 
 	@Override
@@ -138,7 +145,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		if (!this.application.isJob(task)) {
 			return plain.apply(this.target);
 		}
-		this.application.checkNamed(task);
+		this.application.routed(task);
 		Services services = this.application.services();
 		TaskScheduler fallback = (services == null) ? this.application.fallback(task) : null;
 		if (fallback != null) {
@@ -155,20 +162,26 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	 * Registers as cluster jobs all tasks that are not active yet and have a name in the
 	 * given map.
 	 */
-	synchronized void activate(Map<Runnable, ScheduledJobs.JobMethod> methods) {
+	synchronized void activate(Map<Runnable, ScheduledJobs.JobMethod> methods, ObservationRegistry observations) {
 		for (ClusterTask task : this.tasks) {
 			ScheduledJobs.JobMethod method = methods.get(task.work);
 			if (task.job == null && method != null && task.services != null) {
 				TaskSchedule schedule = task.schedule.schedule();
 				ZoneId zone = method.zone();
+				AwaitedMethod deferred = method.deferred();
 				Handler job = this.factory.create(task.services.engine(),
 						new JobFactory.Definition(method.name(),
 								(zone != null && schedule.hasCron()) ? Schedules.cron(schedule.getCron(), zone)
 										: schedule,
-								task.schedule.initialDelay(), method.maxAttempts(), null),
-						false, task.work);
-				warnIfTaken(job.registration().getKey().getId());
-				cancelWarning(job.registration().getKey().getId());
+								task.schedule.initialDelay(), method.maxAttempts(), method.timeout()),
+						false, (deferred != null) ? ObservedTask.of(deferred, observations) : task.work);
+				if (this.active.containsKey(name(job))) {
+					logger.warn("Job '{}' is defined by several objects of the same bean, but each scheduled run "
+							+ "executes on only one of those objects. Move the @Scheduled method to a singleton bean.",
+							name(job));
+				}
+				cancelWarning(name(job));
+				this.active.computeIfAbsent(name(job), (absent) -> new ArrayDeque<>()).add(job);
 				task.job = job;
 				task.services.engine().add(job);
 				this.factory.keepJvmAlive();
@@ -176,29 +189,38 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		}
 	}
 
+	private static String name(Handler job) {
+		return job.registration().getKey().getId();
+	}
+
 	/**
 	 * Declares the jobs that are disabled with the cron expression {@code -}, for which
 	 * Spring creates no task.
 	 */
 	synchronized void declareDisabled(Services services, Set<String> names) {
-		withdrawDisabled();
+		withdrawDisabled(names);
 		for (String name : names) {
-			String job = services.applicationName() + "/" + name;
-			cancelWarning(job);
-			services.engine()
-				.add(this.factory.create(
+			this.disabled.computeIfAbsent(name, (absent) -> {
+				Handler job = this.factory.create(
 						services.engine(), new JobFactory.Definition(name,
 								TaskSchedule.newBuilder().setDisabled(true).build(), Duration.ZERO, 1, null),
 						false, () -> {
-						}));
-			this.disabled.add(() -> services.engine().withdraw(TaskKeys.job(job)));
+						});
+				cancelWarning(name(job));
+				services.engine().add(job);
+				return () -> services.engine().withdraw(job.registration().getKey());
+			});
 		}
 	}
 
 	/** The caller must hold the monitor. */
-	private void withdrawDisabled() {
-		this.disabled.forEach(Runnable::run);
-		this.disabled.clear();
+	private void withdrawDisabled(Set<String> kept) {
+		this.disabled.forEach((name, withdrawal) -> {
+			if (!kept.contains(name)) {
+				withdrawal.run();
+			}
+		});
+		this.disabled.keySet().retainAll(kept);
 	}
 
 	/**
@@ -206,7 +228,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	 * of a scoped bean when it destroys the bean, but re-creates the bean only on demand.
 	 */
 	private synchronized void scheduleWarning(String name) {
-		if (!isActive(name)) {
+		if (!this.active.containsKey(name)) {
 			this.pendingWarnings.computeIfAbsent(name,
 					(absent) -> Scheduler.SYSTEM.schedule(() -> warnCanceled(name), RECREATION_TIME, this.warnings));
 		}
@@ -232,66 +254,49 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		return warning != null;
 	}
 
-	/** The caller must hold the monitor. */
-	private boolean isActive(String name) {
-		return this.tasks.stream()
-			.map((task) -> task.job)
-			.anyMatch((job) -> job != null && job.registration().getKey().getId().equals(name));
-	}
-
-	/** The caller must hold the monitor. */
-	private void warnIfTaken(String name) {
-		if (isActive(name)) {
-			logger.warn(
-					"Job '{}' is defined by several objects of the same bean, but each scheduled run "
-							+ "executes on only one of those objects. Move the @Scheduled method to a singleton bean.",
-					name);
-		}
-	}
-
 	/**
 	 * Withdraws all jobs from this instance until {@link #activate} is called again, so
 	 * that other instances run them.
 	 */
 	synchronized void deactivate() {
-		withdrawDisabled();
-		deactivate(this.tasks);
+		withdrawDisabled(Set.of());
+		this.tasks.forEach(this::withdraw);
 	}
 
-	private static void deactivate(List<ClusterTask> tasks) {
-		Services services = tasks.isEmpty() ? null : tasks.get(0).services;
-		if (services != null) {
-			tasks.stream()
-				.map((task) -> task.job)
-				.filter(Objects::nonNull)
-				.forEach((job) -> services.engine().withdraw(job.registration().getKey()));
-			tasks.forEach((task) -> task.job = null);
-		}
-	}
-
-	/**
-	 * Removes all jobs in a single step, because removing them one at a time would start
-	 * a new election after each removal.
-	 */
-	synchronized void close() {
-		List.copyOf(this.pendingWarnings.keySet()).forEach(this::cancelWarning);
-		withdrawDisabled();
-		remove(List.copyOf(this.tasks));
-	}
-
-	private synchronized void remove(List<ClusterTask> removed) {
-		if (!this.tasks.removeAll(removed)) {
+	/** The caller must hold the monitor. */
+	private void withdraw(ClusterTask task) {
+		Handler job = task.job;
+		if (job == null || task.services == null) {
 			return;
 		}
-		deactivate(removed);
-		if (this.tasks.isEmpty()) {
+		task.job = null;
+		Deque<Handler> others = Objects.requireNonNull(this.active.get(name(job)));
+		boolean inUse = job.equals(others.getLast());
+		others.remove(job);
+		if (others.isEmpty()) {
+			this.active.remove(name(job));
+			task.services.engine().withdraw(job.registration().getKey());
+		}
+		else if (inUse) {
+			task.services.engine().add(others.getLast());
+		}
+	}
+
+	synchronized void close() {
+		List.copyOf(this.pendingWarnings.keySet()).forEach(this::cancelWarning);
+		withdrawDisabled(Set.of());
+		List.copyOf(this.tasks).forEach(this::remove);
+	}
+
+	private synchronized void remove(ClusterTask task) {
+		withdraw(task);
+		if (this.tasks.remove(task) && this.tasks.isEmpty()) {
 			this.factory.letJvmExit();
 		}
 	}
 
 	/**
-	 * The future that Spring receives for a job. It remains valid across leadership
-	 * changes and completes only when it is canceled.
+	 * The future that Spring receives for a job. It completes only when it is canceled.
 	 */
 	private final class ClusterTask extends CompletableFuture<Void> implements ScheduledFuture<Void> {
 
@@ -314,19 +319,19 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		 */
 		@Override
 		public boolean cancel(boolean interrupt) {
-			Handler active = this.job;
-			remove(List.of(this));
-			if (active != null && RoutingTaskScheduler.this.application.isOpen()) {
-				scheduleWarning(active.registration().getKey().getId());
+			Handler handler = this.job;
+			remove(this);
+			if (handler != null && RoutingTaskScheduler.this.application.isOpen()) {
+				scheduleWarning(name(handler));
 			}
 			return super.cancel(interrupt);
 		}
 
 		@Override
 		public long getDelay(TimeUnit unit) {
-			Handler active = this.job;
-			Instant next = (active != null && this.services != null)
-					? this.services.engine().monitor().nextRun(active.registration().getKey().getId()) : null;
+			Handler handler = this.job;
+			Instant next = (handler != null && this.services != null)
+					? this.services.engine().monitor().nextRun(name(handler)) : null;
 			return (next != null) ? unit.convert(until(next)) : 0;
 		}
 

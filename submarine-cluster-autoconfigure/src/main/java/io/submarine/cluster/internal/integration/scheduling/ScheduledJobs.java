@@ -1,8 +1,12 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -10,11 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.instance.ClusterInstance;
@@ -24,14 +28,14 @@ import io.submarine.cluster.internal.support.classpath.BeanMethods;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.ClusterScheduler;
-import io.submarine.cluster.job.JobSchedule;
+import io.submarine.cluster.job.JobOptions;
 import io.submarine.cluster.job.RepeatIfInterrupted;
-import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -44,18 +48,15 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextPausedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.ContextStartedEvent;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.TaskSchedulerRouter;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -77,8 +78,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
-	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
-			ScheduledJobs.class.getClassLoader());
+	private static final int MAX_ATTEMPTS = 10;
 
 	private final Map<Class<?>, Set<Method>> methods = new ConcurrentHashMap<>();
 
@@ -103,6 +103,12 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * The names of the jobs whose cron expression is {@code -}.
 	 */
 	private final Set<String> disabled = new HashSet<>();
+
+	/** The bean and method that each job name belongs to. */
+	private final Map<String, String> owners = new TreeMap<>();
+
+	/** The tasks that have reached the scheduler with their qualifier. */
+	private final Set<Runnable> routed = Collections.newSetFromMap(new WeakHashMap<>());
 
 	private @Nullable ScheduledTaskRegistrar registrar;
 
@@ -158,8 +164,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 					+ "@EnableScheduling to a configuration class.")
 				.formatted(name, found.iterator().next().getName()));
 		}
-		name(name, found,
-				processors.values().stream().flatMap((processor) -> processor.getScheduledTasks().stream()).toList());
+		Map<String, List<JobMethod>> jobs = new HashMap<>();
+		found.forEach((method) -> jobs.put(method.getName(), jobs(bean, name, method)));
+		name(name, jobs, processors.values());
 		return bean;
 	}
 
@@ -170,33 +177,46 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return this.methods.computeIfAbsent(AopProxyUtils.ultimateTargetClass(bean), (type) -> {
 			Set<Method> found = BeanMethods.annotatedWith(type, Scheduled.class);
 			found.removeIf((method) -> jobSchedules(method).isEmpty());
-			for (Method method : BeanMethods.annotatedWith(type, RepeatIfInterrupted.class)) {
-				checkRepetition(method, type);
+			for (Class<? extends Annotation> option : List.of(RepeatIfInterrupted.class, JobOptions.class)) {
+				for (Method method : BeanMethods.annotatedWith(type, option)) {
+					if (!found.contains(method)) {
+						logger.warn(
+								"@{} has no effect on {}, because that method is not annotated with "
+										+ "@Scheduled(scheduler = \"{}\").",
+								option.getSimpleName(), ClassUtils.getQualifiedMethodName(method, type), QUALIFIER);
+					}
+				}
 			}
-			found.forEach((method) -> warnIfAsynchronous(method, type));
+			found.forEach((method) -> AwaitedMethod.check(method, type));
 			return found.isEmpty() ? Set.of() : found;
 		});
 	}
 
-	private void checkRepetition(Method method, Class<?> type) {
-		String name = ClassUtils.getQualifiedMethodName(method, type);
-		if (jobSchedules(method).isEmpty()) {
-			logger.warn("@RepeatIfInterrupted has no effect on {}, because that method is not annotated with "
-					+ "@Scheduled(scheduler = \"{}\").", name, QUALIFIER);
+	/**
+	 * Returns a job for each schedule of a method. A disabled schedule uses up its number
+	 * too, because it may be enabled on other instances, where the names must match.
+	 */
+	private List<JobMethod> jobs(Object bean, String beanName, Method method) {
+		Attributes attributes = new Attributes("The job " + beanName + "." + method.getName(), this::resolve);
+		JobOptions options = AnnotatedElementUtils.findMergedAnnotation(method, JobOptions.class);
+		RepeatIfInterrupted repeat = AnnotatedElementUtils.findMergedAnnotation(method, RepeatIfInterrupted.class);
+		String custom = (options != null) ? attributes.text(options.name()) : "";
+		if (!custom.isEmpty() && !JobFactory.isValidName(custom)) {
+			throw attributes.invalid("Its name is '%.400s'. %s".formatted(custom, JobFactory.NAME_RULE));
 		}
-		try {
-			var unused = JobSchedule.cron(Scheduled.CRON_DISABLED).repeatIfInterrupted(maxAttempts(method));
+		List<JobMethod> jobs = new ArrayList<>();
+		for (Scheduled schedule : jobSchedules(method)) {
+			String zone = attributes.text(schedule.zone());
+			jobs.add(new JobMethod(
+					(custom.isEmpty() ? beanName + "." + method.getName() : custom)
+							+ (jobs.isEmpty() ? "" : "#" + (jobs.size() + 1)),
+					Scheduled.CRON_DISABLED.equals(resolve(schedule.cron())),
+					(repeat != null) ? attributes.number("maxAttempts", repeat.maxAttempts(), 1, MAX_ATTEMPTS) : 1,
+					StringUtils.hasText(zone) ? StringUtils.parseTimeZoneString(zone).toZoneId() : null,
+					(options != null) ? attributes.timeout(options.timeout()) : null,
+					AwaitedMethod.isDeferred(method) ? new AwaitedMethod(bean, method) : null));
 		}
-		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException(
-					"@RepeatIfInterrupted on %s is invalid. %s.".formatted(name, ex.getMessage()),
-					"Correct the attribute maxAttempts.");
-		}
-	}
-
-	private static int maxAttempts(Method method) {
-		RepeatIfInterrupted annotation = AnnotatedElementUtils.findMergedAnnotation(method, RepeatIfInterrupted.class);
-		return (annotation != null) ? annotation.maxAttempts() : 1;
+		return jobs;
 	}
 
 	private List<Scheduled> jobSchedules(Method method) {
@@ -204,12 +224,6 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			.stream()
 			.filter((scheduled) -> isQualifier(scheduled.scheduler()))
 			.toList();
-	}
-
-	private @Nullable ZoneId zone(Method method, String name) {
-		int index = name.contains("#") ? Integer.parseInt(name.substring(name.lastIndexOf('#') + 1)) - 1 : 0;
-		String zone = resolve(jobSchedules(method).get(index).zone());
-		return StringUtils.hasText(zone) ? StringUtils.parseTimeZoneString(zone).toZoneId() : null;
 	}
 
 	private boolean isQualifier(@Nullable String text) {
@@ -225,73 +239,64 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return task instanceof SchedulingAwareRunnable qualified && isQualifier(qualified.getQualifier());
 	}
 
-	private void warnIfAsynchronous(Method method, Class<?> type) {
-		boolean async = AnnotatedElementUtils.hasAnnotation(method, Async.class)
-				|| AnnotatedElementUtils.hasAnnotation(type, Async.class)
-				|| Future.class.isAssignableFrom(method.getReturnType());
-		boolean reactive = KotlinDetector.isSuspendingFunction(method)
-				|| (REACTIVE && ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null);
-		// Spring waits for a reactive method to complete only if the method is scheduled
-		// with a fixed delay.
-		boolean awaited = jobSchedules(method).stream()
-			.allMatch((scheduled) -> scheduled.fixedDelay() > 0 || StringUtils.hasText(scheduled.fixedDelayString()));
-		if ((async || (reactive && !awaited)) && !AnnotatedElementUtils.hasAnnotation(method, ClusterLocked.class)) {
-			logger.warn(
-					"Job {} is {}, so a run is considered finished while its work is still in progress. That "
-							+ "work can overlap with the next run on any instance. Make the method wait for its work "
-							+ "to complete, or add @ClusterLocked.",
-					ClassUtils.getQualifiedMethodName(method, type),
-					async ? "asynchronous" : "reactive and has no fixed delay");
-		}
-	}
-
-	private synchronized void name(String bean, Set<Method> found, List<ScheduledTask> all) {
-		List<Runnable> tasks = all.stream().map((scheduled) -> scheduled.getTask().getRunnable()).toList();
+	private synchronized void name(String bean, Map<String, List<JobMethod>> jobs,
+			Collection<ScheduledAnnotationBeanPostProcessor> processors) {
+		List<Runnable> tasks = processors.stream()
+			.flatMap((processor) -> processor.getScheduledTasks().stream())
+			.map((scheduled) -> scheduled.getTask().getRunnable())
+			.toList();
 		this.names.keySet().retainAll(Set.copyOf(tasks));
-		// Number the jobs separately for each bean object, so that a bean that is
-		// re-created by a refresh gets the same job names as before.
-		Map<String, Iterator<JobMethod>> unused = new HashMap<>();
-		for (Method method : found) {
-			List<JobMethod> jobs = new ArrayList<>();
-			for (String name : jobNames(method, false)) {
-				this.disabled.remove(bean + "." + name);
-				jobs.add(new JobMethod(bean + "." + name, maxAttempts(method), zone(method, name)));
+		jobs.forEach((method, ofMethod) -> {
+			Iterator<Runnable> unnamed = tasks.stream()
+				.filter((task) -> !this.names.containsKey(task) && task.toString().endsWith("." + method)
+						&& isJob(task))
+				.iterator();
+			for (JobMethod job : ofMethod) {
+				reserve(job.name(), bean + "." + method);
+				this.disabled.remove(job.name());
+				if (job.disabled()) {
+					this.disabled.add(job.name());
+				}
+				else if (unnamed.hasNext()) {
+					this.names.put(unnamed.next(), job);
+				}
+				else if (!processors.isEmpty()) {
+					throw lostQualifier(job);
+				}
 			}
-			unused.put(method.getName(), jobs.iterator());
-			jobNames(method, true).forEach((name) -> this.disabled.add(bean + "." + name));
-		}
-		for (Runnable task : tasks) {
-			String text = task.toString();
-			Iterator<JobMethod> next = unused.get(text.substring(text.lastIndexOf('.') + 1));
-			if (!this.names.containsKey(task) && next != null && next.hasNext() && isJob(task)) {
-				this.names.put(task, next.next());
-			}
-		}
+		});
 		this.initializing.remove(bean);
 		if (this.running) {
 			activate();
 		}
 	}
 
-	/**
-	 * Returns the job names of either the enabled or the disabled schedules of a method.
-	 * A disabled schedule has no task but still uses up its number, because it may be
-	 * enabled on other instances and the names must match on all instances.
-	 */
-	private List<String> jobNames(Method method, boolean off) {
-		List<Scheduled> schedules = jobSchedules(method);
-		return IntStream.range(0, schedules.size())
-			.filter((i) -> off == Scheduled.CRON_DISABLED.equals(resolve(schedules.get(i).cron())))
-			.mapToObj((i) -> method.getName() + ((i > 0) ? "#" + (i + 1) : ""))
-			.toList();
+	/** The caller must hold the monitor. */
+	private void reserve(String job, String owner) {
+		String other = this.owners.computeIfAbsent(job, (absent) -> owner);
+		if (!other.equals(owner)) {
+			throw new ClusterStartException(
+					"The methods %s and %s have the same job name '%s', so only one of them would run.".formatted(other,
+							owner, job),
+					"Give each method its own name in @JobOptions.");
+		}
+	}
+
+	private static ClusterStartException lostQualifier(JobMethod job) {
+		return new ClusterStartException(
+				("The job '%s' would run on every instance, because its task has lost the scheduler name '%s'. This "
+						+ "happens if a Java agent wraps scheduled tasks in a Runnable that is not a SchedulingAwareRunnable.")
+					.formatted(job.name(), QUALIFIER),
+				"Upgrade the agent, turn off its instrumentation of Spring's scheduling, or register the job through "
+						+ "the ClusterScheduler bean.");
 	}
 
 	/**
-	 * Rejects a task that will never be assigned a job name.
-	 * @throws ClusterStartException if the task was not created from a bean's
-	 * {@code @Scheduled} method
+	 * Records that the scheduler has received the task of a job.
+	 * @throws ClusterStartException if the task will never be assigned a job name
 	 */
-	synchronized void checkNamed(Runnable task) {
+	synchronized void routed(Runnable task) {
+		this.routed.add(task);
 		if (!this.names.containsKey(task) && this.initializing.isEmpty()) {
 			throw new ClusterStartException(
 					("The task %s uses the scheduler '%s', but it is not a @Scheduled method of a bean, or "
@@ -318,13 +323,23 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return (this.scheduler != null) ? this.scheduler.target() : null;
 	}
 
+	/** Returns whether an annotated method has the given job name. */
+	synchronized boolean hasJob(String name) {
+		return this.owners.containsKey(name);
+	}
+
 	/**
-	 * Returns the job names of the annotated methods, without the application name.
+	 * Returns the default zone of cron schedules. Spring's router does not expose the
+	 * clock of the scheduler bean that it delegates to.
 	 */
-	synchronized Set<String> jobNames() {
-		Set<String> all = new TreeSet<>(this.disabled);
-		this.names.values().forEach((method) -> all.add(method.name()));
-		return all;
+	ZoneId zoneOf(TaskScheduler target) {
+		ObjectProvider<TaskScheduler> beans = context().getBeanProvider(TaskScheduler.class);
+		String name = TaskSchedulerRouter.DEFAULT_TASK_SCHEDULER_BEAN_NAME;
+		TaskScheduler actual = !(target instanceof TaskSchedulerRouter) ? target
+				: beans.getIfUnique(
+						() -> (context().containsBean(name) && context().getBean(name) instanceof TaskScheduler named)
+								? named : target);
+		return actual.getClock().getZone();
 	}
 
 	/**
@@ -401,21 +416,32 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			throw new ClusterStartException(
 					("The jobs %s would run on every instance, because the application's task scheduler was "
 							+ "replaced by %s after the cluster scheduler had been installed.")
-						.formatted(jobNames(), present),
+						.formatted(this.owners.keySet(), present),
 					"Declare your scheduler as a bean named 'taskScheduler', or set it in a "
 							+ "SchedulingConfigurer that is annotated with @Order.");
 		}
-		this.scheduler.activate(this.names);
+		this.names.forEach((task, job) -> {
+			if (!this.routed.contains(task)) {
+				throw lostQualifier(job);
+			}
+		});
+		this.scheduler.activate(this.names,
+				Objects.requireNonNullElse(this.registrar.getObservationRegistry(), ObservationRegistry.NOOP));
 	}
 
 	/**
 	 * The job of one {@code @Scheduled} annotation.
 	 *
 	 * @param name the name of the job without the application name
+	 * @param disabled whether the cron expression is {@code -}
 	 * @param maxAttempts how often one run may start if it is interrupted
 	 * @param zone the zone of the annotation, or null if it has none
+	 * @param timeout the longest duration of a run, or null for no limit
+	 * @param deferred the method if its result must be awaited, because Spring's task
+	 * hides that result
 	 */
-	record JobMethod(String name, int maxAttempts, @Nullable ZoneId zone) {
+	record JobMethod(String name, boolean disabled, int maxAttempts, @Nullable ZoneId zone, @Nullable Duration timeout,
+			@Nullable AwaitedMethod deferred) {
 	}
 
 }

@@ -1,14 +1,14 @@
 /**
- * Turns methods that are annotated with
- * {@code @Scheduled(scheduler = "clusterScheduler")} into cluster jobs, which the
- * {@code internal.job} package implements. Start reading at {@code ScheduledJobs}, which
- * finds and names the methods and validates the configuration.
- * {@code RoutingTaskScheduler} receives the corresponding tasks from Spring.
- * {@code RegisteredJobs} creates the jobs that the application registers in code.
+ * Turns {@code @Scheduled(scheduler = "clusterScheduler")} methods, registered jobs and
+ * {@code @TaskHandler} methods into handlers for the engine in {@code internal.task}.
+ * Start reading at {@code ScheduledJobs}, which finds, names and validates the scheduled
+ * methods. {@code RoutingTaskScheduler} receives the corresponding tasks from Spring.
+ * {@code RegisteredJobs} creates the jobs that the application registers in code, and
+ * {@code TaskHandlers} finds the task handlers.
  * <p>
- * Jobs run on the threads of the application's own task scheduler, or on spare threads
- * while that scheduler is busy. While the cluster has no quorum, jobs do not start on any
- * instance.
+ * Jobs run on the threads of the application's own task scheduler, or on the engine's
+ * threads while that scheduler is busy. Tasks always run on the engine's threads. While
+ * the cluster has no quorum, no run starts on any instance.
  */
 @NullMarked
 package io.submarine.cluster.internal.integration.scheduling;

@@ -271,14 +271,14 @@ class OutboxTests {
 	}
 
 	/** Applies only the outbox's statement, as the user of a server list does. */
-	private static void createTable(String url, String platform) throws IOException {
+	static void createTable(String url, String platform) throws IOException {
 		String schema = new ClassPathResource("io/submarine/cluster/jdbc/schema-" + platform + ".sql")
 			.getContentAsString(StandardCharsets.UTF_8);
 		int start = schema.indexOf("CREATE TABLE IF NOT EXISTS submarine_outbox");
 		new JdbcTemplate(new DriverManagerDataSource(url)).execute(schema.substring(start, schema.indexOf(';', start)));
 	}
 
-	private static int rows(String url) {
+	static int rows(String url) {
 		return count(new JdbcTemplate(new DriverManagerDataSource(url)));
 	}
 

@@ -1,41 +1,55 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
+import java.io.IOException;
+import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ConditionFailedException;
-import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.job.ClusterJobs;
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobInfo;
+import io.submarine.cluster.job.JobOptions;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.lock.ClusterLock;
-import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.task.TaskContext;
 import io.submarine.cluster.testing.Instances;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -50,22 +64,26 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.tuple;
 
 @Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
@@ -78,15 +96,17 @@ class ClusterSchedulingTests {
 			TaskSchedulingAutoConfiguration.class);
 
 	@Test
-	void jobsOfEveryScheduleTypeRunOnOneInstanceAndFailOverWhenItIsDrained() {
+	void jobsOfEveryScheduleTypeRunEachTimeOnOneInstanceAndFailOverWhenItIsDrained() {
 		this.instances.start(NoClusterTasks.class);
 		ConfigurableApplicationContext leader = this.instances.start(Tasks.class);
 		Map<String, String> ran = leader.getBean(Tasks.class).ran;
 		await().until(() -> ran.keySet().equals(ALL));
 		Tasks second = this.instances.start(Tasks.class).getBean(Tasks.class);
-		ran.clear();
-		await().until(() -> ran.size() == 4 && !second.ran.isEmpty());
-		assertThat(second.ran).containsOnlyKeys("plain");
+		List<Instant> first = leader.getBean(Tasks.class).cronTimes;
+		int before = first.size();
+		await().until(() -> first.size() + second.cronTimes.size() >= before + 2);
+		assertThat(second.cronTimes).doesNotContainAnyElementsOf(first);
+		assertThat(second.ran).containsKey("plain").doesNotContainKey("once");
 		await().untilAsserted(
 				() -> assertThat(ran.get("rate")).as("a thread of Boot's scheduler").startsWith("scheduling-"));
 		await().untilAsserted(() -> assertThat(leader.getBean(ScheduledTaskHolder.class).getScheduledTasks())
@@ -156,10 +176,9 @@ class ClusterSchedulingTests {
 				"spring.task.scheduling.pool.size=2");
 		LongRun task = context.getBean(LongRun.class);
 		await().until(() -> task.begun.get() == 1);
-		this.instances.endLeaseOf("of-the-run");
-		TicketLocks locks = context.getBean(TicketLocks.class);
 		try {
-			await().during(Duration.ofMillis(500)).until(() -> locks.lostCount() == 3 && task.begun.get() == 1);
+			endLeaseOf(context, task.lockOfTheJob);
+			await().during(Duration.ofMillis(500)).until(() -> !task.lockOfTheJob.isHeld() && task.begun.get() == 1);
 		}
 		finally {
 			task.finish.complete(null);
@@ -178,8 +197,8 @@ class ClusterSchedulingTests {
 			metadata.commit(Transaction.when(key).isPresent().thenPut("books", "in time"));
 			LongRun next = this.instances.start(LongRun.class, "spring.application.name=shop").getBean(LongRun.class);
 			next.finish.complete(null);
-			this.instances.endLeaseOf("of-the-run");
-			await().until(() -> next.begun.get() > 0);
+			endLeaseOf(context, first.lockOfTheJob);
+			await().until(() -> next.lockOfTheJob != null);
 			assertThatExceptionOfType(ConditionFailedException.class)
 				.isThrownBy(() -> metadata.commit(Transaction.when(key).isPresent().thenPut("books", "too late")));
 			assertThat(next.lockOfTheJob.token()).isGreaterThan(first.lockOfTheJob.token());
@@ -200,7 +219,13 @@ class ClusterSchedulingTests {
 		await().until(() -> threads("idle-worker-").isEmpty());
 	}
 
-	private static List<Thread> threads(String prefix) {
+	/** Revokes the lease of the worker that holds the lock of a run. */
+	static void endLeaseOf(ConfigurableApplicationContext worker, ClusterLock lock) {
+		long lease = Long.parseLong(lock.key().replaceAll(".*/|-.*", ""));
+		worker.getBean(Cluster.class).metadata().leases().revoke(lease);
+	}
+
+	static List<Thread> threads(String prefix) {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
@@ -216,49 +241,112 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void cronJobIsSkippedInADaylightSavingGapAndRunsTwiceInAnOverlap() {
-		this.instances.start();
-		// Berlin changes its clocks on 31 March and on 27 October.
-		assertThat(nightlyRuns("2030-03-30T12:00+01:00", "2030-04-01T02:30+02:00")).isZero();
-		assertThat(nightlyRuns("2030-10-27T02:30+02:00", "2030-10-27T02:30+01:00")).isOne();
-		assertThat(nightlyRuns("2030-10-27T02:30+01:00", "2030-10-28T02:30+01:00")).isOne();
+	void cronJobInADaylightSavingGapRunsWhenTheGapEnds() {
+		ZoneRules rules = ZoneId.of("Europe/Berlin").getRules();
+		ZoneOffsetTransition next = rules.nextTransition(Instant.now().plusSeconds(3_600));
+		ZoneOffsetTransition gap = next.isGap() ? next : rules.nextTransition(next.getInstant());
+		LocalDateTime day = gap.getDateTimeBefore();
+		ConfigurableApplicationContext context = this.instances.start(Nightly.class, "zone=Europe/Berlin",
+				"cron=0 30 2 %s %s %s".formatted(day.getDayOfMonth(), day.getMonthValue(), "SUN"),
+				"submarine.cluster.jobs.max-delay=17m");
+		await().until(() -> job(context, "nightly").nextRun(), gap.getInstant()::equals);
+		assertThat(context.getBean(ClusterInstance.class).engine().settings().maxDelay()).hasMinutes(17);
 	}
 
 	@Test
-	void missedRunIsCaughtUpOnlyWithinTheConfiguredMaxDelay() {
-		this.instances.start();
-		assertThat(nightlyRuns("2030-01-01T00:00+01:00", "2030-01-01T02:30+01:00")).isZero();
-		assertThat(nightlyRuns("2030-01-01T02:46+01:00", "2030-01-02T02:30+01:00")).isZero();
-		assertThat(
-				nightlyRuns("2030-01-02T02:46+01:00", "2030-01-03T02:30+01:00", "submarine.cluster.jobs.max-delay=17m"))
-			.isOne();
+	void clockOfTheSchedulerBeanGivesTheDefaultZoneAndTheNewestInstanceSetsItForAll() {
+		ConfigurableApplicationContext tokyo = this.instances.start(Nightly.class, "clock=Asia/Tokyo");
+		tokyo.getBean(ClusterScheduler.class).schedule("registered", JobSchedule.cron("@yearly"), () -> {
+		});
+		for (String name : List.of("nightly", "registered")) {
+			await().until(() -> String.valueOf(job(tokyo, name).nextRun()).endsWith("-12-31T15:00:00Z"));
+		}
+		this.instances.start(Nightly.class, "clock=America/New_York");
+		await().until(() -> String.valueOf(job(tokyo, "nightly").nextRun()).endsWith("-01-01T05:00:00Z"));
 	}
 
-	/**
-	 * Starts an instance whose clock is fixed at {@code now}, waits until its next run is
-	 * scheduled for {@code next}, and returns how often the job ran.
-	 */
-	private int nightlyRuns(String now, String next, String... properties) {
-		try (ConfigurableApplicationContext context = this.instances.start(Nightly.class,
-				StringUtils.addStringToArray(properties, "now=" + now))) {
-			Cluster cluster = context.getBean(Cluster.class);
-			await().untilAsserted(() -> {
-				JsonNode job = jobs(cluster, null).at("/jobs/0");
-				assertThat(job.at("/nextRun").asString(""))
-					.isEqualTo(OffsetDateTime.parse(next).toInstant().toString());
-				assertThat(job.at("/lastRun/outcome").asString("")).isNotEqualTo("RUNNING");
-			});
-			return context.getBean(Nightly.class).runs.get();
+	@Test
+	void renamedMethodWithItsOldNameRemainsOneJob() {
+		ConfigurableApplicationContext old = this.instances.start(Reports.class, "spring.application.name=shop");
+		await().until(() -> job(old, "daily.send").lastFailure() != null);
+		ConfigurableApplicationContext next = this.instances.start(Renamed.class, "spring.application.name=shop");
+		assertThat(names(next)).containsExactly("shop/daily.send", "shop/daily.send#2");
+		old.getBean(Cluster.class).drain(Duration.ofSeconds(30));
+		next.getBean(ClusterJobs.class).runNow("daily.send");
+		await().untilAsserted(() -> assertThat(job(next, "daily.send").history()).extracting(JobRun::failure)
+			.containsExactly(TimeoutException.class.getName(), IllegalStateException.class.getName()));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "name=a/b, Its name is 'a/b'", "timeout=soon, timeout is 'soon'", "timeout=0s, at least 1 ms",
+			"name=other, same job name 'other'" })
+	void invalidJobOptionsFailTheStartup(String property, String message) {
+		withoutCluster().withUserConfiguration(Renamed.class, Other.class)
+			.withPropertyValues(property)
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining(message));
+	}
+
+	@Test
+	void runLastsUntilItsFutureOrPublisherHasCompletedAndIsCanceledAtItsTimeout() {
+		ConfigurableApplicationContext context = this.instances.start(Deferred.class);
+		Deferred bean = context.getBean(Deferred.class);
+		await().until(() -> job(context, "deferred.future").history().size() == 1 && bean.canceled.get());
+		assertThat(job(context, "deferred.future").history().get(0).outcome()).isEqualTo(JobRun.Outcome.RUNNING);
+		bean.result.completeExceptionally(new IOException("late"));
+		Map.of("future", IOException.class, "publisher", IllegalStateException.class, "endless", TimeoutException.class)
+			.forEach((method, failure) -> await().untilAsserted(
+					() -> assertThat(job(context, "deferred." + method).history()).extracting(JobRun::failure)
+						.containsExactly(failure.getName())));
+		assertThat(bean.meters.get("tasks.scheduled.execution")
+			.tags("code.function", "publisher", "outcome", "ERROR")
+			.timer()
+			.count()).isOne();
+	}
+
+	@Test
+	void startupFailsIfAnAgentDropsTheSchedulerQualifier() {
+		ScheduledAnnotationBeanPostProcessor wrapping = new ScheduledAnnotationBeanPostProcessor() {
+
+			@Override
+			protected Runnable createRunnable(Object target, Method method, @Nullable String qualifier) {
+				return super.createRunnable(target, method, qualifier)::run;
+			}
+
+		};
+		ScheduledAnnotationBeanPostProcessor bypassing = new ScheduledAnnotationBeanPostProcessor(
+				new ScheduledTaskRegistrar() {
+
+					@Override
+					public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
+						TaskScheduler scheduler = getScheduler();
+						if (scheduler == null) {
+							return super.scheduleCronTask(task);
+						}
+						var unused = scheduler.schedule(task.getRunnable()::run, task.getTrigger());
+						return null;
+					}
+
+				});
+		for (ScheduledAnnotationBeanPostProcessor agent : List.of(wrapping, bypassing)) {
+			withoutCluster().withBean(ScheduledAnnotationBeanPostProcessor.class, () -> agent)
+				.withBean(Other.class)
+				.run((context) -> assertThat(context).getFailure()
+					.hasStackTraceContaining("'other' would run on every instance, because its task has lost"));
 		}
+	}
+
+	private static ApplicationContextRunner withoutCluster() {
+		return new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class));
 	}
 
 	@Test
 	void jobsRunOnTheSchedulerSetByACustomSchedulingConfigurer() {
 		Tasks tasks = this.instances.start(OwnScheduler.class).getBean(Tasks.class);
-		await().until(() -> tasks.ran.containsKey("rate"));
-		assertThat(tasks.ran.get("rate")).startsWith("own-");
+		await().until(() -> tasks.ran.keySet().equals(ALL) && tasks.ran.get("rate").startsWith("own-"));
 		Tasks second = this.instances.start(OwnScheduler.class).getBean(Tasks.class);
-		await().during(Duration.ofMillis(200)).until(() -> second.ran.keySet().equals(Set.of("plain")));
+		await().during(Duration.ofMillis(200))
+			.until(() -> second.ran.containsKey("plain") && !second.ran.containsKey("once"));
 	}
 
 	@Test
@@ -286,43 +374,36 @@ class ClusterSchedulingTests {
 		ConfigurableApplicationContext context = this.instances.start(Reports.class, "spring.application.name=shop");
 		Report lazy = context.getBean("lazy", Report.class);
 		await().untilAsserted(() -> assertThat(lazy.locks).containsExactly("shop/lazy.send"));
-		Cluster cluster = context.getBean(Cluster.class);
-		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name"))
-			.containsExactly("shop/daily.send", "shop/daily.send#2", "shop/lazy.send", "shop/lazy.send#2"));
-		await()
-			.untilAsserted(() -> assertThat(jobs(cluster, "shop/lazy.send").at("/jobs/0/lastRun/failure").asString(""))
-				.isEqualTo("java.lang.IllegalStateException"));
-		JsonNode first = jobs(cluster, "shop/lazy.send").at("/jobs/0");
-		assertThat(first.at("/lastRun/outcome").asString()).isEqualTo("FAILED");
-		assertThat(first.at("/schedule").asString()).isEqualTo("fixed rate 1 h");
-		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/schedule").asString()).isEqualTo("cron 0 0 0 1 1 *");
-		assertThat(cluster.metadata().get("_cluster/jobs/shop/lazy.send#2", byte[].class).orElseThrow()).asString()
-			.contains("such as 2020-12-31T15:00:00Z");
-		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/nextRun").asString()).as("in the zone of the job")
-			.endsWith("-12-31T15:00:00Z");
-		await().untilAsserted(() -> assertThat(((TicketLocks) cluster.locks()).tickets("", false)).hasSize(1));
+		assertThat(names(context)).containsExactly("shop/daily.send", "shop/daily.send#2", "shop/lazy.send",
+				"shop/lazy.send#2");
+		JobInfo first = await().until(() -> job(context, "lazy.send"), (job) -> job.lastFailure() != null);
+		assertThat(first.history()).extracting(JobRun::outcome, JobRun::failure)
+			.containsExactly(tuple(JobRun.Outcome.FAILED, "java.lang.IllegalStateException"));
+		assertThat(first.schedule()).isEqualTo("fixed rate 1 h");
+		JobInfo second = await().until(() -> job(context, "lazy.send#2"), (job) -> job.nextRun() != null);
+		assertThat(second.schedule()).isEqualTo("cron 0 0 0 1 1 * in Asia/Tokyo");
+		assertThat(second.nextRun()).asString().endsWith("-12-31T15:00:00Z");
+		assertThat(((TicketLocks) context.getBean(Cluster.class).locks()).tickets("", false)).isEmpty();
 	}
 
 	@Test
 	void disablingAMethodsFirstScheduleDoesNotChangeTheJobNameOfTheSecond() {
-		Cluster cluster = this.instances.start(PartlyDisabled.class, "spring.application.name=shop")
-			.getBean(Cluster.class);
-		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name")).singleElement()
-			.asString()
-			.endsWith(".send#2"));
+		List<JobInfo> jobs = this.instances.start(PartlyDisabled.class).getBean(ClusterJobs.class).list();
+		assertThat(jobs).extracting((job) -> job.name().replaceAll(".*\\.", ""), JobInfo::disabled)
+			.containsExactly(tuple("send", true), tuple("send#2", false));
 	}
 
 	@Test
 	void recreatedBeanKeepsItsJobNamesAndADuplicateBeanLogsAWarning(CapturedOutput output) {
 		ConfigurableApplicationContext context = this.instances.start(Refreshed.class, "spring.application.name=shop");
 		context.getBeanFactory().destroyBean("report", context.getBean("report"));
-		context.getBean("report");
-		Cluster cluster = context.getBean(Cluster.class);
-		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name"))
-			.containsExactly("shop/report.send", "shop/report.send#2"));
+		Report kept = context.getBean("report", Report.class);
+		assertThat(names(context)).containsExactly("shop/report.send", "shop/report.send#2");
 		assertThat(output).doesNotContain("several objects");
-		context.getBean("report");
+		context.getBeanFactory().destroyBean("report", context.getBean("report"));
 		assertThat(output).contains("Job 'shop/report.send' is defined by several objects");
+		context.getBean(ClusterJobs.class).runNow("report.send#2");
+		await().until(() -> kept.locks.contains("shop/report.send#2"));
 	}
 
 	@Test
@@ -346,30 +427,30 @@ class ClusterSchedulingTests {
 			.run((child) -> await().until(() -> child.getBean(Tasks.class).ran.keySet().equals(ALL)));
 	}
 
-	private static JsonNode jobs(Cluster cluster, @Nullable String prefix) {
-		return JsonMapper.shared()
-			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterInstance) cluster))),
-					ClusterEndpoint.ShowEntries.NONE, null)
-				.look(cluster.name(), "jobs", null, null, prefix, null));
+	private static JobInfo job(ConfigurableApplicationContext context, String name) {
+		return await().until(() -> context.getBean(ClusterJobs.class).find(name), Optional::isPresent).orElseThrow();
+	}
+
+	private static List<String> names(ConfigurableApplicationContext context) {
+		return context.getBean(ClusterJobs.class).list().stream().map(JobInfo::name).toList();
 	}
 
 	@Test
 	void missedRunsAreCountedByAMeter() {
-		ClusterInstance instance = this.instances.start(Tasks.class, "spring.application.name=shop")
-			.getBean(ClusterInstance.class);
+		ConfigurableApplicationContext context = this.instances.start(Nightly.class, "spring.application.name=shop",
+				"cron=* * * * * *");
+		ClusterInstance instance = context.getBean(ClusterInstance.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
 		new ClusterMetrics(List.of(ClusterParts.of(instance, List.of(instance))), null).bindTo(meters);
-		await().until(() -> !jobs(instance, null).findValues("lastRun").isEmpty()
-				&& jobs(instance, null).at("/total").asInt() == 5);
-		String job = jobs(instance, null).findValuesAsString("name").get(0);
-		assertThat(job).endsWith(".cron");
+		await().until(() -> !job(context, "nightly").history().isEmpty());
 		FunctionCounter late = meters.get("submarine.cluster.jobs.missed")
-			.tags("name", job, "cause", "late")
+			.tags("name", "shop/nightly", "cause", "late")
 			.functionCounter();
 		double before = late.count();
-		ClusterLock blocking = instance.locks().acquire("jobs/" + job);
-		await().during(Duration.ofMillis(2_100)).until(blocking::isHeld);
-		blocking.close();
+		context.pause();
+		Instant twoRunsLater = Instant.now().plusMillis(2_500);
+		await().until(() -> Instant.now().isAfter(twoRunsLater));
+		context.restart();
 		await().until(() -> late.count() > before);
 	}
 
@@ -408,40 +489,75 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void warningsAreLoggedForUnawaitedAsyncOrReactiveJobsAndImpossibleCronDates(CapturedOutput output) {
-		this.instances.start(Doubtful.class, "submarine.cluster.enabled=false");
-		assertThat(output)
-			.contains("Doubtful.async is asynchronous", "Doubtful.reactive is reactive",
-					"Doubtful.never will never run")
-			.doesNotContain("Doubtful.locked is", "Doubtful.awaited is");
+	void voidAsyncJobFailsTheStartup() {
+		withoutCluster().withUserConfiguration(Unawaitable.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("Unawaitable.async is annotated with @Async and returns void"));
+	}
+
+	@Test
+	void warningIsLoggedForAnImpossibleCronDate(CapturedOutput output) {
+		this.instances.start(Nightly.class, "cron=0 0 0 30 2 *");
+		assertThat(output).contains("Job 'nightly' will never run");
 	}
 
 	@EnableScheduling
-	static class Doubtful {
+	static class Unawaitable {
 
 		@Async
 		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
 		void async() {
 		}
 
-		@Async
-		@ClusterLocked(name = "a")
-		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
-		void locked() {
+	}
+
+	@EnableScheduling
+	@Component("deferred")
+	static class Deferred extends RegisteredJobsTests.Observed implements SchedulingConfigurer {
+
+		final CompletableFuture<Void> result = new CompletableFuture<>();
+
+		final AtomicBoolean canceled = new AtomicBoolean();
+
+		@Override
+		public void configureTasks(ScheduledTaskRegistrar registrar) {
+			registrar.setObservationRegistry(observations());
 		}
 
-		@Scheduled(fixedRate = 1000, scheduler = "clusterScheduler")
-		Mono<Void> reactive() {
-			return Mono.empty();
+		@Scheduled(fixedRateString = "1d", scheduler = "clusterScheduler")
+		Future<Void> future() {
+			return this.result;
 		}
 
-		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
-		Mono<Void> awaited() {
-			return Mono.empty();
+		@Scheduled(fixedRateString = "1d", scheduler = "clusterScheduler")
+		Mono<Long> publisher() {
+			return Mono.delay(Duration.ofMillis(20)).then(Mono.error(new IllegalStateException("late")));
 		}
 
-		@Scheduled(cron = "0 0 0 30 2 *", scheduler = "clusterScheduler")
-		void never() {
+		@JobOptions(timeout = "1s")
+		@Scheduled(fixedRateString = "1d", scheduler = "clusterScheduler")
+		Mono<Object> endless() {
+			return Mono.never().doOnCancel(() -> this.canceled.set(true));
+		}
+
+	}
+
+	@EnableScheduling
+	static class Renamed {
+
+		@JobOptions(name = "${name:daily.send}", timeout = "${timeout:200ms}")
+		@Scheduled(fixedRateString = "1h", scheduler = "clusterScheduler")
+		void mail() throws InterruptedException {
+			new CountDownLatch(1).await();
+		}
+
+	}
+
+	static class Other {
+
+		@JobOptions(name = "other")
+		@Scheduled(cron = "@yearly", scheduler = "clusterScheduler")
+		void run() {
 		}
 
 	}
@@ -463,7 +579,9 @@ class ClusterSchedulingTests {
 		@Scheduled(fixedRateString = "1h", scheduler = "clusterScheduler")
 		@Scheduled(cron = "@yearly", zone = "Asia/Tokyo", scheduler = "clusterScheduler")
 		void send() {
-			this.locks.add(ClusterLock.current().orElseThrow().key().replaceAll("_cluster/locks/jobs/|/!.*", ""));
+			if (ClusterLock.current().orElseThrow().isHeld()) {
+				this.locks.add(TaskContext.current().orElseThrow().id());
+			}
 			throw new IllegalStateException("no mail server");
 		}
 
@@ -497,30 +615,16 @@ class ClusterSchedulingTests {
 	}
 
 	@EnableScheduling
-	static class Nightly implements SchedulingConfigurer {
+	static class Nightly {
 
-		final AtomicInteger runs = new AtomicInteger();
-
-		private final ThreadPoolTaskScheduler scheduler;
-
-		Nightly(ThreadPoolTaskScheduler scheduler, Environment environment) {
-			this.scheduler = scheduler;
-			Instant now = OffsetDateTime.parse(environment.getRequiredProperty("now")).toInstant();
-			scheduler.setClock(Clock.fixed(now, ZoneOffset.UTC));
+		@Bean
+		ThreadPoolTaskSchedulerCustomizer clock(Environment environment) {
+			return (scheduler) -> scheduler.setClock(Clock.system(ZoneId.of(environment.getProperty("clock", "UTC"))));
 		}
 
-		/**
-		 * Sets the scheduler explicitly, because Spring's default scheduler lookup does
-		 * not expose the clock of the scheduler bean.
-		 */
-		@Override
-		public void configureTasks(ScheduledTaskRegistrar registrar) {
-			registrar.setTaskScheduler(this.scheduler);
-		}
-
-		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin", scheduler = "clusterScheduler")
+		@JobOptions(name = "nightly")
+		@Scheduled(cron = "${cron:@yearly}", zone = "${zone:}", scheduler = "clusterScheduler")
 		void run() {
-			this.runs.incrementAndGet();
 		}
 
 	}
@@ -571,6 +675,8 @@ class ClusterSchedulingTests {
 		/** Maps each kind of task to the name of the thread that last ran it. */
 		final Map<String, String> ran = new ConcurrentHashMap<>();
 
+		final List<Instant> cronTimes = new CopyOnWriteArrayList<>();
+
 		@Scheduled(fixedDelay = 20)
 		void plain() {
 			ran("plain");
@@ -588,6 +694,7 @@ class ClusterSchedulingTests {
 
 		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 		void cron() {
+			TaskContext.current().ifPresent((run) -> this.cronTimes.add(run.planned()));
 			ran("cron");
 		}
 

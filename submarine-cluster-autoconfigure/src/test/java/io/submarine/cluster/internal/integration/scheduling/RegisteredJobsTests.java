@@ -1,10 +1,12 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -19,7 +21,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.lock.ThreadLocks;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.task.Run;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobInfo;
@@ -28,6 +33,7 @@ import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.job.RepeatIfInterrupted;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.task.TaskContext;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +54,17 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -92,7 +102,7 @@ class RegisteredJobsTests {
 		await().until(() -> locks.get().size() == 1);
 		jobs.runNow("remind");
 		await().until(() -> locks.get().size() == 2);
-		assertThat(locks.get()).allMatch((key) -> key.contains("jobs/shop/remind/"));
+		assertThat(locks.get()).doesNotHaveDuplicates().allMatch((key) -> key.startsWith("_cluster/claims/"));
 		assertThat(jobs.find("shop/remind").orElseThrow().history()).extracting(JobRun::manual)
 			.containsExactly(true, false);
 	}
@@ -103,7 +113,7 @@ class RegisteredJobsTests {
 		ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
 		ClusterJobs jobs = context.getBean(ClusterJobs.class);
 		scheduler.schedule("report", YEARLY, this.runs::incrementAndGet);
-		JobInfo created = await().until(() -> jobs.find("report"), Optional::isPresent).orElseThrow();
+		JobInfo created = await().until(() -> jobs.find("report").orElseThrow(), (job) -> job.nextRun() != null);
 		assertThat(created.nextRun()).asString().endsWith("-12-31T15:00:00Z");
 		scheduler.reschedule("report", OFTEN);
 		await().until(() -> this.runs.get() > 2);
@@ -117,6 +127,93 @@ class RegisteredJobsTests {
 		await().until(() -> jobs.find("report").orElseThrow().disabled());
 		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> jobs.runNow("report"))
 			.withMessageContaining("was removed");
+	}
+
+	@Test
+	void rescheduleAndRemoveOnOneInstanceApplyToBothUntilTheOtherOneChangesTheJob() {
+		ConfigurableApplicationContext first = this.instances.start(Object.class, SHOP);
+		ConfigurableApplicationContext second = this.instances.start(Object.class, SHOP);
+		ClusterScheduler one = first.getBean(ClusterScheduler.class);
+		ClusterScheduler other = second.getBean(ClusterScheduler.class);
+		one.schedule("report", OFTEN, this.runs::incrementAndGet);
+		other.schedule("report", OFTEN, this.runs::incrementAndGet);
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> other.schedule("report", OFTEN, this.runs::incrementAndGet));
+		one.reschedule("report", YEARLY);
+		awaitNoMoreRuns(first);
+		other.reschedule("report", OFTEN);
+		awaitAnotherRun();
+		one.remove("report");
+		awaitNoMoreRuns(first);
+		other.schedule("report", OFTEN, this.runs::incrementAndGet);
+		awaitAnotherRun();
+	}
+
+	private void awaitNoMoreRuns(ConfigurableApplicationContext caller) {
+		await().until(() -> report(caller).history().stream().noneMatch((run) -> run.outcome() == Outcome.RUNNING));
+		int before = this.runs.get();
+		await().during(Duration.ofMillis(300)).until(() -> this.runs.get() == before);
+	}
+
+	private void awaitAnotherRun() {
+		int before = this.runs.get();
+		await().until(() -> this.runs.get() > before);
+	}
+
+	private static JobInfo report(ConfigurableApplicationContext context) {
+		return context.getBean(ClusterJobs.class).find("report").orElseThrow();
+	}
+
+	@Test
+	void removeDuringTheShutdownStaysLocal() {
+		ConfigurableApplicationContext staying = this.instances.start(Object.class, SHOP);
+		ConfigurableApplicationContext leaving = this.instances.start(CleansUp.class, SHOP);
+		for (ConfigurableApplicationContext each : List.of(staying, leaving)) {
+			each.getBean(ClusterScheduler.class).schedule("report", OFTEN, this.runs::incrementAndGet);
+			assertThat(report(each).disabled()).isFalse();
+		}
+		leaving.close();
+		assertThat(report(staying).disabled()).isFalse();
+		awaitAnotherRun();
+	}
+
+	@Test
+	void rescheduleKeepsTheRepetitionUnlessTheScheduleSpecifiesOne() {
+		ConfigurableApplicationContext context = this.instances.start(Object.class, SHOP);
+		ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
+		Supplier<Integer> crashes = () -> context.getBean(ClusterInstance.class)
+			.jobs()
+			.view("report")
+			.orElseThrow()
+			.getPolicy()
+			.getMaxCrashes();
+		scheduler.schedule("report", OFTEN.repeatIfInterrupted(3), this.runs::incrementAndGet);
+		scheduler.reschedule("report", YEARLY);
+		assertThat(crashes.get()).isEqualTo(2);
+		scheduler.reschedule("report", YEARLY.repeatIfInterrupted(1));
+		assertThat(crashes.get()).isZero();
+		ConfigurableApplicationContext other = this.instances.start(Object.class, SHOP);
+		other.getBean(ClusterScheduler.class)
+			.schedule("report", YEARLY.repeatIfInterrupted(5), this.runs::incrementAndGet);
+		assertThat(report(other).disabled()).isFalse();
+		scheduler.reschedule("report", OFTEN);
+		assertThat(crashes.get()).as("the repetition that another instance has set").isEqualTo(4);
+	}
+
+	@Test
+	void cronTimeThatPassedWhileTheJobWasDisabledDoesNotRun() {
+		ConfigurableApplicationContext context = this.instances.start(Object.class, SHOP);
+		ClusterScheduler scheduler = context.getBean(ClusterScheduler.class);
+		scheduler.schedule("report", JobSchedule.cron("-"), this.runs::incrementAndGet);
+		assertThat(report(context).disabled()).isTrue();
+		LocalTime passed = LocalTime.ofInstant(Instant.now().plusSeconds(1), ZoneOffset.UTC);
+		Instant later = Instant.now().plusMillis(1_100);
+		await().until(() -> Instant.now().isAfter(later));
+		scheduler.reschedule("report",
+				JobSchedule.cron(passed.getSecond() + " " + passed.getMinute() + " * * * *", ZoneOffset.UTC));
+		JobInfo planned = await().until(() -> report(context), (job) -> job.nextRun() != null);
+		assertThat(planned.nextRun()).isAfter(later.plusSeconds(3_000));
+		assertThat(planned.history()).isEmpty();
 	}
 
 	@Test
@@ -195,8 +292,8 @@ class RegisteredJobsTests {
 	void annotatedRunThatFailsAfterLosingItsLockIsRepeated() {
 		ConfigurableApplicationContext context = this.instances.start(Repeated.class, SHOP);
 		ClusterJobs jobs = context.getBean(ClusterJobs.class);
-		await().until(() -> context.getBean(Repeated.class).attempts.get() == 1);
-		this.instances.endLeaseOf("jobs/shop/repeated.run");
+		await().until(() -> context.getBean(Repeated.class).lock != null);
+		ClusterSchedulingTests.endLeaseOf(context, context.getBean(Repeated.class).lock);
 		await().untilAsserted(() -> assertThat(jobs.find("repeated.run").orElseThrow().history())
 			.extracting(JobRun::attempt, JobRun::outcome)
 			.containsExactly(tuple(2, Outcome.SUCCEEDED), tuple(1, Outcome.INTERRUPTED)));
@@ -231,7 +328,7 @@ class RegisteredJobsTests {
 	}
 
 	@Test
-	void runThatStopsItsApplicationUsesUpAnAttempt(CapturedOutput output) {
+	void runThatStopsItsApplicationUsesUpAnAttempt() {
 		JobSchedule schedule = JobSchedule.fixedRate(Duration.ofDays(1)).repeatIfInterrupted();
 		ConfigurableApplicationContext staying = this.instances.start(Scheduling.class, SHOP);
 		ConfigurableApplicationContext leaving = this.instances.start(Scheduling.class, SHOP);
@@ -242,8 +339,13 @@ class RegisteredJobsTests {
 			this.runs.incrementAndGet();
 		});
 		await().until(() -> this.runs.get() == 1);
-		staying.getBean(ClusterScheduler.class).schedule("report", schedule, this.runs::incrementAndGet);
-		await().until(() -> output.getAll().contains("repeats the run as attempt 2 of 2"));
+		CompletableFuture<StoredTask> repetition = new CompletableFuture<>();
+		staying.getBean(ClusterScheduler.class)
+			.schedule("report", schedule,
+					() -> repetition.complete(((Run) TaskContext.current().orElseThrow()).task()));
+		assertThat(repetition).succeedsWithin(Duration.ofSeconds(30))
+			.extracting(StoredTask::getCrashes, StoredTask::getShutdowns)
+			.containsExactly(1, 0);
 	}
 
 	@Test
@@ -265,10 +367,10 @@ class RegisteredJobsTests {
 
 	@Test
 	void misusedRepetitionAnnotationIsReported(CapturedOutput output) {
-		withoutCluster().withBean(Misused.class)
+		withoutCluster().withBean("misused", Misused.class)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessageContainingAll("Misused.run", "is 0", "from 1 to 10"));
+				.hasMessageContainingAll("misused.run", "is 0", "from 1 to 10"));
 		assertThat(output).contains("@RepeatIfInterrupted has no effect on");
 	}
 
@@ -332,20 +434,39 @@ class RegisteredJobsTests {
 
 		final AtomicInteger attempts = new AtomicInteger();
 
+		volatile ClusterLock lock;
+
 		@Scheduled(fixedRateString = "1d", scheduler = "clusterScheduler")
 		@RepeatIfInterrupted
 		void run() {
 			if (this.attempts.incrementAndGet() == 1) {
-				ClusterLock lock = ClusterLock.current().orElseThrow();
-				await().until(() -> !lock.isHeld());
+				this.lock = ClusterLock.current().orElseThrow();
+				await().until(() -> !this.lock.isHeld());
 				throw new IllegalStateException("rolled back");
 			}
 		}
 
 	}
 
+	record CleansUp(ClusterScheduler scheduler, ClusterJobs jobs) {
+
+		@EventListener(ContextClosedEvent.class)
+		@Order(Ordered.HIGHEST_PRECEDENCE)
+		void close() {
+			this.scheduler.remove("report");
+			// The call waits until a removal has been sent.
+			this.jobs.list();
+		}
+
+	}
+
 	static class Misused {
 
+		@RepeatIfInterrupted
+		void local() {
+		}
+
+		@Scheduled(cron = "@daily", scheduler = "clusterScheduler")
 		@RepeatIfInterrupted(maxAttempts = 0)
 		void run() {
 		}

@@ -61,6 +61,10 @@ public final class CallingThread {
 				&& TransactionSynchronizationManager.isActualTransactionActive();
 	}
 
+	public static boolean isInWritableTransaction() {
+		return isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+	}
+
 	/**
 	 * Returns whether the current thread is known to be handling an HTTP request.
 	 */
