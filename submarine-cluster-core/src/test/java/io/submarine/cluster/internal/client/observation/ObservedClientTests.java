@@ -288,7 +288,8 @@ class ObservedClientTests {
 
 	static Stream<Method> calls() {
 		return Stream.of(ObservedClient.class.getDeclaredMethods())
-			.filter((method) -> Modifier.isPublic(method.getModifiers()) && !method.getName().matches("listAll|store"));
+			.filter((method) -> Modifier.isPublic(method.getModifiers())
+					&& !method.getName().matches("listAll|store|run"));
 	}
 
 }
