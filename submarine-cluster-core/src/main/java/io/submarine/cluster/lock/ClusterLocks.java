@@ -135,9 +135,7 @@ public interface ClusterLocks {
 	 * becoming a candidate, use {@link #holder}.
 	 * @param name the name of the election
 	 * @return the election. Calls with the same name return the same object.
-	 * @throws io.submarine.cluster.NotAppliedException if the name is invalid or starts
-	 * with {@code scheduled-tasks/}. That prefix is reserved for the elections of
-	 * scheduled jobs, which only instances that can run those jobs may win.
+	 * @throws io.submarine.cluster.NotAppliedException if the name is invalid
 	 * @see LeadershipEvent
 	 */
 	LeaderElection election(String name);

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -13,15 +12,14 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * Implements a leader election by repeatedly queuing for a lock, and notifies a listener
  * when this instance gains or loses that lock.
  * <p>
  * All steps, including the listener calls, run one at a time on one loop. As a result,
- * the lock is released and requested again only after the listener has returned. For the
- * application's elections, that loop uses the threads reserved for user code.
+ * the lock is released and requested again only after the listener has returned. That
+ * loop uses the threads reserved for user code.
  */
 final class Election implements LeaderElection {
 
@@ -55,12 +53,6 @@ final class Election implements LeaderElection {
 	 * The last event that was published. Accessed only on the {@code steps} loop.
 	 */
 	private @Nullable LeadershipEvent published;
-
-	/**
-	 * Whether this instance is temporarily unable to act as the election leader. Accessed
-	 * only on the {@code steps} loop.
-	 */
-	private boolean suspended;
 
 	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
 		this.name = name;
@@ -129,24 +121,8 @@ final class Election implements LeaderElection {
 					this.pause);
 	}
 
-	/**
-	 * Steps down, and does not campaign until the given stage completes. Unlike
-	 * {@link #resign}, this method does not change whether the instance wants to be a
-	 * candidate, so the end of a suspension cannot undo a drain or a shutdown.
-	 */
-	void suspend(CompletionStage<?> until) {
-		this.steps.execute(() -> {
-			this.suspended = true;
-			stepDown();
-			var unused = until.whenCompleteAsync(Callbacks.logged((value, failure) -> {
-				this.suspended = false;
-				campaign();
-			}), this.steps);
-		});
-	}
-
 	private void campaign() {
-		if (!this.candidate || this.suspended || this.waiter != null) {
+		if (!this.candidate || this.waiter != null) {
 			return;
 		}
 		Waiter waiting = this.locks.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, PURPOSE));
@@ -194,20 +170,10 @@ final class Election implements LeaderElection {
 		}
 		publishStepDown();
 		if (this.leadership == lock && lock.isHeld()) {
-			logger.atLevel(logLevel())
-				.log("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
-						lock.token(),
-						this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", so it runs the scheduled jobs" : "");
+			logger.info("This instance is now the leader of election '{}' with fencing token {}", this.name,
+					lock.token());
 			publish(lock.token());
 		}
-	}
-
-	/**
-	 * Every registration of a job causes new elections, so the jobs report only the
-	 * lasting result.
-	 */
-	private Level logLevel() {
-		return this.name.startsWith(TicketLocks.REGISTERED_JOB_ELECTIONS) ? Level.DEBUG : Level.INFO;
 	}
 
 	private void stepDown() {
@@ -222,7 +188,7 @@ final class Election implements LeaderElection {
 
 	private void publishStepDown() {
 		if (this.published != null && this.published.leader()) {
-			logger.atLevel(logLevel()).log("This instance is no longer the leader of election '{}'", this.name);
+			logger.info("This instance is no longer the leader of election '{}'", this.name);
 			publish(0);
 		}
 	}

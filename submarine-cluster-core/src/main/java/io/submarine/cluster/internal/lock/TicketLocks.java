@@ -49,17 +49,6 @@ import org.slf4j.Logger;
  */
 public final class TicketLocks implements ClusterLocks {
 
-	/**
-	 * The name prefix of the elections that decide which instance runs the scheduled
-	 * jobs.
-	 */
-	public static final String JOB_ELECTIONS = "scheduled-tasks/";
-
-	/**
-	 * The name prefix of the job elections for jobs that are registered in code.
-	 */
-	public static final String REGISTERED_JOB_ELECTIONS = JOB_ELECTIONS + "registered-";
-
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
@@ -91,12 +80,6 @@ public final class TicketLocks implements ClusterLocks {
 	private volatile boolean stopped;
 
 	/**
-	 * The reading of the monotonic clock at which this instance last joined its elections
-	 * or began to trust its lease.
-	 */
-	private volatile long candidateSince;
-
-	/**
 	 * The elections by name. Modified only while synchronized on "this".
 	 */
 	private final Map<String, Election> elections = new ConcurrentSkipListMap<>();
@@ -105,12 +88,6 @@ public final class TicketLocks implements ClusterLocks {
 	 * Whether this instance currently takes part in its elections. Guarded by "this".
 	 */
 	private boolean candidate;
-
-	/**
-	 * Completes when this instance has resigned from all elections that were removed
-	 * through {@link #leaveElection}. Guarded by "this".
-	 */
-	private CompletableFuture<?> left = CompletableFuture.completedFuture(true);
 
 	// The fields below are accessed only on the LockCalls executor.
 
@@ -475,7 +452,6 @@ public final class TicketLocks implements ClusterLocks {
 				LockLease granted = new LockLease(this.lockCalls, reply.getLease().getId(), this.ttl, sentAt,
 						this::leaseLost);
 				this.lease = granted;
-				this.candidateSince = this.lockCalls.nanoTime();
 				granted.start(this::trustChanged);
 				return granted;
 			}, this.lockCalls);
@@ -484,7 +460,6 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	private void trustChanged() {
-		this.candidateSince = this.lockCalls.nanoTime();
 		List.copyOf(this.queues.values()).forEach(LockQueue::trustChanged);
 	}
 
@@ -493,68 +468,17 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	@Override
-	public LeaderElection election(String name) {
-		if (name.startsWith(JOB_ELECTIONS)) {
-			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					("Cannot join election '%.400s' because it is reserved for scheduled jobs. If this "
-							+ "instance won the election, the jobs would not run on any instance. To find the election "
-							+ "leader, use ClusterLocks.holder.")
-						.formatted(name),
-					null);
-		}
+	public synchronized LeaderElection election(String name) {
 		this.unstableNames.check(name);
-		return findOrAdd(name, this.lockCalls.client.callbacks(CallbackPool.ELECTION), this.events);
-	}
-
-	/**
-	 * Joins an election that the library uses internally.
-	 * @param name the name of the election
-	 * @param listener the consumer of the election's events, which are not published to
-	 * the application. The consumer must not block
-	 * @return the election
-	 */
-	public LeaderElection joinElection(String name, Consumer<LeadershipEvent> listener) {
-		return findOrAdd(name, this.lockCalls.client.ownTasks(), listener);
-	}
-
-	/**
-	 * Leaves an election that was joined with {@link #joinElection}. Returns without
-	 * waiting for the resignation to complete.
-	 */
-	public synchronized void leaveElection(String name) {
-		this.left = CompletableFuture.allOf(this.left, Objects.requireNonNull(this.elections.remove(name)).resign());
-		notifyObserver((observing) -> observing.electionRemoved(name));
-	}
-
-	/**
-	 * Resigns from an election, and becomes a candidate again when the given stage
-	 * completes. Does nothing if this instance has left the election.
-	 */
-	public void suspendElection(String name, CompletionStage<?> until) {
-		Election election = this.elections.get(name);
-		if (election != null) {
-			election.suspend(until);
-		}
-	}
-
-	/**
-	 * Queries the candidates of an election in their order, beginning with its leader.
-	 * Does not block.
-	 */
-	public CompletableFuture<List<Ticket>> candidates(String election) {
-		return this.lockCalls.list(Ticket.prefixOf(Ticket.storedName(election)), Query.Consistency.LINEARIZABLE)
-			.thenApply((listing) -> listing.tickets().stream().map(Ticket::of).toList());
-	}
-
-	private synchronized Election findOrAdd(String name, Executor executor, Consumer<LeadershipEvent> listener) {
 		Election existing = this.elections.get(name);
 		if (existing != null) {
 			return existing;
 		}
 		var unused = Ticket.storedName(name);
+		Executor executor = this.lockCalls.client.callbacks(CallbackPool.ELECTION);
 		Election election = new Election(name, this,
 				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.ttl.dividedBy(3),
-				listener);
+				this.events);
 		this.elections.put(name, election);
 		notifyObserver((observing) -> observing.electionAdded(name, election));
 		if (this.candidate) {
@@ -569,17 +493,7 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public synchronized void joinElections() {
 		this.candidate = true;
-		this.candidateSince = this.lockCalls.nanoTime();
 		this.elections.values().forEach(Election::join);
-	}
-
-	/**
-	 * Returns for how long this instance has been able to win an election, without being
-	 * drained and without a lapse or loss of its lease. The result is meaningful only
-	 * while this instance is the leader of an election.
-	 */
-	public Duration candidacyAge() {
-		return Duration.ofNanos(this.lockCalls.nanoTime() - this.candidateSince);
 	}
 
 	/**
@@ -590,8 +504,7 @@ public final class TicketLocks implements ClusterLocks {
 	public synchronized CompletableFuture<Void> resign() {
 		this.candidate = false;
 		return CompletableFuture
-			.allOf(Stream.concat(Stream.of(this.left), this.elections.values().stream().map(Election::resign))
-				.toArray(CompletableFuture[]::new));
+			.allOf(this.elections.values().stream().map(Election::resign).toArray(CompletableFuture[]::new));
 	}
 
 	/**
@@ -707,8 +620,6 @@ public final class TicketLocks implements ClusterLocks {
 		void waited(Outcome outcome, long nanos);
 
 		void electionAdded(String name, LeaderElection election);
-
-		void electionRemoved(String name);
 
 	}
 

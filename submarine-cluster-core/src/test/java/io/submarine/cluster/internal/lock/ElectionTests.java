@@ -20,7 +20,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -62,13 +61,6 @@ class ElectionTests {
 		assertThat(this.b.locks.holder("x")).contains("a");
 		this.a.locks.resign().join();
 		assertThat(this.b.locks.holder("x")).isEmpty();
-	}
-
-	@Test
-	void applicationCannotJoinAnElectionReservedForScheduledJobs() {
-		assertThatExceptionOfType(NotAppliedException.class)
-			.isThrownBy(() -> this.a.locks.election("scheduled-tasks/0123"))
-			.withMessageContaining("ClusterLocks.holder");
 	}
 
 	@Test

@@ -80,8 +80,9 @@ class LapsedLockTests {
 	@Test
 	void electionLeaderStepsDownAndResumesWithTheSameToken() {
 		List<Long> tokens = new CopyOnWriteArrayList<>();
-		LeaderElection election = this.locks.joinElection("e", (event) -> tokens.add(event.token()));
-		this.locks.joinElections();
+		TicketLocks candidate = this.cluster.newInstance("b", (event) -> tokens.add(event.token()));
+		LeaderElection election = candidate.election("e");
+		candidate.joinElections();
 		await().until(() -> tokens.stream().anyMatch((published) -> published != 0));
 		long token = election.token();
 		this.cluster.pause();

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.lock.LeadershipEvent;
 
 import static org.awaitility.Awaitility.await;
 
@@ -30,9 +32,12 @@ public final class SteppedLocks implements AutoCloseable {
 	private final Loop loop = new SteppedLoop();
 
 	public TicketLocks newInstance(String id) {
-		return new TicketLocks(new LockCalls(this.client, Duration.ofSeconds(20), this.loop), () -> id, TTL,
-				(event) -> {
-				});
+		return newInstance(id, (event) -> {
+		});
+	}
+
+	TicketLocks newInstance(String id, Consumer<LeadershipEvent> events) {
+		return new TicketLocks(new LockCalls(this.client, Duration.ofSeconds(20), this.loop), () -> id, TTL, events);
 	}
 
 	public Loop loop() {

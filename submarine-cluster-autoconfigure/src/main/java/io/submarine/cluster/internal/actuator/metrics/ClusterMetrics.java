@@ -94,8 +94,8 @@ public final class ClusterMetrics implements MeterBinder {
 				Topics topics = services.topics();
 				topics.whenUsed(updates.defer(Runnable.class, () -> bindTopics(topics, meters), "run"));
 				TicketLocks locks = services.locks();
-				locks.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded",
-						"electionRemoved"));
+				locks
+					.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded"));
 				JobMonitor jobs = services.engine().monitor();
 				jobs.observe(updates.defer(JobMonitor.Observer.class, new JobMeters(jobs, meters), "jobAdded",
 						"counterAdded", "jobRemoved"));

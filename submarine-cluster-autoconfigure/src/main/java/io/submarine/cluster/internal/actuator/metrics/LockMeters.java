@@ -42,13 +42,4 @@ final class LockMeters implements TicketLocks.Observer {
 					() -> election.isLeader() ? 1 : 0);
 	}
 
-	/**
-	 * Removes the gauge of an election that this instance has left. A remaining gauge
-	 * would report 0 and could be mistaken for an election without a leader.
-	 */
-	@Override
-	public void electionRemoved(String name) {
-		this.meters.with("election", name).remove("election.leading");
-	}
-
 }
