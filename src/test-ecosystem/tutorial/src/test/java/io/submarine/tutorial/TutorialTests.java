@@ -3,8 +3,11 @@ package io.submarine.tutorial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.testing.FreePorts;
@@ -127,21 +130,21 @@ class TutorialTests {
 	}
 
 	/**
-	 * Waits for two runs, which would be on different instances if the job were local.
+	 * Waits for two runs, and returns the instance of the last one. If the job were
+	 * local, two instances would log a run for the same period of five seconds.
 	 */
 	private static Instance awaitJobOnOnlyOne(List<Instance> instances, int orders) {
-		List<Instance> runners = await().until(() -> {
-			List<Instance> runs = new ArrayList<>();
+		NavigableMap<Long, Instance> runs = new TreeMap<>();
+		await().until(() -> {
 			for (Instance instance : instances) {
-				instance.log()
-					.lines()
-					.filter((line) -> line.endsWith(JOB + orders))
-					.forEach((line) -> runs.add(instance));
+				instance.log().lines().filter((line) -> line.endsWith(JOB + orders)).forEach((line) -> {
+					long period = OffsetDateTime.parse(line.substring(0, line.indexOf(' '))).toEpochSecond() / 5;
+					assertThat(runs.put(period, instance)).as(line).isIn(null, instance);
+				});
 			}
-			return runs;
-		}, (runs) -> runs.size() >= 2);
-		assertThat(runners).containsOnly(runners.get(0));
-		return runners.get(0);
+			return runs.size() >= 2;
+		});
+		return runs.lastEntry().getValue();
 	}
 
 	private void edit(Shop shop, String heading) throws IOException {

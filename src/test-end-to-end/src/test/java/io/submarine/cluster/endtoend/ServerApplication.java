@@ -6,11 +6,13 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.task.TaskContext;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -30,7 +32,7 @@ class ServerApplication {
 
 	private final Cluster cluster;
 
-	private final AtomicInteger runs = new AtomicInteger();
+	private final List<String> runs = new CopyOnWriteArrayList<>();
 
 	ServerApplication(Cluster cluster) {
 		this.cluster = cluster;
@@ -38,7 +40,7 @@ class ServerApplication {
 
 	@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 	void job() {
-		this.runs.incrementAndGet();
+		this.runs.add(TaskContext.current().orElseThrow().planned().toString());
 	}
 
 	private Object execute(String... command) {
@@ -46,7 +48,7 @@ class ServerApplication {
 			return switch (command[0]) {
 				case "role" -> this.cluster.view().role();
 				case "voters" -> this.cluster.view().servers().size();
-				case "runs" -> this.runs.get();
+				case "runs" -> String.join(" ", this.runs);
 				case "put" -> this.cluster.metadata().put(command[1], command[2]);
 				case "get" -> this.cluster.metadata().get(command[1], String.class).orElse("absent");
 				case "lock" -> {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +55,7 @@ class ThreeServersTests {
 		this.servers.get(0).call("put greeting hello");
 		assertThat(responses("get greeting")).containsExactly("hello", "hello", "hello");
 		await("three voters").until(() -> responses("voters").equals(List.of("3", "3", "3")));
-		awaitJobOnOneServer();
+		assertEachRunIsOnOneServer();
 
 		ServerProcess leader = await("a leader")
 			.until(() -> this.servers.stream().filter((server) -> server.call("role").equals("LEADER")).findAny(),
@@ -73,7 +73,7 @@ class ThreeServersTests {
 		assertThat(responses("get greeting")).containsExactly("again", "again");
 		assertThat(acquireLock(this.servers.get(0))).isGreaterThan(firstToken);
 		assertThat(this.servers.get(1).call("lock report")).isEqualTo("busy");
-		awaitJobOnOneServer();
+		assertEachRunIsOnOneServer();
 		for (ServerProcess server : this.servers) {
 			assertNoJvmWarnings(server);
 		}
@@ -92,22 +92,18 @@ class ThreeServersTests {
 			.parseLong(await("the lock").until(() -> server.call("lock report"), (token) -> !token.equals("busy")));
 	}
 
-	/** Waits until one server has run the job twice while no other server has run it. */
-	private void awaitJobOnOneServer() {
-		await("runs of the job on exactly one server").until(() -> {
-			List<Integer> before = runs();
-			List<Integer> after = await("two runs of the job").until(this::runs,
-					(runs) -> indexes().anyMatch((i) -> runs.get(i) >= before.get(i) + 2));
-			return indexes().filter((i) -> after.get(i) > before.get(i)).count() == 1;
-		});
+	private void assertEachRunIsOnOneServer() {
+		int before = runs().size();
+		assertThat(await("three runs of the job").until(this::runs, (runs) -> runs.size() >= before + 3))
+			.doesNotHaveDuplicates();
 	}
 
-	private IntStream indexes() {
-		return IntStream.range(0, this.servers.size());
-	}
-
-	private List<Integer> runs() {
-		return responses("runs").stream().map(Integer::valueOf).toList();
+	/** Returns the scheduled times for which the servers have run the job. */
+	private List<String> runs() {
+		return responses("runs").stream()
+			.flatMap(Pattern.compile(" ")::splitAsStream)
+			.filter((time) -> !time.isEmpty())
+			.toList();
 	}
 
 	private List<String> responses(String command) {

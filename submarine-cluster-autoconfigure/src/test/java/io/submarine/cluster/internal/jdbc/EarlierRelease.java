@@ -12,6 +12,7 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.TaskView;
@@ -75,14 +76,18 @@ enum EarlierRelease {
 			.forEach((entry) -> lines
 				.add("entry %s version %s created %s modified %s: %s".formatted(entry.getKey(), entry.getVersion(),
 						entry.getCreateRevision(), entry.getModRevision(), entry.getValue().toStringUtf8())));
-		state.list(Keys.JOBS, "", 0).getEntriesList().forEach((entry) -> {
-			JobInfo job = TaskViews.job(TaskView.newBuilder().setTask(OldJobs.parse(entry)).build());
-			lines.add("job %s paused %s".formatted(job.name(), job.paused()));
-			job.history()
-				.forEach(
-						(run) -> lines.add("run %s token %s: %s".formatted(run.started(), run.token(), run.outcome())));
-		});
+		for (Entry entry : state.list(Keys.JOBS, "", 0).getEntriesList()) {
+			lines.addAll(describe(TaskViews.job(TaskView.newBuilder().setTask(OldJobs.parse(entry)).build())));
+		}
 		assertThat(lines).isEqualTo(Files.readAllLines(file(mode, "data.txt")));
+	}
+
+	/** Returns the lines that {@code data.txt} contains for a job. */
+	static List<String> describe(JobInfo job) {
+		List<String> lines = new ArrayList<>(List.of("job %s paused %s".formatted(job.name(), job.paused())));
+		job.history()
+			.forEach((run) -> lines.add("run %s token %s: %s".formatted(run.started(), run.token(), run.outcome())));
+		return lines;
 	}
 
 	void assertLogin(String mode, ClusterState state) throws IOException {

@@ -16,6 +16,7 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.task.TaskContext;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -83,8 +84,17 @@ class LostLockTransactionTests extends PostgresTestSupport {
 		return this.jdbc.sql("select count(*) from booking").query(Integer.class).single();
 	}
 
-	/** Revokes the lease that all locks of this instance share. */
+	/**
+	 * Revokes the lease that all locks of this instance share, and the lease of a job.
+	 */
 	private void loseLocks() {
+		TaskContext.current().map(TaskContext::lock).ifPresent((claim) -> {
+			CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+			claim.onLost(() -> revoked.complete(true));
+			// The key of a claim contains the ID of the worker's lease.
+			this.metadata.leases().revoke(Long.parseLong(claim.key().replaceFirst(".*/(\\d+)-\\d+", "$1")));
+			revoked.join();
+		});
 		CompletableFuture<Boolean> lost = new CompletableFuture<>();
 		this.locks.withLock("probe", LIMIT, (lock) -> {
 			lock.onLost(() -> lost.complete(true));

@@ -3,12 +3,13 @@ package io.submarine.cluster.ecosystem;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -22,6 +23,7 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.session.ClusterSessionRepository;
+import io.submarine.cluster.task.TaskContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -140,17 +142,17 @@ class SpringBootVersionTests {
 	}
 
 	@Test
-	void jobsRunOnOnlyOneInstance() {
+	void eachScheduledTimeRunsOnOnlyOneInstance() {
 		Jobs jobs = context.getBean(Jobs.class);
 		await().atMost(TIMEOUT).until(() -> jobs.heldLock.size() == 3);
 		try (ConfigurableApplicationContext other = startClient()) {
 			Jobs otherJobs = other.getBean(Jobs.class);
 			// The write shows that the client is connected and can compete for the jobs.
 			other.getBean(Cluster.class).metadata().put("connected", true);
-			int runs = jobs.cronRuns.get();
-			await().atMost(TIMEOUT)
-				.until(() -> jobs.cronRuns.get() >= runs + 2 && otherJobs.heldLock.containsKey("local"));
-			assertThat(otherJobs.heldLock).containsOnlyKeys("local");
+			await().atMost(TIMEOUT).until(() -> otherJobs.heldLock.containsKey("local"));
+			int runs = jobs.cronRuns.size() + otherJobs.cronRuns.size();
+			await().atMost(TIMEOUT).until(() -> jobs.cronRuns.size() + otherJobs.cronRuns.size() >= runs + 3);
+			assertThat(Stream.concat(jobs.cronRuns.stream(), otherJobs.cronRuns.stream())).doesNotHaveDuplicates();
 		}
 	}
 
@@ -240,12 +242,12 @@ class SpringBootVersionTests {
 		/** Records for each method that has run whether it held a cluster lock. */
 		final Map<String, Boolean> heldLock = new ConcurrentHashMap<>();
 
-		final AtomicInteger cronRuns = new AtomicInteger();
+		final List<Instant> cronRuns = new CopyOnWriteArrayList<>();
 
 		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 		void cron() {
 			recordRun("cron");
-			this.cronRuns.incrementAndGet();
+			this.cronRuns.add(TaskContext.current().orElseThrow().planned());
 		}
 
 		@Scheduled(fixedDelay = 1_000, scheduler = "clusterScheduler")

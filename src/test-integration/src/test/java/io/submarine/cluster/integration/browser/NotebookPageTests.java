@@ -339,7 +339,7 @@ class NotebookPageTests {
 		cluster.awaitTextIn("[aria-label=Servers] [data-key='%s']".formatted(servers.address(0)), "Unreachable");
 		cluster.awaitTextIn(".verdict",
 				"2 of 3 servers are reachable. If one of the reachable servers fails, the cluster loses its quorum.");
-		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
+		cluster.awaitTextIn("[aria-label=Jobs]", "trashCleaner.deleteOldNotes");
 		cluster.takeScreenshot("server-down");
 		cluster.press("Stop interpreter-1");
 		cluster.find("dialog .primary").click();
@@ -365,7 +365,7 @@ class NotebookPageTests {
 		cluster.reload();
 		cluster.awaitTextIn(".verdict", "No quorum");
 		cluster.awaitTextIn("[aria-label=Members]", ":" + servers.httpPort(1));
-		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
+		cluster.awaitTextIn("[aria-label=Jobs]", "trashCleaner.deleteOldNotes");
 		cluster.takeScreenshot("no-quorum");
 		// After a restart without a quorum, the server has not applied its log, so this
 		// window cannot load the notes until the quorum returns.

@@ -24,7 +24,7 @@ record QuietLog(SampleServers servers) {
 	 * started.
 	 */
 	void checkStart() {
-		awaitScheduledTasks();
+		awaitJob();
 		for (int server = 0; server < 3; server++) {
 			LogLines start = lines(server);
 			assertThat(start.aboveInfo().lines()).isEmpty();
@@ -34,10 +34,8 @@ record QuietLog(SampleServers servers) {
 
 	void killAFollower() {
 		int leader = this.servers.leader();
-		awaitScheduledTasks();
-		// Kill a follower that does not run the jobs, because a job failover would log
-		// additional lines.
-		int killed = (leader + (runsTheTasks((leader + 1) % 3) ? 2 : 1)) % 3;
+		awaitJob();
+		int killed = (leader + 1) % 3;
 		List<LogLines> before = IntStream.range(0, 3).mapToObj(this::lines).toList();
 		this.servers.process(killed).kill();
 		await("the leader says so").atMost(LIMIT)
@@ -81,21 +79,12 @@ record QuietLog(SampleServers servers) {
 		}
 	}
 
-	private void awaitScheduledTasks() {
-		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
-	}
-
-	/**
-	 * Returns whether the server runs the jobs. Only the last election message counts,
-	 * because the log also contains lines from before a restart.
-	 */
-	private boolean runsTheTasks(int server) {
-		return lines(server).lines()
-			.stream()
-			.filter((line) -> line.contains("the leader of election"))
-			.reduce((earlier, later) -> later)
-			.filter((last) -> last.contains("This instance is now the leader of election"))
-			.isPresent();
+	/** Waits for the end of the job's first run. The next run is an hour later. */
+	private void awaitJob() {
+		await().atMost(LIMIT)
+			.until(() -> this.servers.send(0, "GET", "/actuator/cluster/submarine-server/jobs", "")
+				.body()
+				.contains("SUCCEEDED"));
 	}
 
 	private LogLines lines(int server) {

@@ -1,12 +1,14 @@
 package io.submarine.cluster.integration.faults;
 
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
+import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.ReleasedJar;
 import io.submarine.cluster.integration.processes.SampleBuilds;
 import io.submarine.cluster.integration.processes.SampleBuilds.Instance;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Upgrades a cluster in database mode from the earlier releases to this build. Every
@@ -56,7 +59,7 @@ class DatabaseUpgradeTests {
 
 	@ParameterizedTest
 	@MethodSource(ReleasedJar.ALL)
-	void rollingUpdateFailsButUpgradeAndRollbackAfterAStopKeepTheData(ReleasedJar release) throws Exception {
+	void upgradeAfterAStopKeepsTheDataAndARollbackNeedsTheEarlierBackup(ReleasedJar release) throws Exception {
 		Instance old = this.builds.start(release, this.database);
 		old.call("fill");
 		String note = old.createNote();
@@ -69,6 +72,7 @@ class DatabaseUpgradeTests {
 		List<String> data = old.call("data");
 		List<String> logins = old.call("logins");
 		assertThat(logins).hasSize(1);
+		Path earlierBackup = old.backup();
 		old.stop();
 		List<Instance> upgraded = List.of(this.builds.start(this.database), this.builds.start(this.database));
 		for (Instance instance : upgraded) {
@@ -79,15 +83,25 @@ class DatabaseUpgradeTests {
 		assertThat(upgraded.get(0).call("count")).containsExactly("43");
 		assertThat(upgraded.get(1).call("count")).containsExactly("44");
 
-		List<String> restoring = new ArrayList<>(this.database);
-		restoring.add(RESTORE_FROM + upgraded.get(0).backup());
+		await().atMost(ClusterProcesses.LIMIT)
+			.until(() -> upgraded.stream().anyMatch((instance) -> instance.log().contains("now uses format level 2")));
+		assertThat(upgraded.get(0).call("data"))
+			.containsAll(data.stream().filter((line) -> !line.startsWith("entry")).toList());
+		Path laterBackup = upgraded.get(0).backup();
 		for (Instance instance : upgraded) {
 			instance.stop();
 		}
 		deleteAllRows();
-		Instance rolledBack = this.builds.start(release, restoring);
-		assertThat(rolledBack.call("count")).containsExactly("45");
+		assertThat(this.builds.start(release, restoring(laterBackup)).awaitFailure()).contains("format level 2");
+		deleteAllRows();
+		Instance rolledBack = this.builds.start(release, restoring(earlierBackup));
+		assertThat(rolledBack.call("data")).isEqualTo(data);
+		assertThat(rolledBack.call("count")).containsExactly("43");
 		assertThat(rolledBack.get(note)).isEqualTo(content);
+	}
+
+	private List<String> restoring(Path backup) {
+		return Stream.concat(this.database.stream(), Stream.of(RESTORE_FROM + backup)).toList();
 	}
 
 	private void deleteAllRows() throws SQLException {

@@ -253,7 +253,7 @@ final class FaultInjector {
 
 	private Instance start() throws IOException {
 		Instance instance = this.deployment.start(this.database.applicationUrl(),
-				List.of("job=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
+				List.of("job=true", "fenced-tasks=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
 		log("Starting " + instance);
 		this.instances.add(instance);
 		this.launched.add(instance);

@@ -7,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.FencedTasks;
 import io.submarine.cluster.integration.processes.NetworkNamespaces;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.internal.lock.TicketLocks;
@@ -43,9 +44,10 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 
 	/**
 	 * Lets five clients compete for four locks during five minutes of faults, and
-	 * verifies that no lock ever has two holders.
+	 * verifies that no lock ever has two holders. The clients also run
+	 * {@link FencedTasks}.
 	 */
-	void checkHistory() throws InterruptedException {
+	void checkHistory() throws Exception {
 		long seed = System.nanoTime();
 		System.out.println("Seed of the faults: " + seed);
 		SplittableRandom random = new SplittableRandom(seed);
@@ -77,6 +79,7 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		}
 		running.forEach((each) -> each.process().send("finish"));
 		running.forEach((each) -> LOCKS.forEach((lock) -> each.awaitFirst("finished", lock)));
+		FencedTasks.check(() -> LockingProcess.logs(all));
 		int holders = LockingProcess.checkHolders(all).size();
 		System.out.println("Measured: " + holders + " holders, " + faults + " faults");
 		assertThat(holders).isGreaterThan(100);
@@ -86,7 +89,8 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 	}
 
 	private LockingProcess startClient(int number) {
-		LockingProcess client = LockingProcess.start(this.cluster, this.network.prefix(number % 3));
+		LockingProcess client = LockingProcess.start(this.cluster, this.network.prefix(number % 3),
+				"--fenced-tasks=true");
 		LOCKS.forEach((lock) -> client.process().send("repeat " + lock));
 		return client;
 	}

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.LockingMain;
@@ -61,6 +62,10 @@ record LockingProcess(OwnedProcess process, Path log) {
 			}
 		}
 		return holders;
+	}
+
+	static String logs(Collection<LockingProcess> processes) {
+		return processes.stream().map((each) -> contentOf(each.log().toFile())).collect(Collectors.joining("\n"));
 	}
 
 	static List<Report> inOrder(Collection<LockingProcess> processes, String what) {

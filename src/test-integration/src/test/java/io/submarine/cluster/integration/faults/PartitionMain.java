@@ -53,7 +53,7 @@ final class PartitionMain {
 		System.exit(passed ? 0 : 1);
 	}
 
-	private void run(Scenario scenario) throws InterruptedException {
+	private void run(Scenario scenario) throws Exception {
 		switch (scenario) {
 			case LOCK_HOLDER_IS_CUT_OFF -> new LockPartitions(this.network, this.cluster).cutOffAHolder();
 			case LOCK_HISTORY -> new LockPartitions(this.network, this.cluster).checkHistory();

@@ -3,10 +3,8 @@ package io.submarine.cluster.integration.faults;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -15,6 +13,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.integration.faults.Fault.Trait;
 import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
+import io.submarine.cluster.integration.processes.FencedTasks;
 import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PatroniCluster;
@@ -39,8 +38,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * into their database. None of these faults loses a confirmed commit, so none may lose an
  * acknowledged write. {@link InstanceWorkload} constantly checks that no lock has two
  * holders and that fencing tokens increase. After each {@link FaultRound}, this class
- * checks the history, the acknowledged writes, a watch on each instance and the runs of a
- * job.
+ * checks the history, the acknowledged writes, a watch on each instance, the runs of a
+ * job and the {@link FencedTasks}.
  * <p>
  * The system properties {@code faults.seed} and {@code faults.duration} select the
  * sequence and its length, and {@code faults.replicas} the number of instances. The usual
@@ -52,7 +51,7 @@ class RandomDatabaseFaultsTests {
 
 	private static final long SHORT_FORM_SEED = 10;
 
-	private static final Pattern RUN = Pattern.compile(JOB_RUN + "(\\S+) (since \\S+ with token \\d+)\\.");
+	private static final Pattern RUN = Pattern.compile(JOB_RUN + "(\\S+) with token \\d+\\.");
 
 	@RegisterExtension
 	final DatabaseDeployment deployment = new DatabaseDeployment();
@@ -149,6 +148,7 @@ class RandomDatabaseFaultsTests {
 		}
 		int runs = checkJobRuns();
 		await("a run of the job").pollInterval(Duration.ofMillis(500)).until(() -> checkJobRuns() > runs);
+		FencedTasks.check(() -> String.join("\n", this.deployment.logged(FencedTasks.PREFIX)));
 		this.load.deleteOldKeys(instance);
 		this.load.assertNoFailures();
 	}
@@ -157,12 +157,11 @@ class RandomDatabaseFaultsTests {
 	 * Verifies that no scheduled run has started twice, and returns the number of runs.
 	 */
 	private int checkJobRuns() throws IOException {
-		Map<String, String> runs = new HashMap<>();
-		RUN.matcher(String.join("\n", this.deployment.logged(JOB_RUN)))
+		List<String> runs = RUN.matcher(String.join("\n", this.deployment.logged(JOB_RUN)))
 			.results()
-			.forEach((run) -> assertThat(runs.computeIfAbsent(run.group(1), (time) -> run.group(2)))
-				.as("the only run for %s", run.group(1))
-				.isEqualTo(run.group(2)));
+			.map((run) -> run.group(1))
+			.toList();
+		assertThat(runs).as("the scheduled times that have started").doesNotHaveDuplicates();
 		this.jobRuns = runs.size();
 		return this.jobRuns;
 	}

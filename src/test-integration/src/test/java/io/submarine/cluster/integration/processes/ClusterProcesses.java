@@ -328,7 +328,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		return this.folder.path().resolve(name + ".log");
 	}
 
-	private String addressList() {
+	public String addressList() {
 		return String.join(",", this.listed.stream().map(ServerAddress::toString).toList());
 	}
 

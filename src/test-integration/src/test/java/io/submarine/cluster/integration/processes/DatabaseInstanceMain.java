@@ -30,6 +30,7 @@ import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
+import io.submarine.cluster.task.TaskContext;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -55,7 +56,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ ClusterAutoConfiguration.class, SslAutoConfiguration.class })
-@Import(OrderJob.Beans.class)
+@Import({ OrderJob.Beans.class, FencedTasks.class })
 public class DatabaseInstanceMain {
 
 	/** The response to a write that was certainly not applied. */
@@ -114,23 +115,10 @@ public class DatabaseInstanceMain {
 	@EnableScheduling
 	static class Job {
 
-		private final Cluster cluster;
-
-		Job(Cluster cluster) {
-			this.cluster = cluster;
-		}
-
-		/**
-		 * Prints the current run, whose scheduled time only the job's record contains.
-		 */
 		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 		void run() {
-			this.cluster.jobs()
-				.list()
-				.stream()
-				.flatMap((job) -> job.history().stream().limit(1))
-				.forEach((run) -> System.out.println(
-						JOB_RUN + "%s since %s with token %s.".formatted(run.planned(), run.started(), run.token())));
+			TaskContext run = TaskContext.current().orElseThrow();
+			System.out.println(JOB_RUN + "%s with token %s.".formatted(run.planned(), run.lock().token()));
 		}
 
 	}

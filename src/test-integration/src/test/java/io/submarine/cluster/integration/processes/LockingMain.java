@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.internal.job.JobRecord;
-import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.task.TaskContext;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -31,6 +31,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
+@Import(FencedTasks.class)
 public class LockingMain {
 
 	/**
@@ -115,6 +116,10 @@ public class LockingMain {
 		}
 	}
 
+	private static long plannedSecond() {
+		return TaskContext.current().orElseThrow().planned().getEpochSecond();
+	}
+
 	static void report(String what, String name, long token) {
 		System.out.println(REPORT + what + " " + name + " " + token + " " + System.nanoTime() + " .");
 	}
@@ -148,7 +153,7 @@ public class LockingMain {
 
 		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 		void cron() {
-			report("begun", "cron", 0);
+			report("begun", "cron", plannedSecond());
 		}
 
 	}
@@ -158,21 +163,9 @@ public class LockingMain {
 	@EnableScheduling
 	static class Job {
 
-		private final Cluster cluster;
-
-		Job(Cluster cluster) {
-			this.cluster = cluster;
-		}
-
-		/**
-		 * Reports the scheduled time of this run in seconds, which is only available from
-		 * the job record.
-		 */
 		@Scheduled(cron = "*/2 * * * * *", scheduler = "clusterScheduler")
 		void run() {
-			JobRecord record = JobRecord
-				.parse(this.cluster.metadata().list(Keys.JOBS + "job/", byte[].class).values().get(0));
-			report("begun", "job", record.run().planned().getEpochSecond());
+			report("begun", "job", plannedSecond());
 			sleep(300);
 		}
 
