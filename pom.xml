@@ -42,6 +42,7 @@
 		<module>examples</module>
 		<module>examples/chat</module>
 		<module>examples/shop</module>
+		<module>examples/training-queue</module>
 		<module>sample-app</module>
 		<module>src/test-docs</module>
 	</modules>

@@ -95,7 +95,7 @@ class DocumentationTests {
 	static List<Path> pages() throws IOException {
 		List<Path> pages = new ArrayList<>();
 		for (Path folder : List.of(ROOT, ROOT.resolve("docs"), ROOT.resolve("examples"), ROOT.resolve("benchmarks"),
-				ROOT.resolve("sample-app"), ROOT.resolve("src"))) {
+				ROOT.resolve("examples/training-queue"), ROOT.resolve("sample-app"), ROOT.resolve("src"))) {
 			try (Stream<Path> files = Files.list(folder)) {
 				pages.addAll(files.filter((file) -> file.toString().endsWith(".md")).sorted().toList());
 			}
