@@ -79,12 +79,10 @@
  * lock, {@code internal.lock.LockQueue} appends an entry and follows the change feed
  * until all older entries have been deleted.
  * <p>
- * <b>Jobs.</b> {@code internal.integration.scheduling} registers the scheduled methods
- * with {@code internal.job.Jobs}. On the elected instance, {@code JobTimer} waits until
- * the time that {@code JobPlanner} has computed, and then dispatches an {@code Attempt}
- * to the application's task scheduler. The attempt tries to acquire the job's lock
- * without waiting. If it succeeds, it records the start of the run in the key-value
- * store, calls the method, and records the outcome.
+ * <b>Jobs and tasks.</b> {@code internal.integration.scheduling} registers the scheduled
+ * methods and the task handlers with {@code internal.task.TaskEngine}. On each instance,
+ * a {@code Worker} asks for due work, and {@code internal.state.TaskWork} grants it
+ * claims. The worker calls the method, and reports the outcome with its next request.
  * <p>
  * <b>Raft membership.</b> The {@code internal.server.voters} package decides which
  * servers vote. This covers bootstrapping a cluster, changes to the server list, the loss

@@ -3,6 +3,7 @@ package io.submarine.docs.jobs;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobOptions;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.job.RepeatIfInterrupted;
 
@@ -27,9 +28,10 @@ class Billing {
 	}
 
 	@Scheduled(cron = "0 0 2 * * *", zone = "UTC", scheduler = "clusterScheduler")
+	@JobOptions(name = "billing.sendInvoices", timeout = "30m")
 	@RepeatIfInterrupted
 	@Retryable(maxRetries = 2, delay = 1000)
-	public void sendInvoices() {
+	public void sendDueInvoices() {
 		sendUnsentInvoices();
 	}
 

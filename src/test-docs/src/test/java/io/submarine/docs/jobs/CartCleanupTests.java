@@ -2,7 +2,7 @@ package io.submarine.docs.jobs;
 
 import java.time.Duration;
 
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.docs.ExampleDatabase;
 import org.junit.jupiter.api.Test;
 
@@ -17,16 +17,16 @@ import org.springframework.test.annotation.DirtiesContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the complete example of {@code docs/jobs.md}. */
+/** Runs the first example of {@code docs/jobs.md}. */
 @SpringBootTest(classes = CartCleanupTests.Application.class)
 @DirtiesContext
 class CartCleanupTests {
 
 	@Test
-	void methodIsRegisteredAsAClusterJob(@Autowired ClusterMetadataTemplate metadata) {
+	void methodIsRegisteredAsAClusterJob(@Autowired ClusterJobs jobs) {
 		await().atMost(Duration.ofSeconds(30))
-			.untilAsserted(() -> assertThat(metadata.list("_cluster/jobs/", byte[].class).entries()).singleElement()
-				.satisfies((entry) -> assertThat(entry.key()).endsWith(".deleteExpiredCarts")));
+			.untilAsserted(() -> assertThat(jobs.list()).singleElement()
+				.satisfies((job) -> assertThat(job.name()).endsWith(".deleteExpiredCarts")));
 	}
 
 	@Test

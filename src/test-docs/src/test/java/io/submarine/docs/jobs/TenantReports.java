@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** The recipe for one job for each tenant in {@code docs/recipes.md}. */
+/** A program in which every instance polls a table, and registers its rows as jobs. */
 class TenantReports {
 
 	private static final Logger logger = LoggerFactory.getLogger(TenantReports.class);
