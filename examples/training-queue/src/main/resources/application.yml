@@ -5,6 +5,9 @@ server.address: 127.0.0.1
 
 management.endpoints.web.exposure.include: health, cluster
 
+# The example does not use HTTP sessions.
+submarine.cluster.local-state.ignore: http-sessions
+
 # The following profiles run a cluster of three servers on one machine.
 # Without a profile, the application runs as a single-instance cluster.
 ---

@@ -6,7 +6,8 @@
  * <ul>
  * <li>{@code metadata}: the key-value store, with transactions, leases and watches</li>
  * <li>{@code lock}: distributed locks, locked methods and leader elections</li>
- * <li>{@code job}: inspection and control of scheduled jobs</li>
+ * <li>{@code job}: registration, inspection and control of scheduled jobs</li>
+ * <li>{@code task}: stored tasks and their handlers</li>
  * <li>{@code member}: the directory of members and their resource usage reports</li>
  * <li>{@code event}: events that are sent between members, and event listeners</li>
  * <li>{@code topic}: messages that are delivered without being stored</li>

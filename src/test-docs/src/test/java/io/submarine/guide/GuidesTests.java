@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.member.ClusterMembers;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.job.ClusterJobs;
+import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
@@ -89,11 +90,13 @@ class GuidesTests {
 			await().until(() -> hasReported(first));
 			try (var second = SpringApplication.run(Visits.class, commands.get(1).split(" "))) {
 				assertThat(List.of(visit(first), visit(second))).containsExactly(1L, 2L);
-				await().until(() -> second.getBean(ClusterMetadataTemplate.class)
-					.list("_cluster/locks/scheduled-tasks/", byte[].class)
-					.entries()
-					.size() == 2);
-				assertThat(hasReported(second)).isFalse();
+				// Either instance may run the job, but only as a run that the cluster has
+				// granted.
+				await().untilAsserted(() -> {
+					List<JobRun> runs = second.getBean(ClusterJobs.class).list().get(0).history();
+					assertThat(runs).hasSizeGreaterThan(1).extracting(JobRun::planned).doesNotHaveDuplicates();
+					assertThat(runs.stream().map(JobRun::instance).distinct()).hasSize(hasReported(second) ? 2 : 1);
+				});
 			}
 		}
 	}

@@ -3,7 +3,7 @@
  * auto-configuration:
  * <ul>
  * <li>{@code locking}: {@code @ClusterLocked} methods</li>
- * <li>{@code scheduling}: {@code @Scheduled} methods that run as cluster jobs</li>
+ * <li>{@code scheduling}: cluster jobs and task handlers</li>
  * <li>{@code session} and {@code security}: Spring Session and Spring Security</li>
  * <li>{@code web}: status 503 for requests that need an unavailable cluster</li>
  * <li>{@code ratelimit}: Bucket4j</li>
