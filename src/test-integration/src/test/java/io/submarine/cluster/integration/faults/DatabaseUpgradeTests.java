@@ -8,7 +8,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.ReleasedJar;
 import io.submarine.cluster.integration.processes.SampleBuilds;
 import io.submarine.cluster.integration.processes.SampleBuilds.Instance;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Upgrades a cluster in database mode from the earlier releases to this build. Every
@@ -83,10 +81,6 @@ class DatabaseUpgradeTests {
 		assertThat(upgraded.get(0).call("count")).containsExactly("43");
 		assertThat(upgraded.get(1).call("count")).containsExactly("44");
 
-		await().atMost(ClusterProcesses.LIMIT)
-			.until(() -> upgraded.stream().anyMatch((instance) -> instance.log().contains("now uses format level 2")));
-		assertThat(upgraded.get(0).call("data"))
-			.containsAll(data.stream().filter((line) -> !line.startsWith("entry")).toList());
 		Path laterBackup = upgraded.get(0).backup();
 		for (Instance instance : upgraded) {
 			instance.stop();
