@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobSchedule;
 
 /**
  * An immutable view of a stored task.
@@ -15,8 +16,8 @@ import io.submarine.cluster.job.JobRun;
  * @param group the group, or {@code null}
  * @param state what the task is doing
  * @param paused whether the task is paused, which is also possible while it is running
- * @param schedule a description of the schedule for display, or {@code null} if the task
- * runs once
+ * @param schedule the schedule, or {@code null} if the task runs once. A cron schedule
+ * always has a zone
  * @param nextRun when the next run or retry is due, or {@code null} if there is none or
  * the time is not known yet
  * @param history the most recent runs, newest first. A recurring task keeps ten, and any
@@ -24,7 +25,7 @@ import io.submarine.cluster.job.JobRun;
  * @param lastFailure the most recent run that has failed, or {@code null}
  */
 public record TaskInfo(String type, String id, @Nullable String group, State state, boolean paused,
-		@Nullable String schedule, @Nullable Instant nextRun, List<JobRun> history, @Nullable JobRun lastFailure) {
+		@Nullable JobSchedule schedule, @Nullable Instant nextRun, List<JobRun> history, @Nullable JobRun lastFailure) {
 
 	/**
 	 * The state of a task. A task that runs once is deleted when it has succeeded.

@@ -11,6 +11,8 @@ import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.job.JobSchedule;
 
+import org.springframework.scheduling.annotation.Scheduled;
+
 /**
  * Converts schedules to their stored form, and describes them.
  */
@@ -58,6 +60,16 @@ public final class Schedules {
 	/** Converts a duration, and saturates because Long.MAX_VALUE is a common delay. */
 	public static long millis(Duration duration) {
 		return Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), TaskKeys.MAX_MILLIS));
+	}
+
+	/** Converts the stored schedule of a recurring task back. */
+	static JobSchedule toApi(TaskSchedule schedule) {
+		return switch (schedule.getKindCase()) {
+			case CRON -> JobSchedule.cron(schedule.getCron(), ZoneId.of(schedule.getZone()));
+			case RATE_MILLIS -> JobSchedule.fixedRate(Duration.ofMillis(schedule.getRateMillis()));
+			case DELAY_MILLIS -> JobSchedule.fixedDelay(Duration.ofMillis(schedule.getDelayMillis()));
+			default -> JobSchedule.cron(Scheduled.CRON_DISABLED);
+		};
 	}
 
 	static String describe(Recurrence recurrence) {

@@ -36,7 +36,7 @@ public final class TaskViews {
 		StoredTask task = view.getTask();
 		return new TaskInfo(task.getKey().getType(), task.getKey().getId(), text(task.getGroup()),
 				TaskInfo.State.valueOf(view.getState().name()), task.getPaused(),
-				task.hasRecurrence() ? Schedules.describe(task.getRecurrence()) : null, instant(view.getNextMillis()),
+				task.hasRecurrence() ? Schedules.toApi(task.getRecurrence().getSchedule()) : null, instant(view.getNextMillis()),
 				history(task), lastFailure(task));
 	}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
@@ -58,7 +59,7 @@ final class Tasks {
 				TaskInfo::id);
 		return new Page(page.items()
 			.stream()
-			.map((task) -> new Task(task.id(), task.group(), task.state(), task.schedule(), task.nextRun(),
+			.map((task) -> new Task(task.id(), task.group(), task.state(), Objects.toString(task.schedule(), null), task.nextRun(),
 					task.history().stream().map((run) -> JobPage.Run.of(run, showMessages)).toList()))
 			.toList(), page.next());
 	}

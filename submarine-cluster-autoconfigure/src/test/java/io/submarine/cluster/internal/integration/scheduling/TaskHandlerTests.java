@@ -130,7 +130,7 @@ class TaskHandlerTests {
 		await().until(() -> handlers.seen.size() > 2);
 		this.tasks.pause("train", "1");
 		this.tasks.put(task);
-		awaitState("train", "1", State.PAUSED);
+		assertThat(awaitState("train", "1", State.PAUSED).schedule()).isEqualTo(task.schedule());
 		this.tasks.cancel("train", "1");
 		handlers.seen.clear();
 		this.tasks.put(task);
