@@ -36,8 +36,8 @@ public final class TaskViews {
 		StoredTask task = view.getTask();
 		return new TaskInfo(task.getKey().getType(), task.getKey().getId(), text(task.getGroup()),
 				TaskInfo.State.valueOf(view.getState().name()), task.getPaused(),
-				task.hasRecurrence() ? Schedules.toApi(task.getRecurrence().getSchedule()) : null, instant(view.getNextMillis()),
-				history(task), lastFailure(task));
+				task.hasRecurrence() ? Schedules.toApi(task.getRecurrence().getSchedule()) : null,
+				instant(view.getNextMillis()), history(task), lastFailure(task));
 	}
 
 	/** Presents a job whose record has not been migrated yet. */

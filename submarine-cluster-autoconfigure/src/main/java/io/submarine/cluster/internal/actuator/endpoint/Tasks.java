@@ -59,8 +59,8 @@ final class Tasks {
 				TaskInfo::id);
 		return new Page(page.items()
 			.stream()
-			.map((task) -> new Task(task.id(), task.group(), task.state(), Objects.toString(task.schedule(), null), task.nextRun(),
-					task.history().stream().map((run) -> JobPage.Run.of(run, showMessages)).toList()))
+			.map((task) -> new Task(task.id(), task.group(), task.state(), Objects.toString(task.schedule(), null),
+					task.nextRun(), task.history().stream().map((run) -> JobPage.Run.of(run, showMessages)).toList()))
 			.toList(), page.next());
 	}
 
