@@ -88,7 +88,11 @@ class UpgradeTests extends ClusterUnderLoad {
 
 		stop(0);
 		this.cluster.launch(0, release.sample());
-		this.cluster.awaitLogged(0, "format level 2, which requires a newer release");
+		// The server finds the new level either in its log or in a snapshot.
+		await().atMost(ClusterProcesses.LIMIT)
+			.untilAsserted(() -> assertThat(this.cluster.log(0)).containsAnyOf(
+					"format level 2, which requires a newer release",
+					"format level 2, but this release only supports"));
 		this.cluster.launch(0);
 		awaitRejoined(0);
 		assertThat(serverIds()).isEqualTo(ids);
