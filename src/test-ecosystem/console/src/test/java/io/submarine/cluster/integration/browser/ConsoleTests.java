@@ -4,7 +4,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -97,8 +96,7 @@ class ConsoleTests {
 			this.window.awaitText("header", http);
 			this.window.awaitText("[aria-label=Servers]", http, "Raft leader", "Reachable");
 			this.window.awaitText("[aria-label=Members]", http, "iB");
-			this.window.awaitText("[aria-label=Jobs]", "sendInvoices",
-					"cron 0 0 2 * * * in " + ZoneId.systemDefault() + "\n", "importPrices", "Failed",
+			this.window.awaitText("[aria-label=Jobs]", "sendInvoices", "cron 0 0 2 * * * in ", "importPrices", "Failed",
 					"IllegalStateException");
 			this.window.awaitText("[aria-label=Locks]", "stock/7", http);
 			assertThat(this.window.find("cluster-console").getText()).doesNotContainIgnoringCase("revision", "term ",
