@@ -129,7 +129,7 @@ final class Registrar {
 	void reschedule(Handler handler, boolean withPolicy) {
 		Local local = this.handlers.get(handler.key());
 		boolean differs = local != null && !local.handler.registration().equals(handler.registration());
-		if (differs) {
+		if (local != null && differs) {
 			Local next = new Local(handler, this.calls.nanoTime());
 			next.stamp = local.stamp;
 			this.handlers.put(handler.key(), next);
