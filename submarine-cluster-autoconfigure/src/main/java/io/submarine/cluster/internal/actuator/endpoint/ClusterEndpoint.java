@@ -178,7 +178,7 @@ public class ClusterEndpoint {
 	/**
 	 * Retries, cancels or stops a task, or stops the run of a job.
 	 * @param cluster the name of the cluster
-	 * @param part {@code tasks} or {@code jobs}
+	 * @param part the selector "tasks" or "jobs"
 	 * @param action {@code stop}, or for a task also {@code retry} or {@code cancel}
 	 * @param type the type of the task
 	 * @param id the ID of the task
