@@ -110,7 +110,7 @@ class DataLimitsTests {
 
 	@Test
 	void checkOfASetSerializesEachElementOnlyAFewTimes() {
-		Set<Counted> members = new TreeSet<>((first, second) -> Integer.compare(second.number(), first.number()));
+		Set<Counted> members = new TreeSet<>();
 		IntStream.range(0, 1_000).forEach((i) -> members.add(new Counted(i)));
 		Counted.WRITES.set(0);
 		this.metadata.put("a", new Group(members));
@@ -121,7 +121,7 @@ class DataLimitsTests {
 	record Group(Set<Counted> members) {
 	}
 
-	record Counted(int number) {
+	record Counted(int number) implements Comparable<Counted> {
 
 		static final AtomicInteger WRITES = new AtomicInteger();
 
@@ -129,6 +129,11 @@ class DataLimitsTests {
 		int write() {
 			WRITES.incrementAndGet();
 			return this.number;
+		}
+
+		@Override
+		public int compareTo(Counted other) {
+			return Integer.compare(other.number, this.number);
 		}
 
 	}
