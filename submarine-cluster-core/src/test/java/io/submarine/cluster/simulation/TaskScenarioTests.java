@@ -102,6 +102,22 @@ class TaskScenarioTests {
 	}
 
 	@Test
+	void runThatHasLostItsClaimIsInterruptedOnlyOnceAnotherWorkerHasTakenOver() {
+		Instance instance = start();
+		enqueue("a", "");
+		run(0);
+		instance.network.stall(Duration.ofSeconds(15));
+		this.sim.advance(30_000);
+		CompletableFuture<Void> ended = instance.engine.runsEnded();
+		this.sim.advance(1_000);
+		assertThat(ended).isNotDone();
+		start();
+		assertThat(run(1).attempt()).isEqualTo(2);
+		this.sim.await("the end of the stale run", 11_000, ended::isDone);
+		assertThat(run(1).lock().isHeld()).isTrue();
+	}
+
+	@Test
 	void shutdownsAreNoCrashesEvenIfTheProcessIsKilled() {
 		enqueue("a", "");
 		for (int i = 0; i < 4; i++) {

@@ -60,11 +60,19 @@ final class TaskOutlook {
 				outlook.addRevoked(token);
 			}
 		});
+		work.getAvoidedList()
+			.stream()
+			.filter((key) -> !TaskKeys.isJob(key) && isSuperseded(store.tasks().get(key), running))
+			.forEach(outlook::addSuperseded);
 		if (alive) {
 			outlook.setReady(outlook.getReady() || isMisaligned(store, wallOffset));
 			work.getCapacitiesList().forEach(search::examine);
 		}
 		return outlook.build();
+	}
+
+	private static boolean isSuperseded(@Nullable StoredTask task, Set<Long> running) {
+		return task == null || task.getRunsCount() == 0 || !running.contains(task.getRuns(0).getToken());
 	}
 
 	static boolean isMisaligned(TaskStore store, long wallOffset) {

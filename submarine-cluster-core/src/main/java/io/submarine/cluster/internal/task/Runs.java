@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.protocol.Recurrence;
 import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskResult;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -192,6 +193,13 @@ final class Runs {
 		if (run != null) {
 			revoke(run, new CancellationException("The run was stopped"));
 		}
+	}
+
+	/** Ends the runs of a task that have lost their claims, and whose work is useless. */
+	void stopLost(TaskKey task) {
+		all().stream()
+			.filter((run) -> run.task().getKey().equals(task) && run.lock.wasLost())
+			.forEach((run) -> revoke(run, new CancellationException("The task has been taken over or changed")));
 	}
 
 	private void revoke(Run run, Exception reason) {

@@ -149,10 +149,8 @@ final class Worker {
 			.setWorker((keeper != null) ? keeper.id() : 0)
 			.addAllAvoided(this.unplannable);
 		for (Run run : this.runs.all()) {
-			if (run.lock.worker() == work.getWorker()) {
-				work.addRunning(run.lock.token());
-			}
-			else {
+			work.addRunning(run.lock.token());
+			if (run.lock.worker() != work.getWorker()) {
 				work.addAvoided(run.task().getKey());
 			}
 		}
@@ -242,6 +240,7 @@ final class Worker {
 	 */
 	private void follow(Outlook outlook, boolean waited, boolean progress) {
 		outlook.getRevokedList().forEach(this.runs::stop);
+		outlook.getSupersededList().forEach(this.runs::stopLost);
 		boolean wanted = outlook.getReady() || outlook.getOffersCount() > 0;
 		boolean hasResults = !this.runs.results().isEmpty();
 		if (!progress && wanted) {

@@ -122,7 +122,8 @@ final class ReferenceCommands {
 					remove(entry.getKey(), Deletion.Cause.EXPIRED);
 					this.feedBatchBegin = this.model.feed.size();
 				});
-			case LEASE_MARK, OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "command");
+			case LEASE_MARK, TASK_EDIT, REGISTER, WORK, OPERATION_NOT_SET ->
+				throw Refused.because(Failure.Code.UNSUPPORTED, "command");
 		}
 		if (reply.getResultCase() == Reply.ResultCase.RESULT_NOT_SET) {
 			reply.setDone(Done.getDefaultInstance());
@@ -334,7 +335,7 @@ final class ReferenceCommands {
 			case DELETE -> checkWritten(operation.getDelete().getKey());
 			case GET -> checkKey(operation.getGet().getKey());
 			case PUBLISH -> check(operation.getPublish().getEvent());
-			case OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "operation");
+			case TASK_EDIT, OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "operation");
 		}
 	}
 

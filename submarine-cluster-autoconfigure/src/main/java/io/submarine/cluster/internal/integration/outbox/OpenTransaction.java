@@ -5,6 +5,7 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CommitMarker;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -19,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * whether that transaction has already committed. A synchronization does, because Spring
  * suspends it during any inner transaction.
  */
-final class OpenTransaction implements TransactionSynchronization {
+final class OpenTransaction implements CommitMarker {
 
 	private final Manager manager;
 
@@ -44,6 +45,11 @@ final class OpenTransaction implements TransactionSynchronization {
 	@Override
 	public void afterCommit() {
 		this.committed = true;
+	}
+
+	@Override
+	public boolean isCommitted() {
+		return this.committed;
 	}
 
 	/**

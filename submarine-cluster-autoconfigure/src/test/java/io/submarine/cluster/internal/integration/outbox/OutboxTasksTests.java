@@ -19,6 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.submarine.cluster.testing.Instances.await;
@@ -81,6 +83,20 @@ class OutboxTasksTests {
 		assertThat(tasks.list("mail")).isEmpty();
 		start();
 		await().until(() -> OutboxTests.rows(this.url) == 0);
+		assertThat(tasks.findData("mail", "1", String.class)).contains("x");
+	}
+
+	@Test
+	void taskOfAnAfterCommitCallbackIsStoredDirectly() {
+		ConfigurableApplicationContext context = start();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		transactions(context).executeWithoutResult(
+				(status) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+					@Override
+					public void afterCommit() {
+						tasks.enqueue(Task.of("mail", "x").id("1"));
+					}
+				}));
 		assertThat(tasks.findData("mail", "1", String.class)).contains("x");
 	}
 

@@ -61,8 +61,14 @@ public final class CallingThread {
 				&& TransactionSynchronizationManager.isActualTransactionActive();
 	}
 
+	/**
+	 * Returns whether the thread is in a transaction that can still be rolled back.
+	 * During the {@code afterCommit} callbacks, Spring still reports a transaction as
+	 * active.
+	 */
 	public static boolean isInWritableTransaction() {
-		return isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+		return isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+				&& !CommitMarker.hasCommitted();
 	}
 
 	/**
