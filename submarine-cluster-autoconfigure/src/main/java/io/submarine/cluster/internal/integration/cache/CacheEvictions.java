@@ -247,7 +247,10 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 */
 	boolean isFirstReadUnderLock(String cache, Object key) {
 		boolean first = false;
-		for (ClusterLock lock : ThreadLocks.all()) {
+		Set<ClusterLock> locks = ThreadLocks.all();
+		// A lost lock protects nothing, and stays with its thread if it is never closed.
+		locks.removeIf(ThreadLocks::wasLost);
+		for (ClusterLock lock : locks) {
 			Set<List<Object>> read = this.readUnderLock.computeIfAbsent(lock,
 					(absent) -> ConcurrentHashMap.newKeySet());
 			List<Object> entry = List.of(cache, key);

@@ -62,6 +62,10 @@ final class AttributeSerializer {
 		try {
 			return ByteString.copyFrom(this.format.write(value));
 		}
+		catch (NotAppliedException ex) {
+			throw new IllegalArgumentException("The session is not saved because its attribute '%s' is too large: %s."
+				.formatted(name, ex.getMessage()), ex);
+		}
 		catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError ex) {
 			throw new IllegalArgumentException(
 					("Cannot serialize the session attribute '%s' of type %s in a form that can be read again (%s). The session is not saved. "

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.Collections;
 
+import io.grpc.Status;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.protocol.RequestLimits;
@@ -60,7 +61,7 @@ final class JavaFormat implements AttributeFormat {
 				// The store reports an attribute that is only somewhat too large.
 				if (length > 4 * RequestLimits.VALUE_BYTES - size()) {
 					throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-							"it exceeds a session's limit of " + RequestLimits.VALUE_BYTES + " bytes", null);
+							"the limit is " + RequestLimits.VALUE_BYTES + " bytes for the whole session", null);
 				}
 				super.write(bytes, offset, length);
 			}

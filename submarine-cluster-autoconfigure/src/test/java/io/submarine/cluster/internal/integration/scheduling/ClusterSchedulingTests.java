@@ -76,7 +76,9 @@ import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.scheduling.support.TaskUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
 
@@ -309,7 +311,8 @@ class ClusterSchedulingTests {
 
 			@Override
 			protected Runnable createRunnable(Object target, Method method, @Nullable String qualifier) {
-				return super.createRunnable(target, method, qualifier)::run;
+				return new DelegatingErrorHandlingRunnable(super.createRunnable(target, method, qualifier),
+						TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
 			}
 
 		};
@@ -322,7 +325,8 @@ class ClusterSchedulingTests {
 						if (scheduler == null) {
 							return super.scheduleCronTask(task);
 						}
-						var unused = scheduler.schedule(task.getRunnable()::run, task.getTrigger());
+						var unused = scheduler.schedule(new DelegatingErrorHandlingRunnable(task.getRunnable(),
+								TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER), task.getTrigger());
 						return null;
 					}
 
