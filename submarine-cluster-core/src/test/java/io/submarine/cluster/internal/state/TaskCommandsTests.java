@@ -80,6 +80,35 @@ class TaskCommandsTests {
 	}
 
 	@Test
+	void restoredBackupKeepsAllTasksAndRepeatsARunWithAGreaterToken() {
+		Registration.Builder handler = Registration.newBuilder()
+			.setKey(TaskKeys.of("t", ""))
+			.setPolicy(TaskPolicy.newBuilder().setMaxCrashes(1));
+		long worker = start(Limits.newBuilder());
+		register(worker, handler);
+		apply(enqueue("running"));
+		apply(enqueue("waiting"));
+		long token = claim(worker, 1).get(0).getClaim().getToken();
+
+		this.state = Snapshots.reloaded(Snapshots.reloaded(this.state.forBackup()).restored(7, this.now));
+
+		assertThat(this.state.get(TaskKeys.claim(worker, token))).isNull();
+		long successor = apply(grant()).getLease().getId();
+		register(successor, handler);
+		List<StoredTask> claimed = claim(successor, 5);
+		assertThat(claimed).map((task) -> task.getKey().getId() + " " + task.getRuns(0).getAttempt())
+			.containsExactly("running 2", "waiting 1");
+		assertThat(claimed.get(0).getClaim().getToken()).isGreaterThan(token);
+	}
+
+	private List<StoredTask> claim(long worker, int free) {
+		Work.Builder work = Work.newBuilder()
+			.setWorker(worker)
+			.addCapacities(Work.Capacity.newBuilder().setQueue("t").setFree(free));
+		return apply(Command.newBuilder().setWork(work)).getWork().getClaimedList();
+	}
+
+	@Test
 	void jobWithoutAWorkerExpiresAfterThirtyDaysUnlessItIsPaused() {
 		long worker = start(Limits.newBuilder());
 		for (String name : List.of("gone", "paused")) {
