@@ -66,6 +66,7 @@
 		<archunit.version>1.5.1</archunit.version>
 		<!-- The newest of each that run on JDK 17. -->
 		<error-prone.version>2.42.0</error-prone.version>
+		<error-prone-annotations.version>2.50.0</error-prone-annotations.version>
 		<nullaway.version>0.13.1</nullaway.version>
 		<jacoco.version>0.8.15</jacoco.version>
 		<!-- Every warning but two kinds: nothing here is serialized by Java, and annotations that no processor claims are normal. -->
