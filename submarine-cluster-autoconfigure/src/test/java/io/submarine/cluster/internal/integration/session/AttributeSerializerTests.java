@@ -52,7 +52,7 @@ class AttributeSerializerTests {
 		assertNotSaved(new ArrayList<>(Collections.nCopies(JavaFormat.MAX_REFERENCES + 1, "same")),
 				"more than 100000 object references");
 		assertNotSaved(Collections.nCopies(1_000_000, "same"), "1000000 elements");
-		assertNotSaved(new byte[5 << 20], "limit of 1048576 bytes");
+		assertNotSaved(new byte[5 << 20], "too large: the limit is 1048576 bytes");
 		assertNotSaved(new Child(), "no valid constructor");
 	}
 
