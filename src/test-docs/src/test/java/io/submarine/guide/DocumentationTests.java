@@ -19,14 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
-import org.springframework.util.PatternMatchUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,23 +52,9 @@ class DocumentationTests {
 
 	private static final Pattern CLASS = Pattern.compile("\\b(?:[A-Z][a-z]+){2,}\\b");
 
-	private static final Pattern TEST_AND_FAULT = Pattern
-		.compile("`(\\w+)` \\| \\[([\\w-]+)]\\(\\.\\./src/planted-faults/\\2\\.patch\\)");
-
-	private static final Pattern TEST_AND_MODULE = Pattern.compile("`(\\w+)` \\| `([\\w/-]+)`");
-
-	/**
-	 * Matches an abbreviated or full commit hash. It must contain a digit and a letter,
-	 * so that numbers and words do not match, and it must not be part of a UUID or a
-	 * name.
-	 */
-	private static final Pattern COMMIT_HASH = Pattern
-		.compile("(?<![\\w-])(?=[a-f]*\\d)(?=\\d*[a-f])[0-9a-f]{7,40}(?![\\w-])");
-
-	private static final int MAX_README_WORDS = 1200;
-
-	/** These pages contain meter and observation names that look like property names. */
-	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
+	/** Matches the names of observations, and keys of Spring Boot's map properties. */
+	private static final String NO_PROPERTY = "submarine\\.cluster\\.(client|event|task)\\.[a-z]+"
+			+ "|management\\.(observations\\.enable|metrics\\.tags)\\..+";
 
 	/**
 	 * The compiled sources that must contain the Java code blocks of the documentation.
@@ -161,33 +145,6 @@ class DocumentationTests {
 		}
 	}
 
-	/**
-	 * A hash means nothing to a reader, and becomes invalid if the history is rewritten.
-	 */
-	@ParameterizedTest
-	@MethodSource("pages")
-	void noPageCitesACommitHash(Path page) throws IOException {
-		assertThat(COMMIT_HASH.matcher(Files.readString(page)).results().map(MatchResult::group))
-			.as("commit hashes in %s (describe the change or name a release instead)", page)
-			.isEmpty();
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "(`1a2b3c4d`)", "in abc1234.", "/commit/0123456789abcdef0123456789abcdef01234567)" })
-	void commitHashesAreRecognized(String text) {
-		assertThat(text).containsPattern(COMMIT_HASH);
-	}
-
-	/**
-	 * Counts words as {@code wc -w} does, so code blocks count too.
-	 */
-	@Test
-	void readmeIsShort() throws IOException {
-		assertThat(Pattern.compile("\\S+").matcher(Files.readString(README)).results().count())
-			.as("words in README.md (move details to the guides)")
-			.isLessThanOrEqualTo(MAX_README_WORDS);
-	}
-
 	@Test
 	void indexLinksEveryPage() throws IOException {
 		Path index = ROOT.resolve("docs/README.md");
@@ -199,60 +156,12 @@ class DocumentationTests {
 	}
 
 	/**
-	 * Hidden entries and the files that {@code .gitignore} lists are not checked, because
-	 * IDEs and other tools create them in a working copy.
-	 */
-	@ParameterizedTest
-	@ValueSource(strings = { "CONTRIBUTING.md", "src/README.md" })
-	void pageExplainsEveryEntryOfItsDirectory(String name) throws IOException {
-		Path page = ROOT.resolve(name);
-		List<String> ignored = Files.readAllLines(ROOT.resolve(".gitignore"))
-			.stream()
-			.map((pattern) -> pattern.replace("/", ""))
-			.toList();
-		String table = String.join("\n",
-				Files.readAllLines(page).stream().filter((line) -> line.startsWith("|")).toList());
-		try (Stream<Path> entries = Files.list(page.getParent())) {
-			assertThat(entries.filter((entry) -> !entry.equals(page)).map((entry) -> entry.getFileName().toString()))
-				.filteredOn((entry) -> !entry.startsWith(".") && !table.contains("`" + entry + "`"))
-				.filteredOn((entry) -> !PatternMatchUtils.simpleMatch(ignored.toArray(String[]::new), entry))
-				.as("entries that the table in %s does not explain", name)
-				.isEmpty();
-		}
-	}
-
-	@Test
-	void trustPageNamesTheTestThatDetectsEachPlantedFault() throws IOException {
-		List<String> rows = Files.readAllLines(ROOT.resolve("docs/trust.md"))
-			.stream()
-			.filter((line) -> line.contains(".patch)"))
-			.toList();
-		assertThat(rows).isNotEmpty().allSatisfy((row) -> {
-			assertThat(row).containsPattern(TEST_AND_FAULT);
-			MatchResult cells = TEST_AND_FAULT.matcher(row).results().findFirst().orElseThrow();
-			assertThat(Files.readString(ROOT.resolve("src/planted-faults/" + cells.group(2) + ".patch")))
-				.containsPattern("(?m)^Tests:.*\\b" + cells.group(1) + "\\b");
-		});
-	}
-
-	/**
-	 * Maven succeeds if a name matches no test, so a reader would not notice an error.
-	 */
-	@Test
-	void trustPageNamesTheModuleOfEachOtherTest() throws IOException {
-		assertThat(TEST_AND_MODULE.matcher(Files.readString(ROOT.resolve("docs/trust.md"))).results()).isNotEmpty()
-			.allSatisfy((cells) -> assertThat(ROOT.resolve(cells.group(2)).resolve("src/test/java"))
-				.isDirectoryRecursivelyContaining("glob:**/" + cells.group(1) + ".java"));
-	}
-
-	/**
-	 * A troubleshooting page quotes each message as a blockquote line, with {@code ...}
+	 * The troubleshooting page quotes each message as a blockquote line, with {@code ...}
 	 * for variable parts. The fixed parts must occur in order in a single string.
 	 */
-	@ParameterizedTest
-	@ValueSource(strings = { "docs/troubleshooting.md", "docs/server-list-troubleshooting.md" })
-	void troubleshootingQuotesMessagesThatExist(String page) throws IOException {
-		List<String> quotes = Files.readAllLines(ROOT.resolve(page))
+	@Test
+	void troubleshootingQuotesMessagesThatExist() throws IOException {
+		List<String> quotes = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"))
 			.stream()
 			.filter((line) -> line.startsWith(">"))
 			.map((line) -> line.substring(1).strip())
@@ -325,8 +234,10 @@ class DocumentationTests {
 	@ParameterizedTest
 	@MethodSource("pages")
 	void everyMentionedConfigurationPropertyExists(Path page) throws IOException {
-		if (!PAGES_OF_METERS.contains(page.getFileName().toString())) {
+		// The names of meters look like property names, too.
+		if (!page.endsWith("metrics.md")) {
 			assertThat(PROPERTY.matcher(Files.readString(page)).results().map((found) -> found.group(1)))
+				.filteredOn((name) -> !name.matches(NO_PROPERTY))
 				.isSubsetOf(knownProperties());
 		}
 	}

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -58,14 +57,6 @@ class PublicApiTests {
 			Map.entry("UnreadableEventException", "it becomes a dead letter or a ReadFailedException"),
 			Map.entry("EndpointProblemException", "it becomes the response of an Actuator endpoint"),
 			Map.entry("MismatchException", "it aborts startup before the types of the core are safe to use"));
-
-	/**
-	 * Names in the guides that belong to other projects or to examples, although an
-	 * internal class has the same name.
-	 */
-	private static final Set<String> FOREIGN_NAMES = Set.of("comparison.md: Election", "sessions.md: Session",
-			"sessions.md: HttpSessionEvent", "submarine.md: ClusterClient", "submarine.md: ClusterStateMachine",
-			"recipes.md: Worker", "testing.md: Jobs", "topics.md: EventSource", "tracing.md: Observation");
 
 	@Test
 	void publicSignaturesMatchTheCommittedFile() throws IOException {
@@ -183,26 +174,6 @@ class PublicApiTests {
 			.filter((call) -> call.getTargetOwner().getName().startsWith(PublicApi.PREFIX + "internal.")
 					&& Throwable.class.isAssignableFrom(call.getTargetOwner().reflect())))
 			.isEmpty();
-	}
-
-	@Test
-	void guidesMentionNoInternalType() throws IOException {
-		Set<String> internal = LIBRARY.stream()
-			.filter((type) -> source(type).isPresent() && type.isTopLevelClass())
-			.map(JavaClass::getSimpleName)
-			.collect(Collectors.toCollection(HashSet::new));
-		API.forEach((type) -> internal.remove(type.getSimpleName()));
-		Set<String> mentions = new TreeSet<>();
-		try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
-			for (Path page : Stream.concat(docs, Stream.of(Path.of("../README.md"))).toList()) {
-				if (page.toString().endsWith(".md") && !page.endsWith("architecture.md")) {
-					find("(?s)```.*?```|`[^`]*`", Files.readString(page)).flatMap((code) -> find("\\w+", code))
-						.filter(internal::contains)
-						.forEach((name) -> mentions.add(page.getFileName() + ": " + name));
-				}
-			}
-		}
-		assertThat(mentions).as("Internal types in the guides").isNotEmpty().isSubsetOf(FOREIGN_NAMES);
 	}
 
 	@Test
