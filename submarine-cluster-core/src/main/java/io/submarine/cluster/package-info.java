@@ -42,8 +42,7 @@
  * sessions and rate limits. In the auto-configuration module,
  * {@code internal.integration} connects the features to Spring and to other libraries,
  * and {@code internal.actuator} provides health, metrics and the endpoints. The page
- * {@code docs/architecture.md} lists all layers, and describes a write, a session save,
- * and a job run step by step.
+ * {@code docs/architecture.md} lists all layers, and explains the design decisions.
  * <p>
  * <b>Writes.</b> {@code ClusterMetadataTemplate} passes a write to
  * {@code internal.client.retry.RetryQueue}, where it waits for earlier background writes
