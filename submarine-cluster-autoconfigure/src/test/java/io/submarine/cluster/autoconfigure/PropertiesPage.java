@@ -14,10 +14,7 @@ final class PropertiesPage {
 			"""
 					# Properties
 
-					This page lists all configuration properties of the library. It is generated from the configuration metadata, so your IDE
-					shows the same descriptions. The [configuration guide](configuration.md) explains how to use the properties together.
-
-					Some advanced options have no property. You can set them with a [`ClusterCustomizer` bean](configuration.md#other-options).
+					This page is generated from the metadata that your IDE shows. Further options require a `ClusterCustomizer` bean.
 					""");
 
 	private final List<JsonNode> properties;
@@ -45,8 +42,7 @@ final class PropertiesPage {
 
 					## Properties of a second cluster
 
-					An application can also belong to a [second cluster](submarine.md#two-clusters-in-one-process), which is named `workbench-server`.
-					It shares all properties under `submarine.cluster.` with the first cluster, except that you can set the following properties separately:
+					The [workbench cluster](submarine.md) shares all properties under `submarine.cluster.`, except for the following:
 
 					""");
 		page.items((name) -> name.startsWith("workbench.cluster."));
