@@ -261,7 +261,12 @@ public interface ClusterMetadataOperations {
 	 * <p>
 	 * JSON properties that the type does not know are kept, also in nested objects. If it
 	 * is unclear which element of a collection they belong to, the call throws a
-	 * {@code NotAppliedException} with the reason {@code INVALID_REQUEST}.
+	 * {@code NotAppliedException} with the reason {@code INVALID_REQUEST}. An element is
+	 * recognized by its {@code id} property, or else by its content. A changed element
+	 * without an {@code id} must keep its index and a property value that no other
+	 * element has. Unlike a conditional {@code put}, this method also keeps unknown
+	 * properties within the type arguments of a generic class of your own, such as
+	 * {@code Box<Note>}.
 	 * <p>
 	 * If the new value serializes to the same bytes as the current value and no option is
 	 * given, nothing is written. In that case, the entry keeps its version and watches
@@ -483,7 +488,13 @@ public interface ClusterMetadataOperations {
 	 * oldest ones fail with the reason {@code QUEUE_FULL}.
 	 * <p>
 	 * Writes that this instance later makes to the same key are applied after the
-	 * submission.
+	 * submission. Their wait counts toward their timeout.
+	 * <p>
+	 * The future fails with an {@code OutcomeUnknownException} if the submission has been
+	 * sent and this instance then cannot reach the cluster for more than 30 seconds. At
+	 * shutdown, the application waits for up to 5 seconds for the queue. The remaining
+	 * futures then fail with a {@code NotAppliedException}, or with an
+	 * {@code OutcomeUnknownException} if the submission has been sent.
 	 * @param key the key of the entry
 	 * @param value the value to store
 	 * @param options an optional time to live or lease for the entry; conditions are not
@@ -515,6 +526,11 @@ public interface ClusterMetadataOperations {
 	 * now, unless this instance has sent newer writes, including the library's own
 	 * writes. In that case, the write is canceled so that it cannot overwrite them. You
 	 * can call this method repeatedly, but only on the instance that made the write.
+	 * <p>
+	 * The outcome can remain unknown if this instance could not reach the cluster for
+	 * more than 30 seconds, or if 1,024 writes were waiting or have timed out since then.
+	 * The instance also discards the oldest results of timed-out writes when those
+	 * results exceed 1/64 of its heap.
 	 * @param request the request ID obtained from
 	 * {@link io.submarine.cluster.OutcomeUnknownException#request()}
 	 * @return a result that provides the revision of the write and indicates whether its

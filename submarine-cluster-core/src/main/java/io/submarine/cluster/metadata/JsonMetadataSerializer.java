@@ -26,8 +26,12 @@ import tools.jackson.databind.type.LogicalType;
  * To prevent silent data loss, the serializer deserializes each value again before it is
  * stored and compares the result with the original, field by field. If they differ, the
  * value is rejected. This happens, for example, if a field has no getter, or if a field
- * holds a subclass of its declared type and {@code @JsonTypeInfo} is missing. Fields that
- * are {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
+ * holds a subclass of its declared type and {@code @JsonTypeInfo} is missing. It also
+ * happens if an untyped field or element holds a set, an array or a small {@code Long},
+ * which would be read as a list or an {@code Integer}, and if JSON cannot represent a
+ * part of the value, such as the comparator of a sorted collection, the flags of a
+ * {@code Pattern} or the time zone of a {@code Calendar}. Fields that are
+ * {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
  * comparison.
  * <p>
  * Serialization stops at 4 MiB with a {@link NotAppliedException}, because the cluster
