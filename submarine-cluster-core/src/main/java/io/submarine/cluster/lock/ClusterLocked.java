@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
  * {@code @Async}, {@code @Retryable}, this lock, {@code @Transactional},
  * {@code @Cacheable}. The lock is therefore released after the method's transaction has
  * committed. If the caller already has an active transaction, the lock is held until that
- * transaction completes. This also applies to a reactive transaction.
+ * transaction completes. This also applies to a reactive transaction. Of several
+ * independent transactions, only the innermost one extends the lock.
  * <p>
  * <b>Reentrancy.</b> While the method is running, and until the caller's transaction
  * completes, the same thread can call other methods that are annotated with the same
@@ -34,13 +35,18 @@ import java.lang.annotation.Target;
  * cause a warning, as described for {@link ClusterLocks}.
  * <p>
  * <b>Losing the lock.</b> While the lock is {@linkplain ClusterLock in doubt}, a commit
- * waits for up to two minutes for the cluster to confirm the lock. If the lock is lost,
- * the method keeps running, but every transaction on its thread is rolled back with a
- * {@link io.submarine.cluster.NotAppliedException} instead of committing. The transaction
- * manager must be a bean. In a reactive method, the check covers the reactive
- * transactions of {@code @Transactional} methods, but not a {@code TransactionalOperator}
- * alone. Because a process can pause after any check, use {@link ClusterLock#current()}
- * to fence any write that could cause harm if it were delayed.
+ * waits for up to two minutes for the cluster to confirm the lock. So does the end of a
+ * call without a transaction. If that time runs out or the thread is interrupted, the
+ * lock is lost. After a loss, the method keeps running, but every transaction on its
+ * thread is rolled back with a {@link io.submarine.cluster.NotAppliedException} instead
+ * of committing. The transaction manager must be a bean. In a reactive method, the check
+ * covers the reactive transactions of {@code @Transactional} methods, but not a
+ * {@code TransactionalOperator} alone. It does not cover a blocking transaction after the
+ * work has moved to another thread. Because a process can pause after any check, use
+ * {@link ClusterLock#current()} to fence any write that could cause harm if it were
+ * delayed. Deferred database constraints, the audit records of Hibernate Envers and the
+ * flush of a JTA transaction follow the check. Any other JPA flush precedes the check,
+ * and its exception is not wrapped in a {@code TransactionSystemException}.
  * <p>
  * <b>Asynchronous methods.</b> A method that returns a {@code CompletionStage} waits for
  * the lock on the caller's thread and holds the lock until the stage completes. Canceling
@@ -65,13 +71,17 @@ import java.lang.annotation.Target;
  * </ul>
  * <b>Startup checks.</b> The application fails to start if an attribute is invalid, if
  * the method is private, final or static, or if it is an initialization, destruction or
- * injection callback, such as a {@code @PostConstruct} method. Startup also fails if the
- * work of the result would run after the lock has been released, as with a {@code Flux},
- * {@code Callable} or {@code DeferredResult}. A call on {@code this} bypasses the proxy
- * and does not acquire the lock. The application fails to start if the library detects
- * such a call, unless the caller may already hold the lock. If the application context
- * has no cluster, as in a test slice, annotated methods run without a lock and a single
- * warning is logged.
+ * injection callback, such as a {@code @PostConstruct} method. That includes a
+ * {@code close()} or {@code shutdown()} method that Spring infers as the destroy method.
+ * A package-private method that is inherited from another package is rejected as well.
+ * Startup also fails if the work of the result would run after the lock has been
+ * released, as with a {@code Flux}, {@code Callable} or {@code DeferredResult}. That also
+ * applies inside a {@code ResponseEntity}. If the declared return type hides such a
+ * result, the first call logs a warning. A call on {@code this} bypasses the proxy and
+ * does not acquire the lock. The application fails to start if the library detects such a
+ * call, unless the caller may already hold the lock. If the application context has no
+ * cluster, as in a test slice, annotated methods run without a lock and a single warning
+ * is logged.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
