@@ -20,9 +20,10 @@ import java.lang.annotation.Target;
  * another listener method of the same bean has missed events that the cluster no longer
  * retains.
  * <p>
- * Each listener method runs on a dedicated thread and may block. It receives one event at
- * a time, in revision order. Delivery is at least once: after a crash, the events handled
- * during the last second may be redelivered with the same IDs. If the method throws an
+ * Each listener method runs on a dedicated thread and may block. The thread is virtual if
+ * {@code spring.threads.virtual.enabled} is set. A listener receives one event at a time,
+ * in revision order. Delivery is at least once: after a crash, the events handled during
+ * the last second may be redelivered with the same IDs. If the method throws an
  * exception, the call is retried. If the last attempt also fails, the event is published
  * as a {@link DeadLetter}.
  * <p>
@@ -34,9 +35,12 @@ import java.lang.annotation.Target;
  * <p>
  * Methods that have the same {@link #id()} and are annotated with
  * {@link org.springframework.core.annotation.Order @Order} share one listener, which
- * passes each event to those methods in order. All string attributes except
- * {@link #condition()} can contain property placeholders. You can also use this
- * annotation as a meta-annotation.
+ * passes each event to those methods in order. A retry starts with the method that
+ * failed. All string attributes except {@link #condition()} can contain property
+ * placeholders. You can also use this annotation as a meta-annotation.
+ * <p>
+ * The bean can be lazy or have a custom scope, but it cannot have request or session
+ * scope. Listeners also work with Spring's ahead-of-time processing.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

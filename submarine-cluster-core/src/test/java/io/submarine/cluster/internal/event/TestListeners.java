@@ -78,8 +78,7 @@ final class TestListeners implements AutoCloseable {
 	}
 
 	static ClusterEventCodec codec() {
-		return codec(Note.class, Ping.class, DeadLetter.class, NoteEvent.class, ListenersGuide.CacheEvicted.class,
-				ListenersGuide.NotePrinted.class);
+		return codec(Note.class, Ping.class, DeadLetter.class, NoteEvent.class, ListenersGuide.CacheEvicted.class);
 	}
 
 	ClusterEventTemplate publisher(String member) {
