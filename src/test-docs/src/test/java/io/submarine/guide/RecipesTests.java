@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Verifies that the recipes behave as documented. The first tests are the examples from
+ * Verifies that the recipes behave as documented. The first tests follow the advice of
  * docs/testing.md.
  */
 @SpringBootTest(classes = Jobs.class)
