@@ -1,5 +1,5 @@
 # Runs additional instances of the application as clients of the servers in kubernetes.yml. Clients store no data, so
-# you can scale this Deployment freely. See docs/statefulset.md in the Submarine Cluster project.
+# you can scale this Deployment freely. See docs/server-list.md in the Submarine Cluster project.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,6 +1,6 @@
 # Runs three servers as a StatefulSet. Each server has a stable host name and a persistent volume, so the data survives
 # the deletion of all pods. If your application has a database, deployment-database.yml is simpler. See
-# docs/statefulset.md in the Submarine Cluster project.
+# docs/server-list.md in the Submarine Cluster project.
 #
 # To create the shared secret and start the cluster, run:
 #   kubectl create secret generic workbench-cluster --from-literal=secret="$(openssl rand -base64 32)"

@@ -103,6 +103,19 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void networkPolicyOpensTheClusterPortOnlyToServersAndClients() throws IOException {
+		Map<String, Object> policy = at(documents("network-policy.yml").get(0), "spec");
+		Map<String, Object> servers = documents("kubernetes.yml").get(3);
+		Map<String, Object> clients = documents("kubernetes-clients.yml").get(0);
+		assertThat(policy).containsEntry("podSelector", at(servers, "spec").get("selector"));
+		assertThat(list(policy, "ingress")).containsExactly(
+				Map.of("ports", List.of(Map.of("port", 6060)), "from",
+						List.of(Map.of("podSelector", at(servers, "spec").get("selector")),
+								Map.of("podSelector", at(clients, "spec").get("selector")))),
+				Map.of("ports", List.of(Map.of("port", 8080))));
+	}
+
+	@Test
 	void podsUseARestrictedSecurityContextAndAPreStopDelay() throws IOException {
 		for (Map<String, Object> workload : List.of(documents("kubernetes.yml").get(3),
 				documents("kubernetes-clients.yml").get(0))) {

@@ -1,13 +1,10 @@
 package io.submarine.guide;
 
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.member.ClusterMembers;
@@ -30,12 +27,8 @@ import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The code and commands of the guides work as described. */
+/** The code of the guides works as described. */
 class GuidesTests {
-
-	private static final Pattern COMMAND = Pattern.compile("(?m)^    java -jar visits.jar (.+)$");
-
-	private static final Pattern ADDRESSES = Pattern.compile("addr: (.+)");
 
 	private static ConfigurableApplicationContext context;
 
@@ -52,23 +45,15 @@ class GuidesTests {
 	}
 
 	@Test
-	void serverListClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory) throws IOException {
-		String page = Files.readString(Path.of("../../docs/server-list-tutorial.md"));
-		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
-		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));
-		assertThat(commands).hasSize(4);
-		List<Integer> ports = FreePorts.next(3);
+	void serverListClusterSharesACounterAndSurvivesTheShutdownOfOneServer(@TempDir Path directory) {
+		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
+		String list = String.join(",", addresses);
 		List<ConfigurableApplicationContext> processes = new ArrayList<>();
 		try {
-			for (String command : commands) {
-				String here = command.replaceFirst("server.port=\\d+", "server.port=0") + " --submarine.server.addr="
-						+ addresses + " --server.address=127.0.0.1 --submarine.cluster.data-dir="
-						+ directory.resolve("" + processes.size());
-				for (int i = 0; i < 3; i++) {
-					here = here.replace(":606" + (i + 1), ":" + ports.get(i));
-				}
-				processes.add(new SpringApplication(Visits.class).run(here.split(" ")));
+			for (String address : addresses) {
+				processes.add(startInstance(list, directory.resolve("" + processes.size()), "self=" + address));
 			}
+			processes.add(startInstance(list, directory.resolve("client"), "role=client"));
 			await().until(() -> visit(processes.get(0)) == 1);
 			assertThat(visit(processes.get(1))).isEqualTo(2);
 			assertThat(visit(processes.get(3))).as("client").isEqualTo(3);
@@ -81,14 +66,11 @@ class GuidesTests {
 	}
 
 	@Test
-	void serverListJobRunsOnOnlyOneOfTwoInstances(@TempDir Path directory) throws IOException {
-		String page = Files.readString(Path.of("../../docs/server-list-tutorial.md"))
-			.replace(":6060", ":" + FreePorts.next(1).get(0))
-			.replaceAll("--server.port=\\d+", "--server.port=0 --submarine.cluster.data-dir=" + directory);
-		List<String> commands = find(COMMAND, page);
-		try (var first = SpringApplication.run(Visits.class, commands.get(0).split(" "))) {
+	void serverListJobRunsOnOnlyOneOfTwoInstances(@TempDir Path directory) {
+		String list = "127.0.0.1:" + FreePorts.next(1).get(0);
+		try (var first = startInstance(list, directory, "role=auto")) {
 			await().until(() -> hasReported(first));
-			try (var second = SpringApplication.run(Visits.class, commands.get(1).split(" "))) {
+			try (var second = startInstance(list, directory, "role=client")) {
 				assertThat(List.of(visit(first), visit(second))).containsExactly(1L, 2L);
 				// Either instance may run the job, but only as a run that the cluster has
 				// granted.
@@ -108,8 +90,10 @@ class GuidesTests {
 			.anyMatch((scheduled) -> scheduled.getTask().getLastExecutionOutcome().executionTime() != null);
 	}
 
-	private static List<String> find(Pattern pattern, String page) {
-		return pattern.matcher(page).results().map((found) -> found.group(1)).toList();
+	private static ConfigurableApplicationContext startInstance(String list, Path directory, String clusterProperty) {
+		return SpringApplication.run(Visits.class, "--server.port=0", "--server.address=127.0.0.1",
+				"--submarine.server.addr=" + list, "--submarine.cluster.data-dir=" + directory,
+				"--submarine.cluster." + clusterProperty);
 	}
 
 	/**

@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Follows the steps of {@code docs/statefulset.md} with processes of the sample
+ * Follows the steps of {@code docs/server-list.md} with processes of the sample
  * application. The test starts and stops the processes as the StatefulSet controller
  * would, based only on their readiness.
  */
