@@ -17,9 +17,13 @@ tests:
         alertname: SubmarineClusterNoLeader
         exp_alerts:
           - exp_labels: {deployment: "shop-0:6060", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Cluster shop-0:6060 has no Raft leader or cannot use its database, so all writes fail"}
+            exp_annotations:
+              summary: "Cluster shop-0:6060 has no Raft leader or cannot use its database, so all writes fail"
+              description: &NoLeader "In database mode, the health detail databaseProblem names the cause. With a server list, start the missing servers. If their data is lost, see 'Recovering from quorum loss' in docs/server-list.md."
           - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Cluster database:shop has no Raft leader or cannot use its database, so all writes fail"}
+            exp_annotations:
+              summary: "Cluster database:shop has no Raft leader or cannot use its database, so all writes fail"
+              description: *NoLeader
   - name: No alert is pending for two healthy clusters in each mode
     interval: 1m
     input_series:
@@ -74,14 +78,20 @@ tests:
         alertname: SubmarineClusterAllInstancesDown
         exp_alerts:
           - exp_labels: {deployment: "shop-0:6060", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster shop-0:6060"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape any instance of cluster shop-0:6060"
+              description: &AllInstancesDown "Start the instances, or correct the scrape configuration. The rule remembers a cluster for one day, so silence it for that time if you have removed the cluster."
           - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape any instance of cluster database:shop"
+              description: *AllInstancesDown
       - eval_time: 20m
         alertname: SubmarineClusterAllInstancesDown
         exp_alerts:
           - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape any instance of cluster database:shop"
+              description: *AllInstancesDown
   - name: AllInstancesDown fires once if the only cluster is down
     interval: 1m
     input_series:
@@ -91,7 +101,9 @@ tests:
         alertname: SubmarineClusterAllInstancesDown
         exp_alerts:
           - exp_labels: {deployment: "database:shop", cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Prometheus cannot scrape any instance of cluster database:shop"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape any instance of cluster database:shop"
+              description: *AllInstancesDown
   - name: AllInstancesDown fires if no instance has ever been scraped
     interval: 1m
     input_series:
@@ -101,7 +113,9 @@ tests:
         alertname: SubmarineClusterAllInstancesDown
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: "Prometheus cannot scrape any instance of any cluster"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape any instance of any cluster"
+              description: *AllInstancesDown
   - name: AllInstancesDown does not fire if the instances have a new deployment name
     interval: 1m
     input_series:
@@ -121,7 +135,9 @@ tests:
         alertname: SubmarineClusterNoLeader
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
+            exp_annotations:
+              summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"
+              description: *NoLeader
   - name: NoLeader does not fire
     interval: 1m
     input_series:
@@ -144,7 +160,9 @@ tests:
         alertname: SubmarineClusterNoLeader
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: critical}
-            exp_annotations: {summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"}
+            exp_annotations:
+              summary: "Cluster c has no Raft leader or cannot use its database, so all writes fail"
+              description: *NoLeader
   - name: No alert is pending in database mode with one, two or three instances
     interval: 1m
     input_series:
@@ -193,7 +211,9 @@ tests:
         alertname: SubmarineClusterCompactionBehind
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "Compaction of cluster c is overdue by 20m 0s, so its log keeps growing"}
+            exp_annotations:
+              summary: "Compaction of cluster c is overdue by 20m 0s, so its log keeps growing"
+              description: &CompactionBehind "Search the housekeeper's log for 'Failed to compact'. Check that the database has free space, and that its user may write and delete rows in submarine_snapshot and submarine_log."
   - name: ServerUnreachable fires
     interval: 1m
     input_series:
@@ -208,7 +228,9 @@ tests:
         alertname: SubmarineClusterServerUnreachable
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "The leader of cluster c cannot reach 1 of the servers"}
+            exp_annotations:
+              summary: "The leader of cluster c cannot reach 1 of the servers"
+              description: &ServerUnreachable "Start the missing server, or check its network. With a list of three servers, one more failure stops all writes. In database mode, the server has lost its database connection, which does not affect the others."
   - name: ServerUnreachable does not fire
     interval: 1m
     input_series:
@@ -231,7 +253,9 @@ tests:
         alertname: SubmarineClusterUnavailableToInstance
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning, status: AVAILABLE}
-            exp_annotations: {summary: "Cluster c is not fully available to instance a"}
+            exp_annotations:
+              summary: "Cluster c is not fully available to instance a"
+              description: &UnavailableToInstance "The reason in the instance's health details names the cause."
   - name: UnavailableToInstance does not fire
     interval: 1m
     input_series:
@@ -250,7 +274,9 @@ tests:
         alertname: SubmarineClusterLeaderChangesOften
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "Cluster c held 15 Raft elections in the last 15 minutes"}
+            exp_annotations:
+              summary: "Cluster c held 15 Raft elections in the last 15 minutes"
+              description: &LeaderChangesOften "Look for long JVM pauses, a slow disk, too little CPU or an unreliable network. If you cannot remove the cause, increase submarine.cluster.election-timeout on every server."
   - name: LeaderChangesOften does not fire
     interval: 1m
     input_series:
@@ -272,9 +298,13 @@ tests:
         alertname: SubmarineClusterDataLoss
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
-            exp_annotations: {summary: "Instance a of cluster c has reported that data was lost or is about to be lost"}
+            exp_annotations:
+              summary: "Instance a of cluster c has reported that data was lost or is about to be lost"
+              description: &DataLoss "The error in the instance's log names the cause, and docs/troubleshooting.md explains it."
           - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: critical}
-            exp_annotations: {summary: "Instance b of cluster c has reported that data was lost or is about to be lost"}
+            exp_annotations:
+              summary: "Instance b of cluster c has reported that data was lost or is about to be lost"
+              description: *DataLoss
       - eval_time: 80m
         alertname: SubmarineClusterDataLoss
         exp_alerts: []
@@ -289,9 +319,13 @@ tests:
         alertname: SubmarineClusterServerFailed
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "Server a of cluster c has failed or was recently restarted after a failure"}
+            exp_annotations:
+              summary: "Server a of cluster c has failed or was recently restarted after a failure"
+              description: &ServerFailed "The server's log names the cause. With a server list, see 'A server has closed its cluster port' in docs/troubleshooting.md."
           - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: warning}
-            exp_annotations: {summary: "Server b of cluster c has failed or was recently restarted after a failure"}
+            exp_annotations:
+              summary: "Server b of cluster c has failed or was recently restarted after a failure"
+              description: *ServerFailed
   - name: ServerFailed does not fire
     interval: 1m
     input_series:
@@ -312,7 +346,9 @@ tests:
         alertname: SubmarineClusterReplicaBehind
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: warning}
-            exp_annotations: {summary: "Server b of cluster c is 49999 log entries behind"}
+            exp_annotations:
+              summary: "Server b of cluster c is 49999 log entries behind"
+              description: &ReplicaBehind "The server applies changes too slowly. Check its CPU, network and disk."
   - name: ReplicaBehind does not fire
     interval: 1m
     input_series:
@@ -332,7 +368,9 @@ tests:
         alertname: SubmarineClusterDiskNearlyFull
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
-            exp_annotations: {summary: "Server a has only 476.8MiB of free disk space"}
+            exp_annotations:
+              summary: "Server a has only 476.8MiB of free disk space"
+              description: &DiskNearlyFull "Free up disk space, or run the snapshot operation, which truncates the Raft log. Writes fail when too few servers have the space that submarine.cluster.min-free-disk requires."
   - name: DiskNearlyFull does not fire
     interval: 1m
     input_series:
@@ -352,9 +390,13 @@ tests:
         alertname: SubmarineClusterStateDiffers
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: critical}
-            exp_annotations: {summary: "Server a and another server hold different data at the same log index"}
+            exp_annotations:
+              summary: "Server a and another server hold different data at the same log index"
+              description: &StateDiffers "In database mode, both instances reload their data, and the younger one stops if they still differ. With a server list, follow 'Data corruption' in docs/server-list.md."
           - exp_labels: {deployment: c, cluster: submarine-server, instance: b, severity: critical}
-            exp_annotations: {summary: "Server b and another server hold different data at the same log index"}
+            exp_annotations:
+              summary: "Server b and another server hold different data at the same log index"
+              description: *StateDiffers
   - name: StateDiffers does not fire
     interval: 1m
     input_series:
@@ -376,7 +418,9 @@ tests:
         alertname: SubmarineClusterDiskSlow
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "On server a, the 99th percentile of the time to write and fsync the Raft log is 1.981s"}
+            exp_annotations:
+              summary: "On server a, the 99th percentile of the time to write and fsync the Raft log is 1.981s"
+              description: &DiskSlow "Every write waits for the disks of a majority. Put the data directory on a local disk that no other application writes to heavily."
   - name: DiskSlow does not fire
     interval: 1m
     input_series:
@@ -398,7 +442,9 @@ tests:
         alertname: SubmarineClusterWritesSlow
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "The 99th percentile of the write latency in cluster c is 1.981s"}
+            exp_annotations:
+              summary: "The 99th percentile of the write latency in cluster c is 1.981s"
+              description: &WritesSlow "Check the database, the disks and the network. To reduce the load, combine several writes into one transaction."
   - name: WritesSlow does not fire
     interval: 1m
     input_series:
@@ -418,7 +464,9 @@ tests:
         alertname: SubmarineClusterWritesRefused
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "In cluster c, 1.667 writes per second are refused or have an unknown outcome"}
+            exp_annotations:
+              summary: "In cluster c, 1.667 writes per second are refused or have an unknown outcome"
+              description: &WritesRefused "Either the cluster is unavailable, or too many writes are waiting. If no other alert fires, reduce the write rate."
   - name: WritesRefused does not fire
     interval: 1m
     input_series:
@@ -437,7 +485,9 @@ tests:
         alertname: SubmarineClusterStoreNearlyFull
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "The key-value store of cluster c is 90% full"}
+            exp_annotations:
+              summary: "The key-value store of cluster c is 90% full"
+              description: &StoreNearlyFull "At the limit, writes fail, although deletions, locks and member registration still work. Delete entries, increase the heap of every server, or set submarine.cluster.metadata.max-store-size."
   - name: StoreNearlyFull does not fire
     interval: 1m
     input_series:
@@ -457,7 +507,9 @@ tests:
         alertname: SubmarineClusterLeasesNearlyFull
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "Cluster c is using 90% of its maximum number of leases"}
+            exp_annotations:
+              summary: "Cluster c is using 90% of its maximum number of leases"
+              description: &LeasesNearlyFull "At the limit, the application cannot create leases, although locks and member registration still work. Look for unused leases in the Actuator endpoint, or increase submarine.cluster.metadata.max-leases."
   - name: LeasesNearlyFull does not fire
     interval: 1m
     input_series:
@@ -476,7 +528,9 @@ tests:
         alertname: SubmarineClusterFeedReaderBehind
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "A watch or listener that reads from server a is 60000 changes behind"}
+            exp_annotations:
+              summary: "A watch or listener that reads from server a is 60000 changes behind"
+              description: &FeedReaderBehind "The reader may miss changes. Speed it up, or increase submarine.cluster.feed.max-items and submarine.cluster.feed.max-size."
   - name: FeedReaderBehind does not fire
     interval: 1m
     input_series:
@@ -494,7 +548,9 @@ tests:
         alertname: SubmarineClusterSubmissionsStuck
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "A change submitted on instance a has been waiting to be committed for 1m 30s"}
+            exp_annotations:
+              summary: "A change submitted on instance a has been waiting to be committed for 1m 30s"
+              description: &SubmissionsStuck "Restore the database or the quorum. The instance keeps retrying in the meantime."
   - name: SubmissionsStuck does not fire
     interval: 1m
     input_series:
@@ -512,7 +568,9 @@ tests:
         alertname: SubmarineClusterSubmissionsRejected
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "Instance a rejected 4 submitted changes because its retry queue was full"}
+            exp_annotations:
+              summary: "Instance a rejected 4 submitted changes because its retry queue was full"
+              description: &SubmissionsRejected "Restore the database or the quorum. If the queue reached its size limit before it held 10,000 submissions, you can increase submarine.cluster.retry-queue.max-size."
   - name: SubmissionsRejected does not fire
     interval: 1m
     input_series:
@@ -530,7 +588,9 @@ tests:
         alertname: SubmarineClusterLeasesExpiring
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "10 leases in cluster c expired because they were not renewed"}
+            exp_annotations:
+              summary: "10 leases in cluster c expired because they were not renewed"
+              description: &LeasesExpiring "Instances have crashed, lost their connection, or paused for longer than submarine.cluster.heartbeat-timeout. Check their logs. A running instance registers again automatically."
   - name: LeasesExpiring does not fire
     interval: 1m
     input_series:
@@ -548,7 +608,9 @@ tests:
         alertname: SubmarineClusterConnectionsRefused
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, reason: unproven, severity: warning}
-            exp_annotations: {summary: "Server a rejected 4 connections to its cluster port (reason: unproven)"}
+            exp_annotations:
+              summary: "Server a rejected 4 connections to its cluster port (reason: unproven)"
+              description: &ConnectionsRefused "The cause can be a wrong secret or certificate, too many connections, or an attack. Read the server's log. If legitimate connections exceed a limit, increase submarine.cluster.server.max-connections or submarine.cluster.server.max-connections-per-address."
   - name: ConnectionsRefused does not fire
     interval: 1m
     input_series:
@@ -566,7 +628,9 @@ tests:
         alertname: SubmarineClusterPeerNotFollowing
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, peer: "b:6060", severity: warning}
-            exp_annotations: {summary: "Server b:6060 of cluster c has not acknowledged 20000 log entries"}
+            exp_annotations:
+              summary: "Server b:6060 of cluster c has not acknowledged 20000 log entries"
+              description: &PeerNotFollowing "Check the network and the disk of that server. If it has just returned from a long downtime, wait for it to catch up."
   - name: PeerNotFollowing does not fire
     interval: 1m
     input_series:
@@ -584,7 +648,9 @@ tests:
         alertname: SubmarineClusterListenerBehind
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes on instance a is 20000 changes behind"}
+            exp_annotations:
+              summary: "Listener notes on instance a is 20000 changes behind"
+              description: &ListenerBehind "The listener is too slow or keeps failing on one event. Check the instance's log. Speed up a slow listener, or let it pass its work to your own threads."
   - name: ListenerBehind does not fire
     interval: 1m
     input_series:
@@ -602,7 +668,9 @@ tests:
         alertname: SubmarineClusterEventsFailed
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes skipped 4 events of cluster c because every attempt to handle them failed"}
+            exp_annotations:
+              summary: "Listener notes skipped 4 events of cluster c because every attempt to handle them failed"
+              description: &EventsFailed "The library has published a dead letter, which contains the event and the error."
   - name: EventsFailed does not fire
     interval: 1m
     input_series:
@@ -620,7 +688,9 @@ tests:
         alertname: SubmarineClusterListenerMissedEvents
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes of cluster c missed changes that the change feed no longer retains"}
+            exp_annotations:
+              summary: "Listener notes of cluster c missed changes that the change feed no longer retains"
+              description: &ListenerMissedEvents "Make sure that the application handles FeedGap. To make gaps less likely, increase submarine.cluster.feed.max-items and submarine.cluster.feed.max-size."
   - name: ListenerMissedEvents does not fire
     interval: 1m
     input_series:
@@ -642,7 +712,9 @@ tests:
         alertname: SubmarineClusterElectionWithoutOneLeader
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, election: imports, severity: warning}
-            exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
+            exp_annotations:
+              summary: "Leader election imports in cluster c has 0 leaders instead of one"
+              description: &ElectionWithoutOneLeader "Check the cluster status, and then the locks in the console, where an instance remains the holder until its election listener returns. Several leaders mean that two separate clusters have the same deployment tag."
 
   - name: QuotaNearlyFull fires for each quota before it is full
     interval: 1m
@@ -661,11 +733,17 @@ tests:
         alertname: SubmarineClusterQuotaNearlyFull
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, quota: sessions, severity: warning}
-            exp_annotations: {summary: "The quota sessions of cluster c is 81% full"}
+            exp_annotations:
+              summary: "The quota sessions of cluster c is 81% full"
+              description: &QuotaNearlyFull "The cluster may soon reject logins and tasks, or evict anonymous sessions and rate limits. If the cause is a flood of requests, limit them at your proxy. Otherwise, shorten spring.session.timeout, add workers or cancel failed tasks, or increase the heap and the quota (see docs/limits.md)."
           - exp_labels: {deployment: c, cluster: submarine-server, quota: anonymous-sessions, severity: warning}
-            exp_annotations: {summary: "The quota anonymous-sessions of cluster c is 82% full"}
+            exp_annotations:
+              summary: "The quota anonymous-sessions of cluster c is 82% full"
+              description: *QuotaNearlyFull
           - exp_labels: {deployment: c, cluster: submarine-server, quota: rate-limits, severity: warning}
-            exp_annotations: {summary: "The quota rate-limits of cluster c is 83% full"}
+            exp_annotations:
+              summary: "The quota rate-limits of cluster c is 83% full"
+              description: *QuotaNearlyFull
 
   - name: JobOverdue fires while a run is overdue by more than 15 minutes
     interval: 1m
@@ -681,7 +759,9 @@ tests:
         alertname: SubmarineClusterJobOverdue
         exp_alerts:
           - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, severity: warning}
-            exp_annotations: {summary: "Job shop/a.run in cluster c is overdue by more than 15 minutes"}
+            exp_annotations:
+              summary: "Job shop/a.run in cluster c is overdue by more than 15 minutes"
+              description: &JobOverdue "The usual cause is a previous run that hangs. Check the console and the logs of the instances."
       - eval_time: 25m
         alertname: SubmarineClusterJobOverdue
         exp_alerts: []
@@ -697,7 +777,9 @@ tests:
         alertname: SubmarineClusterJobLongRunning
         exp_alerts:
           - exp_labels: {name: shop/a.run, deployment: c, cluster: submarine-server, instance: a, severity: warning}
-            exp_annotations: {summary: "Job shop/a.run on a in cluster c has been running for more than 15 minutes"}
+            exp_annotations:
+              summary: "Job shop/a.run on a in cluster c has been running for more than 15 minutes"
+              description: &JobLongRunning "Take a thread dump, and stop the run in the console if it is stuck. If the job normally takes that long, raise the threshold of this rule and submarine.cluster.jobs.long-run-threshold."
       - eval_time: 25m
         alertname: SubmarineClusterJobLongRunning
         exp_alerts: []
@@ -714,9 +796,13 @@ tests:
         alertname: SubmarineClusterJobMissed
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, instance: a, name: shop/a.run, cause: interrupted, severity: warning}
-            exp_annotations: {summary: "Job shop/a.run in cluster c missed a run (cause: interrupted)"}
+            exp_annotations:
+              summary: "Job shop/a.run in cluster c missed a run (cause: interrupted)"
+              description: &JobMissed "The instance's log contains the scheduled time and the reason. If the work cannot wait for the next run, run the job from the console."
           - exp_labels: {deployment: c, cluster: submarine-server, instance: b, name: shop/b.run, cause: late, severity: warning}
-            exp_annotations: {summary: "Job shop/b.run in cluster c missed a run (cause: late)"}
+            exp_annotations:
+              summary: "Job shop/b.run in cluster c missed a run (cause: late)"
+              description: *JobMissed
       - eval_time: 45m
         alertname: SubmarineClusterJobMissed
         exp_alerts: []
@@ -741,9 +827,13 @@ tests:
         alertname: SubmarineClusterTaskBacklogGrowing
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, type: mail, severity: warning}
-            exp_annotations: {summary: "Tasks of type mail in cluster c have been due for 30m 0s, and the backlog is not shrinking"}
+            exp_annotations:
+              summary: "Tasks of type mail in cluster c have been due for 30m 0s, and the backlog is not shrinking"
+              description: &TaskBacklogGrowing "Check in the console whether the type has workers and whether runs hang. Otherwise, add instances, or raise the handler's concurrency or maxRunning."
           - exp_labels: {deployment: c, cluster: submarine-server, type: stuck, severity: warning}
-            exp_annotations: {summary: "Tasks of type stuck in cluster c have been due for 30m 0s, and the backlog is not shrinking"}
+            exp_annotations:
+              summary: "Tasks of type stuck in cluster c have been due for 30m 0s, and the backlog is not shrinking"
+              description: *TaskBacklogGrowing
   - name: TasksFailed fires once for the affected cluster until the tasks are retried or canceled
     interval: 1m
     input_series:
@@ -758,7 +848,9 @@ tests:
         alertname: SubmarineClusterTasksFailed
         exp_alerts:
           - exp_labels: {deployment: c, cluster: submarine-server, type: mail, severity: warning}
-            exp_annotations: {summary: "Cluster c keeps 2 failed tasks of type mail"}
+            exp_annotations:
+              summary: "Cluster c keeps 2 failed tasks of type mail"
+              description: &TasksFailed "The log contains the exceptions. The alert fires until you retry or cancel the tasks, for example in the console."
       - eval_time: 15m
         alertname: SubmarineClusterTasksFailed
         exp_alerts: []

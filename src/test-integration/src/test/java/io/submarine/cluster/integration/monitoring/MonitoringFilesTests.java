@@ -35,11 +35,12 @@ class MonitoringFilesTests {
 	}
 
 	@Test
-	void everyAlertHasARuleTestAndEveryMentionedAlertExists() throws IOException {
+	void everyAlertHasARuleTestAndARemedy() throws IOException {
 		Set<String> alerts = found("monitoring/alerts.yml", "alert: (\\w+)");
 		assertThat(alerts).hasSizeGreaterThan(10);
 		assertThat(found("monitoring/alerts-test.yml", "alertname: (\\w+)")).isEqualTo(alerts);
-		assertThat(found("monitoring.md", "`(SubmarineCluster\\w+)`")).isSubsetOf(alerts);
+		assertThat(found("monitoring/alerts.yml", "description: (.+)")).hasSameSizeAs(alerts);
+		assertThat(found("monitoring.md", "`(SubmarineCluster\\w+)`")).isNotEmpty().isSubsetOf(alerts);
 	}
 
 	@Test

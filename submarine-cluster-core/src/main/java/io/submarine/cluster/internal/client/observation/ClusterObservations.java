@@ -16,9 +16,9 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.StoredTask;
 
 /**
- * Creates the Micrometer observations that are documented in {@code docs/tracing.md}. The
- * trace context is propagated in headers: the tracer injects it into the headers of an
- * outgoing call, and extracts it from the headers of a received event or a task.
+ * Creates the Micrometer observations that are documented in {@code docs/monitoring.md}.
+ * The trace context is propagated in headers: the tracer injects it into the headers of
+ * an outgoing call, and extracts it from the headers of a received event or a task.
  */
 public final class ClusterObservations {
 

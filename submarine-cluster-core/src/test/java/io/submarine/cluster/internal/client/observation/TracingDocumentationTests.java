@@ -33,11 +33,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** Compares the table of {@code docs/tracing.md} with observations of real calls. */
+/** Compares the table of {@code docs/monitoring.md} with observations of real calls. */
 class TracingDocumentationTests {
 
 	private static final Pattern ROW = Pattern
-		.compile("(?m)^\\| `(submarine\\.cluster\\.[^`]+)` \\| ([^|]*) \\| ([^|]*) \\| [^|]+ \\|$");
+		.compile("(?m)^\\| `(\\w+\\.\\w+)` \\| ([^|]*) \\| ([^|]*) \\| [^|]+ \\|$");
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -86,9 +86,9 @@ class TracingDocumentationTests {
 	}
 
 	private static Map<String, String> documented() throws IOException {
-		return ROW.matcher(Files.readString(Path.of("../docs/tracing.md")))
+		return ROW.matcher(Files.readString(Path.of("../docs/monitoring.md")))
 			.results()
-			.collect(Collectors.toMap((row) -> row.group(1),
+			.collect(Collectors.toMap((row) -> "submarine.cluster." + row.group(1),
 					(row) -> sorted(row.group(2)) + " / " + sorted(row.group(3))));
 	}
 
