@@ -42,7 +42,11 @@ final class LogFile implements Closeable {
 	 */
 	private static final int FRAMES_WITHOUT_PREALLOCATION = 16;
 
-	private static final byte[] ZEROS = new byte[16 << 10];
+	/**
+	 * One page. Linux caches a larger write as one unit, which each small append would
+	 * then send to the disk in full.
+	 */
+	private static final byte[] ZEROS = new byte[4 << 10];
 
 	private static final int READ_AHEAD = 256 << 10;
 
