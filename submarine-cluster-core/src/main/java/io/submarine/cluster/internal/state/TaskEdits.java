@@ -74,7 +74,8 @@ final class TaskEdits {
 			task.setHoldsSlot(stored.getHoldsSlot() && stored.getGroup().equals(edit.getGroup()));
 		}
 		else {
-			task = successor(edit.getKey(), stored).setSequence(TaskChanges.nextNumber(draft));
+			task = successor(draft.tasks.withSharedType(edit.getKey()), stored)
+				.setSequence(TaskChanges.nextNumber(draft));
 		}
 		task.setGroup(edit.getGroup()).setData(edit.getData());
 		if (edit.hasSchedule()) {
@@ -82,8 +83,9 @@ final class TaskEdits {
 		}
 		else {
 			long untilTime = Math.min(Math.max(0, edit.getAtMillis()) - TaskChanges.wall(draft), TaskKeys.MAX_MILLIS);
-			task.addAllHeaders(edit.getHeadersList())
-				.setDueMillis(draft.timeMillis + Math.max(edit.getDelayMillis(), untilTime));
+			// Unlike addAllHeaders, this allocates no list for a task without headers.
+			edit.getHeadersList().forEach(task::addHeaders);
+			task.setDueMillis(draft.timeMillis + Math.max(edit.getDelayMillis(), untilTime));
 		}
 		long bytesBefore = draft.tasks.taskBytes();
 		TaskChanges.save(draft, task);

@@ -50,6 +50,12 @@ record TaskStore(TaskHead head, TreePMap<TaskKey, StoredTask> tasks, TreePMap<St
 		return this.tasks.subMap(TaskKeys.of(type, id), true, TaskKeys.of(type + '\0', ""), false).values();
 	}
 
+	/** Returns an equal key that shares the name of its type with the other tasks. */
+	TaskKey withSharedType(TaskKey key) {
+		String name = this.queues.ceilingKey(key.getType());
+		return key.getType().equals(name) ? key.toBuilder().setType(name).build() : key;
+	}
+
 	TaskQueue queue(String name) {
 		TaskQueue queue = this.queues.get(name);
 		return (queue != null) ? queue : TaskQueue.empty(policy(name).getMaxPerGroup());
