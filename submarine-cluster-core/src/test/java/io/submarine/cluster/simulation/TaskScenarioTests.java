@@ -58,6 +58,70 @@ class TaskScenarioTests {
 	}
 
 	@Test
+	void shortTasksAreClaimedAheadSoThatOneCommandServesMoreTasksThanThereAreThreads() {
+		this.sim.onStart = (started) -> started.run().end(null);
+		enqueueMany(100);
+		start();
+		awaitNoTasks();
+		assertThat(this.sim.starts).hasSize(100);
+		assertThat(this.sim.commands).hasSizeLessThan(20);
+	}
+
+	@Test
+	void claimsThatWaitBehindLongRunsAreLeftToOtherWorkers() {
+		blockAWorkerWithSpareClaims();
+		this.sim.advance(200);
+		assertThat(claims()).isEqualTo(Instance.CONCURRENCY);
+		this.sim.onStart = (started) -> started.run().end(null);
+		start();
+		this.sim.await("the other tasks", 2_000, () -> this.sim.starts.size() == 20);
+		assertThat(this.sim.starts).allMatch((run) -> run.attempt() == 1);
+	}
+
+	@Test
+	void taskThatSurvivesNoCrashIsClaimedOnlyForAFreeThread() {
+		this.policy.setMaxCrashes(0);
+		blockAWorkerWithSpareClaims();
+		assertThat(claims()).isEqualTo(Instance.CONCURRENCY);
+	}
+
+	@Test
+	void taskLosesAtMostOneAttemptWithoutHavingStarted() {
+		Instance first = blockAWorkerWithSpareClaims();
+		assertThat(claims()).isGreaterThan(Instance.CONCURRENCY);
+		first.kill();
+		this.sim.advance(15_000);
+		this.sim.starts.clear();
+		start();
+		run(2 * Instance.CONCURRENCY - 1);
+		assertThat(this.sim.starts).allMatch((run) -> run.attempt() == 2);
+		assertThat(claims()).isEqualTo(Instance.CONCURRENCY);
+	}
+
+	/** Starts a worker whose first runs are short, and whose next runs never end. */
+	private Instance blockAWorkerWithSpareClaims() {
+		this.sim.onStart = (started) -> {
+			if (this.sim.starts.size() <= Instance.CONCURRENCY) {
+				started.run().end(null);
+			}
+		};
+		enqueueMany(20);
+		Instance instance = start();
+		run(2 * Instance.CONCURRENCY - 1);
+		return instance;
+	}
+
+	private void enqueueMany(int count) {
+		for (int i = 0; i < count; i++) {
+			enqueue("t" + i, "");
+		}
+	}
+
+	private long claims() {
+		return this.sim.tasks(TYPE).stream().filter((each) -> each.getTask().hasClaim()).count();
+	}
+
+	@Test
 	void enqueueIsIgnoredWhileTheTaskExistsAndPutWaitsForItsPredecessor() {
 		start();
 		enqueue("a", "");

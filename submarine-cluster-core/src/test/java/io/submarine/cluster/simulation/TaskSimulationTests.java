@@ -81,8 +81,13 @@ class TaskSimulationTests {
 			this.random = sim.random;
 		}
 
+		/** Some runs are so short that the worker asks for spare claims. */
+		private long duration() {
+			return upTo((upTo(8) == 0) ? 7_000 : (upTo(2) == 0) ? 400 : 2);
+		}
+
 		void run() {
-			this.sim.onStart = (started) -> started.endAfter(upTo((upTo(8) > 0) ? 400 : 7_000), (run) -> {
+			this.sim.onStart = (started) -> started.endAfter(duration(), (run) -> {
 				boolean succeeds = upTo(4) > 0;
 				if (succeeds) {
 					this.ended.add(run.task().getData());

@@ -67,7 +67,8 @@ final class TaskWork {
 		Work.Builder next = this.work.toBuilder();
 		for (Work.Capacity.Builder capacity : next.getCapacitiesBuilderList()) {
 			int free = capacity.getFree() - resent.getOrDefault(capacity.getQueue(), 0);
-			capacity.setFree((alive && !capacity.getQueue().isEmpty()) ? free - claim(capacity.getQueue(), free) : 0);
+			capacity.setFree((alive && !capacity.getQueue().isEmpty())
+					? free - claim(capacity.getQueue(), free, capacity.getSpare()) : 0);
 		}
 		this.result.getClaimedList().forEach((task) -> next.addRunning(task.getClaim().getToken()));
 		if (this.signal || this.work.getResultsCount() > 0) {
@@ -138,8 +139,8 @@ final class TaskWork {
 	/**
 	 * Handles the due tasks of a queue in their order, and returns how many it claimed.
 	 */
-	private int claim(String queue, int free) {
-		int allowed = TaskOutlook.allowed(this.draft.tasks, queue, free);
+	private int claim(String queue, int free, int spare) {
+		int allowed = TaskOutlook.allowed(this.draft.tasks, queue, free + spare);
 		int claimed = 0;
 		Due due = null;
 		for (int i = 0; i < TaskOutlook.MAX_EXAMINED && this.resultBytes < MAX_RESULT_BYTES; i++) {
@@ -154,6 +155,9 @@ final class TaskWork {
 			}
 			StoredTask task = this.draft.tasks.get(due.key());
 			Step step = TaskTimes.step(task, own, this.draft.timeMillis, this.draft.wallOffsetMillis);
+			if (claimed >= free && due.atMillis() != TaskQueue.ATTENTION && !mayWaitForAThread(task)) {
+				break;
+			}
 			if (step == Step.PLAN && due.atMillis() != TaskQueue.ATTENTION && !this.plans.containsKey(due.key())) {
 				// A backlog would starve the task if it could take the free threads.
 				break;
@@ -164,6 +168,15 @@ final class TaskWork {
 			}
 		}
 		return claimed;
+	}
+
+	/**
+	 * A crash also counts for a claim that was still waiting, which must never cost a
+	 * task its last attempt.
+	 */
+	private boolean mayWaitForAThread(StoredTask task) {
+		return !task.hasRecurrence() && task.getCrashes() == 0
+				&& this.draft.tasks.policy(task.getKey().getType()).getMaxCrashes() > 0;
 	}
 
 	/** Takes the next step with a task, and returns whether that step was a claim. */

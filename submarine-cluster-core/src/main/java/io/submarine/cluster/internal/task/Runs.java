@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskResult;
+import io.submarine.cluster.internal.protocol.Work;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -48,9 +48,6 @@ final class Runs {
 	/** How long a revoked run keeps its claim while its thread does not return. */
 	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
-	/** A run that ends within this time is cheaper than the command that reports it. */
-	private static final Duration SHORT_RUN = Duration.ofMillis(3);
-
 	private final ClusterClient client;
 
 	private final Loop loop;
@@ -64,8 +61,7 @@ final class Runs {
 	/** The runs by token. Any thread may read this map. */
 	private final Map<Long, Run> active = new ConcurrentSkipListMap<>();
 
-	/** The queue of each run that counts toward a concurrency limit, by token. */
-	private final Map<Long, String> counted = new HashMap<>();
+	private final Map<String, Slots> queues = new HashMap<>();
 
 	/** The results that the cluster has not acknowledged, oldest first. */
 	private final List<TaskResult> results = new ArrayList<>();
@@ -95,15 +91,24 @@ final class Runs {
 	 * threads would be idle during that commit.
 	 */
 	long nanosToGatherResults() {
-		if (this.results.stream().noneMatch((result) -> result.getDurationMillis() < SHORT_RUN.toMillis())) {
+		if (this.results.stream().noneMatch((result) -> result.getDurationMillis() < Slots.SHORT_RUN.toMillis())) {
 			return 0;
 		}
 		long now = this.loop.clock().nanoTime();
-		return all().stream().mapToLong((run) -> run.claimedNanos + SHORT_RUN.toNanos() - now).max().orElse(0);
+		return all().stream().mapToLong((run) -> run.claimedNanos + Slots.SHORT_RUN.toNanos() - now).max().orElse(0);
 	}
 
-	int free(String queue, int concurrency) {
-		return this.resting ? 0 : Math.max(0, concurrency - Collections.frequency(this.counted.values(), queue));
+	Work.Capacity.Builder capacity(String queue, int concurrency) {
+		return slots(queue).capacity(this.resting ? 0 : concurrency).setQueue(queue);
+	}
+
+	private Slots slots(String queue) {
+		return this.queues.computeIfAbsent(queue, (absent) -> new Slots(this.loop));
+	}
+
+	private Slots slots(Run run) {
+		TaskKey key = run.task().getKey();
+		return slots(TaskKeys.isJob(key) ? run.task().getRecurrence().getQueue() : key.getType());
 	}
 
 	/**
@@ -125,8 +130,11 @@ final class Runs {
 			run.giveBack();
 			return;
 		}
-		this.counted.put(token, TaskKeys.isJob(task.getKey()) ? task.getRecurrence().getQueue() : handler.queue());
-		var unusedToo = run.lock.whenSettled().thenAccept(Callbacks.logged((held) -> {
+		slots(run).take(run, handler.concurrency(), () -> dispatchWhenSettled(run, handler));
+	}
+
+	private void dispatchWhenSettled(Run run, Handler handler) {
+		var unused = run.lock.whenSettled().thenAccept(Callbacks.logged((held) -> {
 			if (held) {
 				dispatch(run, handler);
 			}
@@ -183,7 +191,7 @@ final class Runs {
 			.warn("Job '{}' has been running for more than {} s (submarine.cluster.jobs.long-run-threshold), and cannot "
 					+ "run again until this run ends. If the run is stuck, stop it in the console, and set a timeout "
 					+ "with @JobOptions.", run.id(), this.longRunThreshold.toSeconds());
-		this.counted.remove(run.lock.token());
+		slots(run).release(run);
 		this.onChange.run();
 	}
 
@@ -231,7 +239,7 @@ final class Runs {
 
 	private void ended(Run run, TaskResult result) {
 		this.active.remove(result.getToken());
-		this.counted.remove(result.getToken());
+		slots(run).release(run);
 		this.results.add(result);
 		Recurrence recurrence = run.task().getRecurrence();
 		if (recurrence.getSchedule().hasCron() && result.getKind() != TaskResult.Kind.RETURNED && recurrence

@@ -85,6 +85,10 @@ final class Worker {
 	/** Whether something has happened since the last request was sent. */
 	private boolean stale;
 
+	private Outlook outlook = Outlook.getDefaultInstance();
+
+	private long outlookNanos;
+
 	private long pauseMillis = FIRST_PAUSE_MILLIS;
 
 	private Loop.Task timer = Loop.Task.DROPPED;
@@ -127,7 +131,7 @@ final class Worker {
 		boolean watching = running && (this.registrar.isWorking() || !this.runs.all().isEmpty());
 		this.signals.follow(watching);
 		if (running && !(this.runs.results().isEmpty() && this.shuttingDown.isEmpty())) {
-			work(List.of());
+			work(planUpcoming());
 			return;
 		}
 		completeDrains();
@@ -157,8 +161,7 @@ final class Worker {
 		this.runs.results().forEach((result) -> work.addRunning(result.getToken()));
 		if (keeper != null && keeper.isHeld() && this.registrar.isWorking()) {
 			this.registrar.queues()
-				.forEach((queue, concurrency) -> work.addCapacities(
-						Work.Capacity.newBuilder().setQueue(queue).setFree(this.runs.free(queue, concurrency))));
+				.forEach((queue, concurrency) -> work.addCapacities(this.runs.capacity(queue, concurrency)));
 		}
 		return work;
 	}
@@ -239,6 +242,8 @@ final class Worker {
 	 * repeated at once
 	 */
 	private void follow(Outlook outlook, boolean waited, boolean progress) {
+		this.outlook = outlook;
+		this.outlookNanos = this.calls.nanoTime();
 		outlook.getRevokedList().forEach(this.runs::stop);
 		outlook.getSupersededList().forEach(this.runs::stopLost);
 		boolean wanted = outlook.getReady() || outlook.getOffersCount() > 0;
@@ -252,7 +257,7 @@ final class Worker {
 					: Duration.ofNanos(this.random.nextLong(limit * 1_000_000)), () -> look(true));
 		}
 		else if (wanted || hasResults) {
-			work(plan(outlook));
+			work(hasResults && !wanted ? planUpcoming() : plan(outlook.getOffersList(), outlook.getWallMillis()));
 		}
 		else if (this.stale) {
 			step();
@@ -267,10 +272,15 @@ final class Worker {
 		}
 	}
 
-	private List<Plan> plan(Outlook outlook) {
+	/** Lets the command that reports the end of a run also claim the next cron run. */
+	private List<Plan> planUpcoming() {
+		return plan(this.outlook.getUpcomingList(), this.outlook.getWallMillis()
+				+ TimeUnit.NANOSECONDS.toMillis(this.calls.nanoTime() - this.outlookNanos));
+	}
+
+	private List<Plan> plan(List<Plan> offers, long now) {
 		List<Plan> plans = new ArrayList<>();
-		long now = outlook.getWallMillis();
-		for (Plan offer : outlook.getOffersList()) {
+		for (Plan offer : offers) {
 			long able = TimeUnit.NANOSECONDS
 				.toMillis(this.calls.nanoTime() - this.registrar.ableSinceNanos(offer.getKey()));
 			try {

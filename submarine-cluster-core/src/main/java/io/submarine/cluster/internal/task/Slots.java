@@ -1,0 +1,87 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import io.submarine.cluster.internal.protocol.Work;
+import io.submarine.cluster.internal.support.concurrent.Loop;
+
+/**
+ * Limits the concurrent runs of one queue on this instance. Accessed only on the worker's
+ * loop.
+ * <p>
+ * While the runs take less time than a commit, the threads would mostly wait for their
+ * next claims. The worker then asks for spare claims, which wait here for a thread.
+ */
+final class Slots {
+
+	/** A run that ends within this time is cheaper than the command that reports it. */
+	static final Duration SHORT_RUN = Duration.ofMillis(3);
+
+	/** How long a spare claim waits before it is left to other workers. */
+	private static final Duration WAIT_LIMIT = Duration.ofMillis(100);
+
+	private static final int SPARE_CLAIMS_PER_SLOT = 4;
+
+	private final Loop loop;
+
+	/** The times at which the runs have taken their slots. */
+	private final Map<Run, Long> taken = new HashMap<>();
+
+	private final Map<Run, Runnable> waiting = new LinkedHashMap<>();
+
+	private Loop.Task waitLimit = Loop.Task.DROPPED;
+
+	private boolean lastRunWasShort;
+
+	Slots(Loop loop) {
+		this.loop = loop;
+	}
+
+	Work.Capacity.Builder capacity(int concurrency) {
+		int spare = this.lastRunWasShort ? SPARE_CLAIMS_PER_SLOT * concurrency - this.waiting.size() : 0;
+		return Work.Capacity.newBuilder()
+			.setFree(Math.max(0, concurrency - this.taken.size()))
+			.setSpare(Math.max(0, spare));
+	}
+
+	/** Starts a run now, or when another run releases its slot. */
+	void take(Run run, int concurrency, Runnable start) {
+		if (this.taken.size() < concurrency) {
+			this.taken.put(run, this.loop.clock().nanoTime());
+			start.run();
+			return;
+		}
+		if (this.waiting.isEmpty()) {
+			this.waitLimit.cancel();
+			this.waitLimit = this.loop.schedule(this::giveBackWaiting, WAIT_LIMIT);
+		}
+		this.waiting.put(run, start);
+	}
+
+	private void giveBackWaiting() {
+		if (!this.waiting.isEmpty()) {
+			this.lastRunWasShort = false;
+			this.waiting.keySet().forEach(Run::giveBack);
+			this.waiting.clear();
+		}
+	}
+
+	void release(Run run) {
+		this.waiting.remove(run);
+		Long since = this.taken.remove(run);
+		if (since == null) {
+			return;
+		}
+		long now = this.loop.clock().nanoTime();
+		this.lastRunWasShort = now - since < SHORT_RUN.toNanos();
+		if (!this.waiting.isEmpty()) {
+			Run next = this.waiting.keySet().iterator().next();
+			this.taken.put(next, now);
+			this.waiting.remove(next).run();
+		}
+	}
+
+}
