@@ -241,9 +241,10 @@ final class JdbcOutbox implements Outbox {
 	}
 
 	private void warn(Exception failure) {
-		this.warnings.warn(("Failed to relay the events and cache evictions of '%s' from the table submarine_outbox. "
-				+ "They remain in the table, and the instances try again every five seconds. Cause: %s")
-			.formatted(this.name, failure));
+		this.warnings
+			.warn(("Failed to relay the events, cache evictions or tasks of '%s' from the table submarine_outbox. "
+					+ "They remain in the table, and the instances try again every five seconds. Cause: %s")
+				.formatted(this.name, failure));
 	}
 
 	/**
