@@ -20,6 +20,8 @@ public final class JobSchedule {
 
 	private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
+	private static final int MAX_CRON_LENGTH = 1_500;
+
 	private static final int MAX_ATTEMPTS = 10;
 
 	private final Timing timing;
@@ -89,6 +91,10 @@ public final class JobSchedule {
 
 	private static String checkCron(String expression) {
 		Objects.requireNonNull(expression, "'expression' must not be null");
+		if (expression.length() > MAX_CRON_LENGTH) {
+			throw new IllegalArgumentException("The cron expression has %s characters, but the limit is %s"
+				.formatted(expression.length(), MAX_CRON_LENGTH));
+		}
 		if (!Scheduled.CRON_DISABLED.equals(expression)) {
 			var unused = CronExpression.parse(expression);
 		}

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Committing events inside a database transaction therefore logs a warning.
  * <p>
  * The builder methods modify and return the same object, so this class is not
- * thread-safe. You can commit the same transaction more than once.
+ * thread-safe. Values are serialized at the commit, so do not change an object after you
+ * have added it. You can commit the same transaction more than once.
  */
 public final class Transaction {
 

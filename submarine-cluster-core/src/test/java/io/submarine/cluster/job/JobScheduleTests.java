@@ -33,6 +33,8 @@ class JobScheduleTests {
 			.withMessageContainingAll("PT0S", "from 1 ms");
 		assertThatIllegalArgumentException().isThrownBy(() -> JobSchedule.fixedDelay(Duration.ofDays(40_000)))
 			.withMessageContaining("36500 days");
+		assertThatIllegalArgumentException().isThrownBy(() -> JobSchedule.cron("0,".repeat(1_000) + "0 0 0 * * *"))
+			.withMessageContaining("the limit is 1500");
 		assertThatIllegalArgumentException().isThrownBy(() -> JobSchedule.cron("@daily").withInitialDelay(HOUR))
 			.withMessageContaining("cannot have an initial delay");
 		assertThatIllegalArgumentException().isThrownBy(() -> JobSchedule.cron("@daily").repeatIfInterrupted(11))

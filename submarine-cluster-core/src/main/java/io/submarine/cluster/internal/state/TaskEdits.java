@@ -89,9 +89,11 @@ final class TaskEdits {
 		}
 		long bytesBefore = draft.tasks.taskBytes();
 		TaskChanges.save(draft, task);
-		if (draft.tasks.taskBytes() > bytesBefore && TaskChanges.isQuotaFull(draft)) {
-			throw RejectedException.of(Code.STORE_FULL, Rule.TASK_QUOTA, "tasks", draft.tasks.taskBytes(),
-					Quotas.maxTaskBytes(draft.limits));
+		// A rejected row of the outbox holds up the later rows, even those that cancel
+		// tasks. Such rows may therefore exceed the quota by half.
+		long limit = Quotas.maxTaskBytes(draft.limits);
+		if (draft.tasks.taskBytes() > Math.max(bytesBefore, edit.getCommitted() ? limit + limit / 2 : limit)) {
+			throw RejectedException.of(Code.STORE_FULL, Rule.TASK_QUOTA, "tasks", draft.tasks.taskBytes(), limit);
 		}
 	}
 

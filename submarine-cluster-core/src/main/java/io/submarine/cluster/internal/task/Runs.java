@@ -153,7 +153,7 @@ final class Runs {
 			unlessEnded(run, timeout, () -> revoke(run,
 					new TimeoutException("The run has exceeded its timeout of " + timeout.toMillis() + " ms")));
 		}
-		else if (TaskKeys.isJob(handler.key())) {
+		else {
 			unlessEnded(run, this.longRunThreshold, () -> seemsToHang(run));
 		}
 		this.threads.execute(() -> {
@@ -185,14 +185,16 @@ final class Runs {
 		}
 	}
 
-	/** Gives up the place of a long run, so that it cannot stop other jobs. */
 	private void seemsToHang(Run run) {
-		logger
-			.warn("Job '{}' has been running for more than {} s (submarine.cluster.jobs.long-run-threshold), and cannot "
-					+ "run again until this run ends. If the run is stuck, stop it in the console, and set a timeout "
-					+ "with @JobOptions.", run.id(), this.longRunThreshold.toSeconds());
-		slots(run).release(run);
-		this.onChange.run();
+		logger.warn(
+				"The run of {} has lasted more than {} s (submarine.cluster.jobs.long-run-threshold). If it is "
+						+ "stuck, stop it in the console, and set a timeout with @JobOptions or @TaskHandler.",
+				TaskKeys.describe(run.task().getKey()), this.longRunThreshold.toSeconds());
+		if (TaskKeys.isJob(run.task().getKey())) {
+			// Different jobs share the slots, and a long run must not stop the others.
+			slots(run).release(run);
+			this.onChange.run();
+		}
 	}
 
 	/** Ends a run whose task was canceled or stopped. */

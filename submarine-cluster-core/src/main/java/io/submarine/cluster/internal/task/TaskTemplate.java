@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -42,6 +44,8 @@ import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
 
+import org.springframework.core.ResolvableType;
+
 /**
  * Implements {@link ClusterTasks}. Thread-safe.
  */
@@ -61,7 +65,12 @@ public final class TaskTemplate implements ClusterTasks {
 
 	private final Supplier<@Nullable Outbox> outbox;
 
+	/** The parameter types of this instance's handlers, by task type. */
+	private final Map<String, ResolvableType> dataTypes = new ConcurrentHashMap<>();
+
 	private volatile boolean supported;
+
+	private volatile boolean quotaFull;
 
 	/**
 	 * Creates the template.
@@ -144,7 +153,7 @@ public final class TaskTemplate implements ClusterTasks {
 
 	private ByteString serialize(Task task) {
 		try {
-			byte[] bytes = (task.data() instanceof byte[] raw) ? raw : this.serializer.serialize(task.data());
+			byte[] bytes = (task.data() instanceof byte[] raw) ? raw : serializeForHandler(task);
 			if (bytes.length <= RequestLimits.VALUE_BYTES) {
 				return ByteString.copyFrom(bytes);
 			}
@@ -162,6 +171,21 @@ public final class TaskTemplate implements ClusterTasks {
 						+ "and pass its ID to the task.")
 					.formatted(task, RequestLimits.VALUE_BYTES),
 				null);
+	}
+
+	/**
+	 * Uses the handler's parameter type if it is known, so that the call fails if the
+	 * handler would miss the fields of a subclass.
+	 */
+	private byte[] serializeForHandler(Task task) {
+		ResolvableType declared = this.dataTypes.get(qualify(task.type()));
+		return (declared != null && declared.toClass() != Object.class && declared.toClass().isInstance(task.data()))
+				? this.serializer.serialize(task.data(), declared.getType()) : this.serializer.serialize(task.data());
+	}
+
+	/** Announces as which Java type this instance reads the data of a task type. */
+	public void declare(String type, Type dataType) {
+		this.dataTypes.put(type, ResolvableType.forType(dataType));
 	}
 
 	/** Calls the handler of a run in an observation. */
@@ -208,7 +232,8 @@ public final class TaskTemplate implements ClusterTasks {
 		Outbox present = this.outbox.get();
 		if (present != null) {
 			awaitSupport();
-			this.observed.store(edit,
+			checkQuota(edit);
+			this.observed.store(edit.toBuilder().setCommitted(true).build(),
 					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
 		}
 		else if (CallingThread.isInWritableTransaction()) {
@@ -220,6 +245,29 @@ public final class TaskTemplate implements ClusterTasks {
 			send(edit);
 		}
 		return edit.getKey().getId();
+	}
+
+	/**
+	 * Refuses a task for the outbox while the quota is full. Only a quota that was last
+	 * seen full makes the caller wait, because the outbox must work without the cluster.
+	 */
+	private void checkQuota(TaskEdit edit) {
+		CompletableFuture<Boolean> full = this.calls
+			.query("read the quota of tasks", TaskQuery.newBuilder(), Query.Consistency.LOCAL)
+			.handle((reply, failure) -> {
+				if (failure == null) {
+					this.quotaFull = reply.getBytes() > reply.getMaxBytes();
+				}
+				return this.quotaFull;
+			});
+		if (this.quotaFull && edit.getAction() != Action.CANCEL
+				&& this.calls.await("read the quota of tasks", () -> full)) {
+			throw new NotAppliedException(Reason.STORE_FULL,
+					("The change of %s was not stored, because the tasks have reached their limit of memory "
+							+ "(submarine.cluster.tasks.max-size). Wait for the workers, or cancel failed tasks.")
+						.formatted(TaskKeys.describe(edit.getKey())),
+					null);
+		}
 	}
 
 	private void send(TaskEdit edit) {

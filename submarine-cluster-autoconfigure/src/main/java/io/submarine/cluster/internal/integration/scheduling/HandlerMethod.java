@@ -86,6 +86,9 @@ final class HandlerMethod {
 				.setKey(TaskKeys.of(tasks.qualify(checked.text(values.value())), ""))
 				.setPolicy(policy)
 				.build();
+			this.parameters.stream()
+				.filter((type) -> !type.equals(TaskContext.class))
+				.forEach((type) -> tasks.declare(registration.getKey().getType(), type));
 			return new Handler(registration, checked.number("concurrency", values.concurrency(), 1, MAX_CONCURRENCY),
 					checked.timeout(values.timeout()), (run) -> dispatch(run, tasks));
 		}

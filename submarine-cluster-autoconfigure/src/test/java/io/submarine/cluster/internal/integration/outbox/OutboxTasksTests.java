@@ -7,6 +7,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
@@ -84,6 +85,29 @@ class OutboxTasksTests {
 		start();
 		await().until(() -> OutboxTests.rows(this.url) == 0);
 		assertThat(tasks.findData("mail", "1", String.class)).contains("x");
+	}
+
+	@Test
+	void fullQuotaRefusesFurtherTasksButDoesNotHoldUpACancellation() throws IOException {
+		OutboxTests.createTable(this.url, "h2");
+		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
+				"submarine.cluster.tasks.max-size=1MB");
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		TransactionTemplate transactions = transactions(context);
+		Task task = Task.of("mail", new byte[300_000]);
+		List.of("1", "2", "3").forEach((id) -> tasks.enqueue(task.id(id)));
+		transactions.executeWithoutResult((status) -> tasks.enqueue(task.id("4")));
+		await().untilAsserted(() -> assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> transactions.executeWithoutResult((status) -> {
+				status.setRollbackOnly();
+				tasks.enqueue(task.id("5"));
+			}))
+			.matches((ex) -> ex.reason() == Reason.STORE_FULL));
+		transactions.executeWithoutResult((status) -> tasks.cancel("mail", "1"));
+		await().until(() -> tasks.find("mail", "1").isEmpty());
+		transactions.executeWithoutResult((status) -> tasks.enqueue(task.id("6")));
+		await().untilAsserted(
+				() -> assertThat(tasks.list("mail")).extracting(TaskInfo::id).containsExactly("2", "3", "4", "6"));
 	}
 
 	@Test

@@ -166,6 +166,16 @@ class TaskHandlerTests {
 	}
 
 	@Test
+	void dataThatTheHandlerWouldReceiveIncompletelyIsRefused() {
+		start();
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> this.tasks.enqueue(Task.of("untyped", Map.of("id", 7L))))
+			.withMessageContaining("would be deserialized as a java.lang.Integer");
+		this.tasks.enqueue(Task.of("untyped", Map.of("id", 7)).id("1").after(Duration.ofHours(1)));
+		assertThat(this.tasks.list("untyped")).extracting(TaskInfo::id).containsExactly("1");
+	}
+
+	@Test
 	void lazyProxiedHandlerOfAChildContextRunsAndKeepsTheJvmAliveUnlessTheContextIsPaused() {
 		ConfigurableApplicationContext parent = this.instances.start();
 		this.tasks = parent.getBean(ClusterTasks.class);
@@ -233,6 +243,11 @@ class TaskHandlerTests {
 		@TaskHandler(value = "slow", maxRetries = 0, timeout = "1s")
 		Mono<Object> slow() {
 			return Mono.never().doOnCancel(() -> this.seen.add("canceled"));
+		}
+
+		@TaskHandler("untyped")
+		void untyped(Map<String, Object> data) {
+			this.seen.add(data.toString());
 		}
 
 		@TaskHandler("blocked")
