@@ -17,6 +17,12 @@ import io.submarine.cluster.OutcomeUnknownException;
  * unknown key starts with the highest consumption among the discarded keys of similar
  * limits. Refills are calculated with the system clock of the calling instance.
  * <p>
+ * A deleted bucket loses its tokens above the capacity and any replaced configuration,
+ * and its initial tokens apply again. An evicted bucket can come back stricter than it
+ * was, because an interval refill counts from its last use, and the highest consumption
+ * applies to each of its limits. Limits are similar if their capacities and refill
+ * periods both differ by less than a factor of two.
+ * <p>
  * If the cluster fails or does not respond within
  * {@code submarine.cluster.rate-limits.timeout}, a call fails with a
  * {@link ClusterException}. After an {@link OutcomeUnknownException}, which a call also

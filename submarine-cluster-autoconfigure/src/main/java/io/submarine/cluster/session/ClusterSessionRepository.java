@@ -23,6 +23,32 @@ import org.springframework.session.SessionRepository;
  * receives status 503 even if you catch the exception, unless its response has been
  * committed.
  * <p>
+ * A request's changes are discarded if its session was deleted, or has changed its ID or
+ * user, in the meantime. Only a login still succeeds, because it creates a new session. A
+ * logout also ends a session whose ID a parallel request has changed, but deleting
+ * another request's session by its former ID has no effect.
+ * <p>
+ * A save that adds data is rejected above 75% of the quota if the account's sessions
+ * exceed 128 KB, or if it is a login to an application that holds more than an equal part
+ * of that space. Other logins are rejected above 87.5%, and other changes above 93.75%.
+ * An account that holds more than an eighth of the quota loses its oldest sessions when
+ * the space is needed. A search by user name deletes that user's replaced sessions,
+ * except for the latest ten.
+ * <p>
+ * The following behavior differs from Spring Session JDBC:
+ * <ul>
+ * <li>A slow request does not undo a parallel change of the timeout, the user, the ID, or
+ * an attribute that it puts back unchanged.</li>
+ * <li>A search by user name is case-sensitive, and omits expired sessions.</li>
+ * <li>The stored time of the last access can lag by up to a minute, so
+ * {@code maximumSessions} may not end the least recently used session.</li>
+ * <li>A timeout of zero in a property or an {@code HttpSession} disables the expiry, so
+ * the session lasts for ten years without a request. For a session that you have looked
+ * up here, zero means immediate expiry, as with JDBC.</li>
+ * <li>A changed session-scoped bean is saved before the response is sent, even during
+ * asynchronous processing.</li>
+ * </ul>
+ * <p>
  * Applications must not implement this interface, because it can gain methods.
  */
 public interface ClusterSessionRepository extends FindByIndexNameSessionRepository<Session> {

@@ -13,6 +13,10 @@ import org.springframework.security.oauth2.client.OAuth2AuthorizedClientProvider
  * find, but has to read private fields of Spring Security to do so. This interface uses
  * only Spring Security's public API, and also works for a manager that is not a bean.
  * <p>
+ * A refresh can also replace the ID token, which is saved with the request's other
+ * changes. A request that is still running after the next refresh therefore restores its
+ * older ID token, which the authorization server may reject at logout.
+ * <p>
  * A thread-safe bean of this type exists if sessions are stored in the cluster or with
  * Spring Session JDBC, and the application defines neither an authorized client service
  * nor an authorized client repository.

@@ -11,7 +11,7 @@ import jakarta.servlet.http.HttpSessionListener;
 
 import org.springframework.context.annotation.Bean;
 
-/** The example of {@code docs/sessions.md} for a listener that acts only once. */
+/** A session listener that acts on only one instance. */
 class SessionAudit {
 
 	final List<String> records = new CopyOnWriteArrayList<>();
