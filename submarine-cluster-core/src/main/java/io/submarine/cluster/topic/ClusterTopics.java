@@ -11,8 +11,14 @@ package io.submarine.cluster.topic;
  * through {@link TopicListener#onGap()}, unless the publishing instance crashed or exited
  * before a surviving server had received them.
  * <p>
- * Messages bypass the Raft log and do not require a quorum. Every instance of the cluster
- * may use every topic. Implementations are thread-safe.
+ * A message's class is recognized by its simple name or by its field names. Two classes
+ * with the same field names therefore count as one renamed class, unless they implement
+ * the same sealed interface.
+ * <p>
+ * With a server list, messages bypass the Raft log and do not require a quorum. However,
+ * a new instance publishes only to its own server until it has reached a server that has
+ * finished starting. A shutdown waits up to one second for the last messages. Every
+ * instance of the cluster may use every topic. Implementations are thread-safe.
  */
 public interface ClusterTopics {
 

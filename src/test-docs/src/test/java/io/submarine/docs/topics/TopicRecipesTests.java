@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.topic.Topics;
+import io.submarine.cluster.test.ApplicationInstance;
 import io.submarine.cluster.test.TestCluster;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,18 @@ class TopicRecipesTests {
 			assertThat(events.hasNext()).isFalse();
 		}
 		awaitSubscriptions(0);
+	}
+
+	@Test
+	void openSseStreamDoesNotDelayTheShutdown() throws Exception {
+		ApplicationInstance third = cluster.add();
+		try (Stream<String> lines = BrowserSocket.HTTP
+			.send(HttpRequest.newBuilder(third.uri("/news")).build(), HttpResponse.BodyHandlers.ofLines())
+			.body()) {
+			// The graceful shutdown would wait 30 seconds, and then abort the response.
+			assertThat(CompletableFuture.runAsync(third::stop)).succeedsWithin(Duration.ofSeconds(25));
+			assertThat(lines).contains(":connected");
+		}
 	}
 
 	@Test

@@ -320,7 +320,7 @@ class StompBridgeTests {
 	}
 
 	/**
-	 * Must follow the guide's configuration, because the last broker replaces the others.
+	 * Must follow the main configuration, because the last broker replaces the others.
 	 */
 	static class Selectors implements WebSocketMessageBrokerConfigurer {
 
