@@ -3,6 +3,7 @@ package io.submarine.cluster.simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +65,22 @@ class JobScenarioTests {
 		this.sim.commands.clear();
 		this.sim.await("all runs", 20_000, () -> this.sim.starts.size() == 40);
 		assertThat(this.sim.commands).filteredOn((command) -> command.getWork().getResultsCount() == 0).hasSize(1);
+	}
+
+	@Test
+	void instanceOnWhichAJobHasFailedLeavesItsLaterRunsToTheOthers() {
+		TaskSchedule everySecond = TaskSimulation.cron("* * * * * *");
+		Instance broken = start(everySecond, 0);
+		List<Instance> runners = new ArrayList<>();
+		this.sim.onStart = (started) -> {
+			runners.add(started.instance());
+			started.run().end(started.instance().equals(broken) ? new IllegalStateException("broken") : null);
+		};
+		this.sim.advance(2_000);
+		Instance healthy = start(everySecond, 0);
+		runners.clear();
+		this.sim.advance(30_000);
+		assertThat(runners).hasSize(30).containsOnly(healthy);
 	}
 
 	@Test

@@ -89,8 +89,10 @@ final class TaskRuns {
 		}
 		if (!claim.getObsolete()) {
 			TaskRun run = stored.getRuns(0);
+			// The success of another worker says nothing about the one that has failed.
+			boolean recovered = stored.getFailedOn() == claim.getWorker();
 			switch (result.getKind()) {
-				case SUCCEEDED -> finish(draft, task.clearFailedOn(), result);
+				case SUCCEEDED -> finish(draft, recovered ? task.clearFailedOn() : task, result);
 				case FAILED -> fail(draft, task, claim, result);
 				case RETURNED -> retry(task.removeRuns(0), run, 0, !claim.getRevoked());
 				default -> interrupt(task, claim, result.getKind() == Kind.SHUT_DOWN);
