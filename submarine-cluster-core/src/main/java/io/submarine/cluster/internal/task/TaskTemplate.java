@@ -44,8 +44,6 @@ import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
 
-import org.springframework.core.ResolvableType;
-
 /**
  * Implements {@link ClusterTasks}. Thread-safe.
  */
@@ -66,7 +64,7 @@ public final class TaskTemplate implements ClusterTasks {
 	private final Supplier<@Nullable Outbox> outbox;
 
 	/** The parameter types of this instance's handlers, by task type. */
-	private final Map<String, ResolvableType> dataTypes = new ConcurrentHashMap<>();
+	private final Map<String, Declared> dataTypes = new ConcurrentHashMap<>();
 
 	private volatile boolean supported;
 
@@ -178,14 +176,14 @@ public final class TaskTemplate implements ClusterTasks {
 	 * handler would miss the fields of a subclass.
 	 */
 	private byte[] serializeForHandler(Task task) {
-		ResolvableType declared = this.dataTypes.get(qualify(task.type()));
-		return (declared != null && declared.toClass() != Object.class && declared.toClass().isInstance(task.data()))
-				? this.serializer.serialize(task.data(), declared.getType()) : this.serializer.serialize(task.data());
+		Declared declared = this.dataTypes.get(qualify(task.type()));
+		return (declared != null && declared.raw() != Object.class && declared.raw().isInstance(task.data()))
+				? this.serializer.serialize(task.data(), declared.generic()) : this.serializer.serialize(task.data());
 	}
 
 	/** Announces as which Java type this instance reads the data of a task type. */
-	public void declare(String type, Type dataType) {
-		this.dataTypes.put(type, ResolvableType.forType(dataType));
+	public void declare(String type, Class<?> raw, Type generic) {
+		this.dataTypes.put(type, new Declared(raw, generic));
 	}
 
 	/** Calls the handler of a run in an observation. */
@@ -349,6 +347,9 @@ public final class TaskTemplate implements ClusterTasks {
 	/** Reads the counts of all types and the usage of the quota, without blocking. */
 	public CompletableFuture<TaskReply> types() {
 		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
+	}
+
+	private record Declared(Class<?> raw, Type generic) {
 	}
 
 }

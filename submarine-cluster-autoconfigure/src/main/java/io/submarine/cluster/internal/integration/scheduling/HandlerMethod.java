@@ -25,6 +25,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
@@ -88,7 +89,8 @@ final class HandlerMethod {
 				.build();
 			this.parameters.stream()
 				.filter((type) -> !type.equals(TaskContext.class))
-				.forEach((type) -> tasks.declare(registration.getKey().getType(), type));
+				.forEach((type) -> tasks.declare(registration.getKey().getType(),
+						ResolvableType.forType(type).toClass(), type));
 			return new Handler(registration, checked.number("concurrency", values.concurrency(), 1, MAX_CONCURRENCY),
 					checked.timeout(values.timeout()), (run) -> dispatch(run, tasks));
 		}
