@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
@@ -24,8 +27,10 @@ import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import org.flywaydb.core.api.migration.BaseJavaMigration;
 import org.flywaydb.core.api.migration.Context;
@@ -40,6 +45,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -53,6 +59,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -164,6 +171,42 @@ class DatabaseModeApplicationTests {
 				}
 				assertThat(pool.getDataSourceProperties()).isEmpty();
 			});
+	}
+
+	@Test
+	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(CapturedOutput log) {
+		assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
+		try (PgBouncer bouncer = new PgBouncer(this.url)) {
+			instance()
+				.withConfiguration(AutoConfigurations.of(DataSourceTransactionManagerAutoConfiguration.class,
+						ClassUtils.resolveClassName(
+								"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration",
+								null)))
+				.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
+				.run((context) -> {
+					Phaser locked = new Phaser(PgBouncer.POOL_SIZE);
+					List<CompletableFuture<Void>> commits = IntStream.range(0, PgBouncer.POOL_SIZE)
+						.mapToObj((i) -> CompletableFuture.runAsync(() -> commitInDoubt(context, "lock-" + i, locked),
+								(task) -> new Thread(task).start()))
+						.toList();
+					await().atMost(LIMIT).until(() -> commits.stream().allMatch(CompletableFuture::isDone));
+					assertThat(commits).anyMatch(CompletableFuture::isCompletedExceptionally);
+					assertThat(log).contains("occupy all connections of PgBouncer");
+					await().atMost(LIMIT).until(() -> node(context).status() == ClusterStatus.AVAILABLE);
+					write(context);
+				});
+		}
+	}
+
+	private static void commitInDoubt(ApplicationContext context, String name, Phaser locked) {
+		try (ClusterLock lock = context.getBean(ClusterLocks.class).acquire(name)) {
+			locked.arriveAndAwaitAdvance();
+			new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+				.executeWithoutResult((status) -> {
+					new JdbcTemplate(context.getBean(HikariDataSource.class)).execute("SELECT 1");
+					await().atMost(LIMIT).until(() -> !lock.isHeld());
+				});
+		}
 	}
 
 	@Test

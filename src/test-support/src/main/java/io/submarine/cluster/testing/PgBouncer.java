@@ -8,6 +8,9 @@ import java.net.URI;
  */
 public final class PgBouncer implements AutoCloseable {
 
+	/** The number of connections to the server. */
+	public static final int POOL_SIZE = 4;
+
 	private final int port = FreePorts.next();
 
 	private final ServerScript script;
@@ -29,14 +32,14 @@ public final class PgBouncer implements AutoCloseable {
 				auth_type = md5
 				auth_file = users
 				pool_mode = transaction
-				default_pool_size = 4
+				default_pool_size = %s
 				server_round_robin = 1
 				ignore_startup_parameters = extra_float_digits
 				END
 				[ "$(id -u)" != 0 ] || { chown -R nobody .; echo 'user = nobody' >> pgbouncer.ini; }
 				exec '%s' pgbouncer.ini
 				""".formatted(url.replaceFirst(".*password=", ""),
-				URI.create(url.substring("jdbc:".length())).getPort(), this.port,
+				URI.create(url.substring("jdbc:".length())).getPort(), this.port, POOL_SIZE,
 				ServerScript.find("pgbouncer").orElseThrow()), route(url));
 	}
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The statements that only PostgreSQL needs.
  */
-final class Postgres {
+public final class Postgres {
 
 	/**
 	 * A suffix for writes that overrides two settings until the commit. Applications turn
@@ -57,6 +57,20 @@ final class Postgres {
 					&& type.getMethod("getBackendPID").invoke(connection.unwrap(type)).equals(result.getInt(1));
 		}
 		catch (ReflectiveOperationException ex) {
+			return false;
+		}
+	}
+
+	/**
+	 * Returns whether a connection reaches PostgreSQL through a pooler. Blocks for as
+	 * long as the database does not answer.
+	 */
+	public static boolean answersThroughPooler(Connection connection) {
+		try {
+			return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL") && !isDirect(connection);
+		}
+		catch (SQLException ex) {
+			// The commit reports the broken connection.
 			return false;
 		}
 	}

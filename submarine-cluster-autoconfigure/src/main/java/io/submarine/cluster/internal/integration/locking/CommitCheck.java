@@ -4,6 +4,7 @@ import java.util.Set;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.lock.SettlingLock;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -32,6 +33,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 record CommitCheck(PlatformTransactionManager manager) implements TransactionExecutionListener {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
+
+	private static final boolean JDBC = AcquiredLocks.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
@@ -84,6 +87,9 @@ record CommitCheck(PlatformTransactionManager manager) implements TransactionExe
 	}
 
 	private static void check(ClusterLock lock) {
+		if (JDBC && lock instanceof SettlingLock settling) {
+			PooledTransaction.limitDoubt(settling);
+		}
 		if (!ThreadLocks.awaitSettled(lock)) {
 			throw notCommitted(lock);
 		}
