@@ -25,9 +25,15 @@ updates:
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
 
   - package-ecosystem: npm
-    directory: /src/website
+    directories: [/src/lint, /src/website]
     schedule:
       interval: monthly
+    ignore:
+      # ESLint 10 does not run on the Node.js of Debian 12.
+      - dependency-name: eslint
+        update-types: ['version-update:semver-major']
+      - dependency-name: '@eslint/js'
+        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directory: /

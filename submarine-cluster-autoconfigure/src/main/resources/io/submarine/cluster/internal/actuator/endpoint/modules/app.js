@@ -62,7 +62,7 @@ export class ClusterConsole extends HTMLElement {
 	#quotas = [];
 	#localState = [];
 	#incidents = [];
-	#backgroundPollers;
+	#isPollingInBackground = false;
 	#selfChanges = 0;
 	#head = h('header', { class: 'row' });
 	#verdict = h('div', { class: 'verdict', role: 'status' });
@@ -155,18 +155,17 @@ export class ClusterConsole extends HTMLElement {
 			store(data);
 			this.#draw();
 		});
-		return [
-			poll(() => this.read('jobs', { limit: 1 }), (page) => { this.#jobs = page?.summary; }),
-			poll(() => this.read('tasks'), (answer) => { this.#taskTypes = answer?.types ?? []; }),
-			poll(() => readLocalState(this), (findings) => { this.#localState = findings ?? this.#localState; }),
-			poll(() => readQuotas(this), (quotas) => { this.#quotas = quotas ?? []; }),
-			poll(() => this.read('locations'), (answer) => this.#locate(Object.entries(answer?.locations ?? {}))),
-			poll(() => readIncidents(this), (incidents = []) => {
-				this.#incidents = incidents;
-				// The record of a crash names an instance that had left before this page was opened.
-				this.#locate(incidents.filter(({ member }) => !this.locations.has(member)).map((incident) => [incident.member, incident]).reverse());
-			}),
-		];
+		this.#isPollingInBackground = true;
+		poll(() => this.read('jobs', { limit: 1 }), (page) => { this.#jobs = page?.summary; });
+		poll(() => this.read('tasks'), (answer) => { this.#taskTypes = answer?.types ?? []; });
+		poll(() => readLocalState(this), (findings) => { this.#localState = findings ?? this.#localState; });
+		poll(() => readQuotas(this), (quotas) => { this.#quotas = quotas ?? []; });
+		poll(() => this.read('locations'), (answer) => this.#locate(Object.entries(answer?.locations ?? {})));
+		poll(() => readIncidents(this), (incidents = []) => {
+			this.#incidents = incidents;
+			// The record of a crash names an instance that had left before this page was opened.
+			this.#locate(incidents.filter(({ member }) => !this.locations.has(member)).map((incident) => [incident.member, incident]).reverse());
+		});
 	}
 
 	#onStatus(loaded, error) {
@@ -188,7 +187,9 @@ export class ClusterConsole extends HTMLElement {
 			if (isOther) {
 				this.#openView();
 			}
-			this.#backgroundPollers ??= this.#pollInBackground();
+			if (!this.#isPollingInBackground) {
+				this.#pollInBackground();
+			}
 		}
 		this.#draw();
 	}
