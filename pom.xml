@@ -90,6 +90,10 @@
 		<release.developer.email/>
 		<!-- Modules that are not published set it to true. -->
 		<maven.deploy.skip>false</maven.deploy.skip>
+		<!-- The published modules get jars with their sources and Javadoc. The late phase keeps "mvn verify" fast. -->
+		<documentation.phase>install</documentation.phase>
+		<maven.source.skip>${maven.deploy.skip}</maven.source.skip>
+		<maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
 	</properties>
 
 	<dependencyManagement>
@@ -438,6 +442,64 @@
 					</execution>
 				</executions>
 			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-source-plugin</artifactId>
+				<version>3.4.0</version>
+				<configuration>
+					<forceCreation>true</forceCreation>
+				</configuration>
+				<executions>
+					<execution>
+						<phase>${documentation.phase}</phase>
+						<goals>
+							<goal>jar-no-fork</goal>
+						</goals>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-javadoc-plugin</artifactId>
+				<version>3.12.0</version>
+				<configuration>
+					<excludePackageNames>io.submarine.cluster.internal:io.submarine.cluster.internal.*</excludePackageNames>
+					<!-- The jar's module name would otherwise put all pages into a folder of that name. -->
+					<legacyMode>true</legacyMode>
+					<!-- The compiler has checked it. -->
+					<doclint>none</doclint>
+					<!-- The Javadoc of the other modules has no public address to link to. -->
+					<detectOfflineLinks>false</detectOfflineLinks>
+					<notimestamp>true</notimestamp>
+				</configuration>
+				<executions>
+					<execution>
+						<phase>${documentation.phase}</phase>
+						<goals>
+							<goal>jar</goal>
+						</goals>
+					</execution>
+				</executions>
+			</plugin>
+			<!-- The default execution would run first in its phase, before the sources and the Javadoc are attached. -->
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-install-plugin</artifactId>
+				<version>3.1.4</version>
+				<executions>
+					<execution>
+						<id>default-install</id>
+						<phase>none</phase>
+					</execution>
+					<execution>
+						<id>install-with-documentation</id>
+						<phase>install</phase>
+						<goals>
+							<goal>install</goal>
+						</goals>
+					</execution>
+				</executions>
+			</plugin>
 		</plugins>
 	</build>
 
@@ -652,8 +714,8 @@
 			<id>release</id>
 			<properties>
 				<flatten.skip>${maven.deploy.skip}</flatten.skip>
-				<maven.source.skip>${maven.deploy.skip}</maven.source.skip>
-				<maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
+				<!-- The phase "verify" checks and signs these jars. -->
+				<documentation.phase>package</documentation.phase>
 				<gpg.skip>${maven.deploy.skip}</gpg.skip>
 			</properties>
 			<build>
@@ -721,43 +783,6 @@
 								<phase>process-resources</phase>
 								<goals>
 									<goal>flatten</goal>
-								</goals>
-							</execution>
-						</executions>
-					</plugin>
-					<plugin>
-						<groupId>org.apache.maven.plugins</groupId>
-						<artifactId>maven-source-plugin</artifactId>
-						<version>3.4.0</version>
-						<configuration>
-							<forceCreation>true</forceCreation>
-						</configuration>
-						<executions>
-							<execution>
-								<goals>
-									<goal>jar-no-fork</goal>
-								</goals>
-							</execution>
-						</executions>
-					</plugin>
-					<plugin>
-						<groupId>org.apache.maven.plugins</groupId>
-						<artifactId>maven-javadoc-plugin</artifactId>
-						<version>3.12.0</version>
-						<configuration>
-							<excludePackageNames>io.submarine.cluster.internal:io.submarine.cluster.internal.*</excludePackageNames>
-							<!-- The jar's module name would otherwise put all pages into a folder of that name. -->
-							<legacyMode>true</legacyMode>
-							<!-- The compiler has checked it. -->
-							<doclint>none</doclint>
-							<!-- The Javadoc of the other modules has no public address to link to. -->
-							<detectOfflineLinks>false</detectOfflineLinks>
-							<notimestamp>true</notimestamp>
-						</configuration>
-						<executions>
-							<execution>
-								<goals>
-									<goal>jar</goal>
 								</goals>
 							</execution>
 						</executions>
