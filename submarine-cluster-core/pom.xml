@@ -120,7 +120,6 @@
 		<dependency>
 			<groupId>com.google.guava</groupId>
 			<artifactId>guava</artifactId>
-			<scope>runtime</scope>
 			<exclusions>
 				<exclusion>
 					<groupId>com.google.errorprone</groupId>

@@ -3,8 +3,8 @@ package io.submarine.cluster;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+
+import com.google.common.net.InetAddresses;
 
 /**
  * The host and cluster port of a server, as listed in {@code submarine.server.addr}. The
@@ -29,8 +29,6 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	/** Leaves room for the longest name in DNS and a port. */
 	private static final int MAX_LENGTH = 260;
 
-	private static final Pattern ZEROS = Pattern.compile("(?<![^:])0(:0)+(?![^:])");
-
 	/**
 	 * Validates and normalizes the address.
 	 * @throws IllegalArgumentException if the host is empty, contains an illegal
@@ -53,32 +51,12 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 		try {
 			// With brackets, InetAddress parses the text as an IPv6 literal and never
 			// performs a DNS lookup.
-			String full = InetAddress.getByName("[" + host.substring(0, zone) + "]").getHostAddress();
-			return shortened(full) + host.substring(zone);
+			InetAddress address = InetAddress.getByName("[" + host.substring(0, zone) + "]");
+			return InetAddresses.toAddrString(address) + host.substring(zone);
 		}
 		catch (UnknownHostException ex) {
 			throw invalidHost(host);
 		}
-	}
-
-	/**
-	 * Compresses an IPv6 address by replacing the longest run of two or more zero groups
-	 * with {@code ::}. If several runs are equally long, the first one is replaced, as
-	 * required by RFC 5952.
-	 */
-	private static String shortened(String ipv6) {
-		MatchResult longest = null;
-		for (MatchResult zeros : ZEROS.matcher(ipv6).results().toList()) {
-			if (longest == null || zeros.group().length() > longest.group().length()) {
-				longest = zeros;
-			}
-		}
-		if (longest == null) {
-			return ipv6;
-		}
-		String before = ipv6.substring(0, longest.start());
-		String after = ipv6.substring(longest.end());
-		return (before.isEmpty() ? ":" : before) + (after.isEmpty() ? ":" : after);
 	}
 
 	private static IllegalArgumentException invalidHost(String host) {

@@ -9,7 +9,7 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ClusterName;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.setup.ClusterCloser;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;

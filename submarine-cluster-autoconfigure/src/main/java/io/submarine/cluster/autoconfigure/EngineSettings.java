@@ -27,7 +27,7 @@ import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ClusterLimits;
-import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.sql.LogSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -139,28 +139,19 @@ final class EngineSettings {
 	}
 
 	private ServerSettings server(Path directory) {
-		return checked(() -> {
-			ServerAddress self = self();
-			ServerSettings.Builder settings = ServerSettings
-				.builder(this.role.cluster(), self, this.setup.seeds(this.role), directory)
-				.displayName(this.setup.displayName())
-				.bind(bind(self))
-				.electionTimeout(this.properties.electionTimeout())
-				.stallTimeout(this.properties.stallTimeout())
-				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
-				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
-				.limits(limits())
-				.snapshots(new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
-						upTo(DataSize.ofGigabytes(64).toBytes(), "server.snapshot-log-size",
-								this.properties.server().snapshotLogSize().toBytes()),
-						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
-				.writes(writes())
-				.topicBufferBytes(inHeap("topics.buffer-size", this.properties.topics().bufferSize()))
-				.restoreFrom(this.properties.restoreFrom())
-				.minFreeDisk(this.properties.minFreeDisk().toBytes());
-			settings.customizeNodeOptions(this.options::applyTo);
-			return settings.build();
-		});
+		return checked(() -> new ServerSettings(this.role.cluster(), this.setup.displayName(), self(),
+				this.setup.seeds(this.role), directory, bind(self()), this.properties.electionTimeout(),
+				this.properties.stallTimeout(), LockTrust.of(this.properties.heartbeatTimeout()),
+				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, limits(),
+				inHeap("topics.buffer-size", this.properties.topics().bufferSize()), snapshots(), writes(),
+				this.properties.minFreeDisk().toBytes(), this.properties.restoreFrom(), this.options::applyTo));
+	}
+
+	private SnapshotPolicy.Triggers snapshots() {
+		return new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
+				upTo(DataSize.ofGigabytes(64).toBytes(), "server.snapshot-log-size",
+						this.properties.server().snapshotLogSize().toBytes()),
+				SnapshotPolicy.Triggers.DEFAULT.replayCost());
 	}
 
 	private ClientSettings client(String memberName) {

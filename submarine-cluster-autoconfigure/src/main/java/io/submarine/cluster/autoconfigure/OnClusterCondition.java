@@ -7,7 +7,7 @@ import io.submarine.cluster.internal.check.ModuleVersions;
 import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
-import io.submarine.cluster.internal.server.Preloader;
+import io.submarine.cluster.internal.server.replicated.Preloader;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 

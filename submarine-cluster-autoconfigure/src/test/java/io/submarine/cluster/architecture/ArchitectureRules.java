@@ -97,7 +97,7 @@ final class ArchitectureRules {
 	}
 
 	ArchRule serverClassesHaveNoCycles() {
-		return classesHaveNoCycles(this.layers.in("internal.server"));
+		return classesHaveNoCycles(this.layers.in("internal.server", "internal.server.replicated"));
 	}
 
 	ArchRule taskClassesHaveNoCycles() {
@@ -129,7 +129,8 @@ final class ArchitectureRules {
 
 	ArchRule serverStateIsPrivate() {
 		return fields().that()
-			.areDeclaredInClassesThat(this.layers.in("internal.server").and(JavaClass.Predicates.TOP_LEVEL_CLASSES))
+			.areDeclaredInClassesThat(this.layers.in("internal.server", "internal.server.replicated")
+				.and(JavaClass.Predicates.TOP_LEVEL_CLASSES))
 			.and()
 			.areNotStatic()
 			.should()
@@ -332,10 +333,12 @@ final class ArchitectureRules {
 	}
 
 	ArchRule raftStaysInTheServer() {
-		return noClasses().that(not(inWiring()))
-			.and(not(this.layers.in("internal.server", "internal.server.raft", "internal.server.read",
-					"internal.server.storage", "internal.server.voters", "internal.server.write",
-					"internal.transport.raft")))
+		return noClasses()
+			.that(not(this.layers.in("internal.server.replicated", "internal.server.raft", "internal.server.storage",
+					"internal.server.voters", "internal.transport.raft")))
+			.and()
+			// These classes declare the Node bean and the customizers of JRaft's options.
+			.haveNameNotMatching(".*\\.autoconfigure\\.Cluster(AutoConfiguration|Options)(\\$.*)?")
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("com.alipay.."))
 			.because("a client is not a Raft node, and the rest must not change when the Raft library does;"

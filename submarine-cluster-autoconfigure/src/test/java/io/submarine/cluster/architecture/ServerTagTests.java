@@ -27,7 +27,7 @@ class ServerTagTests {
 
 	/** Calling a constructor of one of these classes prepares a port or a server. */
 	private static final Set<String> SERVERS = Set.of("java.net.ServerSocket", "io.netty.bootstrap.ServerBootstrap",
-			"io.submarine.cluster.internal.server.JRaftClusterServer",
+			"io.submarine.cluster.internal.server.replicated.JRaftClusterServer",
 			"io.submarine.cluster.internal.transport.ClusterPort");
 
 	/** Any use of one of these classes opens a port or starts a server. */

@@ -25,7 +25,6 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.GetResult;
@@ -538,8 +537,8 @@ final class MetadataCalls {
 			}
 			case ENQUEUE ->
 				operation.setTaskEdit(this.client.taskEncoder().apply(Objects.requireNonNull(step.value())));
-			case PUBLISH -> operation.setPublish(EventContent
-				.publish(this.client.eventEncoder().encode(Objects.requireNonNull(step.value()), step.key())));
+			case PUBLISH -> operation
+				.setPublish(this.client.eventEncoder().encode(Objects.requireNonNull(step.value()), step.key()));
 		}
 		return operation.build();
 	}

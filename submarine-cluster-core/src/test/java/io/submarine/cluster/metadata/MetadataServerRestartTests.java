@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

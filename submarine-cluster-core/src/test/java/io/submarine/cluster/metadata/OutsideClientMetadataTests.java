@@ -3,7 +3,7 @@ package io.submarine.cluster.metadata;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -148,8 +148,8 @@ class TransactionTests {
 
 	@Test
 	void eventsAndWritesOfATransactionAreCommittedAtomically() {
-		this.client.encodeEventsWith(
-				(event, target) -> new EventMessage("id", "moved", "me", new byte[] { '1' }).withTarget(target));
+		this.client.encodeEventsWith((event,
+				target) -> new EventMessage("id", "moved", "me", new byte[] { '1' }).withTarget(target).toPublish());
 		long before = this.client.state().revision();
 		TransactionResult moved = this.metadata
 			.commit(Transaction.when("moved").isAbsent().thenPut("moved", 1).thenPublish("moved"));

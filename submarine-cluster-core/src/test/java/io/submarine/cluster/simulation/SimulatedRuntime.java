@@ -36,6 +36,7 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.liveness.RestState;
@@ -125,7 +126,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
-		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this);
+		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this.replica, this.logClock, this.reader,
+				this.ticker, this.rest, new Instrumentation(), clock(), this);
 		this.ticker.start(List.of(this.reader::tick, this::decideRest, this.liveness::tick));
 	}
 
@@ -134,8 +136,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		return this.rest.tick(this.cluster.leaderMayRest && this.leading && this.commits.isIdle());
 	}
 
-	@Override
-	public boolean isResting() {
+	boolean isResting() {
 		return this.rest.isResting();
 	}
 
@@ -233,8 +234,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		});
 	}
 
-	@Override
-	public TimeoutExtension timeoutExtension() {
+	TimeoutExtension timeoutExtension() {
 		return this.ticker.timeoutExtension();
 	}
 
@@ -405,8 +405,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		return this.replica.appliedIndex();
 	}
 
-	@Override
-	public Clock clock() {
+	Clock clock() {
 		return this.loop.clock();
 	}
 
@@ -425,8 +424,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		return this.leading ? null : notLeader();
 	}
 
-	@Override
-	public ClusterState state() {
+	ClusterState state() {
 		return this.replica.state();
 	}
 
@@ -441,11 +439,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	@Override
-	public void confirmLeadership(PendingRead read) {
-		this.reader.awaitLeadership(read);
-	}
-
-	@Override
 	public void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver) {
 		this.peerLinks.computeIfAbsent(leader, this.server.network::connect).call(request, receiver);
 	}
@@ -455,8 +448,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		return timeoutExtension().nanos();
 	}
 
-	@Override
-	public void tickSoon() {
+	void tickSoon() {
 		this.ticker.tickSoon();
 	}
 
@@ -466,14 +458,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	@Override
 	public void idle() {
-	}
-
-	@Override
-	public void heartbeatsReceived(int members) {
-	}
-
-	@Override
-	public void leasesExpired(int leases) {
 	}
 
 }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.internal.instance.ClusterInstance;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeansException;

@@ -15,7 +15,6 @@ import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Put;
@@ -93,7 +92,7 @@ public final class SupportedLibraries {
 	 */
 	public static void checkForServer() {
 		RaftEnvironment.filterProtobufWarnings();
-		checkProtobuf(() -> Messages.ofJRaft());
+		checkProtobuf(RaftEnvironment::parseSampleMessage);
 	}
 
 	static void checkBoot(@Nullable String version) {
@@ -217,10 +216,6 @@ public final class SupportedLibraries {
 
 		static Object own() throws Exception {
 			return Command.parseFrom(Command.newBuilder().setPut(Put.newBuilder().setKey("k")).build().toByteArray());
-		}
-
-		static Object ofJRaft() throws Exception {
-			return PingRequest.parseFrom(PingRequest.newBuilder().setSendTimestamp(1).build().toByteArray());
 		}
 
 	}

@@ -25,7 +25,6 @@ import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
@@ -106,7 +105,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		this.directory = directory;
 		this.settings = settings;
 		this.deferred = new DeferredEvents(this);
-		client.encodeEventsWith(this::encode);
+		client.encodeEventsWith((event, target) -> encode(event, target).toPublish());
 	}
 
 	@Override
@@ -178,7 +177,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		for (Outbox outbox : this.outboxes) {
 			if (outbox.isAvailable()) {
 				EventMessage message = event.get();
-				this.observed.store(EventContent.publish(message),
+				this.observed.store(message.toPublish(),
 						(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
 				return true;
 			}
@@ -270,7 +269,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private ReplyReader<?, PublishedEvent> write(EventMessage message, Duration timeout) {
 		String what = "publish '%s' %s".formatted(message.type(), message.id());
-		Command command = Command.newBuilder().setPublish(EventContent.publish(message)).build();
+		Command command = Command.newBuilder().setPublish(message.toPublish()).build();
 		return ReplyReader.ofWrite(what, this.observed.write(what, command, timeout),
 				(reply) -> new PublishedEvent(message.id(), reply.getPublish().getRevision()));
 	}

@@ -34,7 +34,7 @@ import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.RetryQueueView;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.server.sql.LogServer;
 import io.submarine.cluster.internal.server.sql.LogSettings;
 import io.submarine.cluster.internal.sqllog.EarlierTables;

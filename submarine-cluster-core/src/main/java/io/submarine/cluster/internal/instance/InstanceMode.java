@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;

@@ -23,10 +23,10 @@ public interface EventEncoder {
 	 * @param event the event to encode
 	 * @param target the ID of the member that the event is addressed to, or an empty
 	 * string to broadcast the event
-	 * @return the encoded event
+	 * @return the operation that publishes the event
 	 * @throws io.submarine.cluster.NotAppliedException if the event's type is not
 	 * registered, or the event cannot be serialized
 	 */
-	EventContent encode(Object event, String target);
+	Publish encode(Object event, String target);
 
 }

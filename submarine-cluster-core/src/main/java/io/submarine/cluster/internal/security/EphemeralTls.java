@@ -2,14 +2,12 @@ package io.submarine.cluster.internal.security;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.Principal;
-import java.security.PrivateKey;
+import java.security.KeyStore;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -17,17 +15,14 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
 import java.util.List;
 
-import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 
-import org.jspecify.annotations.Nullable;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 /**
  * Provides TLS 1.3 with an ephemeral self-signed certificate whose private key never
@@ -47,9 +42,17 @@ final class EphemeralTls {
 		KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
 		generator.initialize(new ECGenParameterSpec("secp256r1"));
 		KeyPair keys = generator.generateKeyPair();
+		// The key store exists only in memory. Unlike PKCS12, JKS does not spend CPU time
+		// on deriving a key from the password.
+		char[] noPassword = {};
+		KeyStore store = KeyStore.Builder.newInstance("JKS", null, new KeyStore.PasswordProtection(noPassword))
+			.getKeyStore();
+		store.setKeyEntry("ephemeral", keys.getPrivate(), noPassword, new X509Certificate[] { certificate(keys) });
+		KeyManagerFactory keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+		keyManagers.init(store, noPassword);
 		this.context = SSLContext.getInstance("TLSv1.3");
-		this.context.init(new KeyManager[] { new SingleKeyManager(keys.getPrivate(), certificate(keys)) },
-				new TrustManager[] { new AcceptAllTrustManager() }, null);
+		// TLS still verifies that the peer holds the private key of its certificate.
+		this.context.init(keyManagers.getKeyManagers(), InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
 		// Minimize the session caches. Sessions are never resumed, because the engines
 		// are created without the peer's address.
 		this.context.getServerSessionContext().setSessionCacheSize(1);
@@ -148,95 +151,6 @@ final class EphemeralTls {
 
 	private static byte[] ascii(String text) {
 		return text.getBytes(StandardCharsets.US_ASCII);
-	}
-
-	/**
-	 * A key manager that provides the single ephemeral key. Only the server side presents
-	 * a certificate.
-	 */
-	private static final class SingleKeyManager extends X509ExtendedKeyManager {
-
-		private final PrivateKey key;
-
-		private final X509Certificate certificate;
-
-		private SingleKeyManager(PrivateKey key, X509Certificate certificate) {
-			this.key = key;
-			this.certificate = certificate;
-		}
-
-		@Override
-		public @Nullable String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
-			return type.equals(this.key.getAlgorithm()) ? type : null;
-		}
-
-		@Override
-		public X509Certificate[] getCertificateChain(String alias) {
-			return new X509Certificate[] { this.certificate };
-		}
-
-		@Override
-		public PrivateKey getPrivateKey(String alias) {
-			return this.key;
-		}
-
-		@Override
-		public @Nullable String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
-			return null;
-		}
-
-		@Override
-		public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
-			return null;
-		}
-
-		@Override
-		public String[] getServerAliases(String type, Principal[] issuers) {
-			return new String[0];
-		}
-
-		@Override
-		public String[] getClientAliases(String type, Principal[] issuers) {
-			return new String[0];
-		}
-
-	}
-
-	/**
-	 * A trust manager that accepts every certificate. TLS still verifies that the peer
-	 * holds the private key for the certificate that it presents.
-	 */
-	private static final class AcceptAllTrustManager extends X509ExtendedTrustManager {
-
-		@Override
-		public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-		}
-
-		@Override
-		public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {
-		}
-
-		@Override
-		public void checkServerTrusted(X509Certificate[] chain, String type) {
-		}
-
-		@Override
-		public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-		}
-
-		@Override
-		public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-		}
-
-		@Override
-		public void checkClientTrusted(X509Certificate[] chain, String type) {
-		}
-
-		@Override
-		public X509Certificate[] getAcceptedIssuers() {
-			return new X509Certificate[0];
-		}
-
 	}
 
 }

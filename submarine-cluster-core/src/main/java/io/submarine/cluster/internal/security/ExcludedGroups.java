@@ -16,23 +16,17 @@ import java.util.regex.Pattern;
  * Excluding a curve in this way also excludes signatures on that curve, so the curves
  * that certificates use must remain available.
  */
-final class ExcludedGroups implements AlgorithmConstraints {
+record ExcludedGroups(Pattern names) implements AlgorithmConstraints {
 
 	/**
 	 * Leaves X25519, and the curve P-256 of the ephemeral certificate.
 	 */
-	static final ExcludedGroups WITH_SECRET = new ExcludedGroups("ffdhe\\d+|x448|secp384r1|secp521r1");
+	static final ExcludedGroups WITH_SECRET = new ExcludedGroups(Pattern.compile("ffdhe\\d+|x448|secp384r1|secp521r1"));
 
 	/**
 	 * Leaves X25519, and all curves that the user's certificates may use.
 	 */
-	static final ExcludedGroups WITH_CERTIFICATES = new ExcludedGroups("ffdhe\\d+|x448");
-
-	private final Pattern names;
-
-	private ExcludedGroups(String names) {
-		this.names = Pattern.compile(names);
-	}
+	static final ExcludedGroups WITH_CERTIFICATES = new ExcludedGroups(Pattern.compile("ffdhe\\d+|x448"));
 
 	@Override
 	public boolean permits(Set<CryptoPrimitive> primitives, String algorithm, AlgorithmParameters parameters) {

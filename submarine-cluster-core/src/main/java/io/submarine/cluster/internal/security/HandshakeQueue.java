@@ -5,11 +5,14 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.netty.channel.Channel;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Runs the cryptographic computations of handshakes on one thread. Each computation takes
@@ -37,9 +40,7 @@ final class HandshakeQueue {
 
 	private final Executor thread;
 
-	/**
-	 * The pending computations. Guarded by {@code this}.
-	 */
+	@GuardedBy("this")
 	private final FairQueue<Runnable> pending = new FairQueue<>();
 
 	HandshakeQueue(Executor thread) {
@@ -60,7 +61,15 @@ final class HandshakeQueue {
 	 * called on the connection's event loop.
 	 */
 	Executor executorFor(Channel channel) {
-		return new ConnectionExecutor(channel);
+		AtomicBoolean inProgress = new AtomicBoolean();
+		return (task) -> {
+			// A channel has no remote address only if it is no longer connected.
+			if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+				add(remote.getAddress(), task, inProgress.getAndSet(true));
+				var unused = channel.closeFuture().addListener((closed) -> discard(remote.getAddress(), task));
+				this.thread.execute(this::drain);
+			}
+		};
 	}
 
 	private void drain() {
@@ -84,29 +93,6 @@ final class HandshakeQueue {
 
 	private synchronized void discard(InetAddress address, Runnable task) {
 		this.pending.remove(address, task);
-	}
-
-	private final class ConnectionExecutor implements Executor {
-
-		private final Channel channel;
-
-		private boolean inProgress;
-
-		private ConnectionExecutor(Channel channel) {
-			this.channel = channel;
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			// A channel has no remote address only if it is no longer connected.
-			if (this.channel.remoteAddress() instanceof InetSocketAddress remote) {
-				add(remote.getAddress(), task, this.inProgress);
-				this.inProgress = true;
-				var unused = this.channel.closeFuture().addListener((closed) -> discard(remote.getAddress(), task));
-				HandshakeQueue.this.thread.execute(HandshakeQueue.this::drain);
-			}
-		}
-
 	}
 
 }

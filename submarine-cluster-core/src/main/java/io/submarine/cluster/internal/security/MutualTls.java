@@ -28,6 +28,8 @@ import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
+import com.google.common.base.Throwables;
+
 /**
  * Secures connections with mutual TLS. Each side presents a certificate that the other
  * side must trust, and all traffic is encrypted. A certificate that matches one of the
@@ -140,7 +142,7 @@ public final class MutualTls implements ConnectionSecurity {
 	 */
 	private static String describe(Throwable failure) {
 		String found = UNKNOWN_FAILURE;
-		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+		for (Throwable cause : Throwables.getCausalChain(failure)) {
 			if (cause instanceof NotSslRecordException) {
 				return "the peer does not use TLS";
 			}

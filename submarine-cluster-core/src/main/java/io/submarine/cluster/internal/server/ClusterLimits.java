@@ -22,13 +22,13 @@ public final class ClusterLimits {
 	 * The ratio between the size limit of the key-value store and the size limit of the
 	 * change feed, as in the default limits of a new cluster.
 	 */
-	static final int STORE_PER_FEED = 4;
+	public static final int STORE_PER_FEED = 4;
 
 	private ClusterLimits() {
 	}
 
 	/** Returns the size of the largest key-value store that fits into this JVM's heap. */
-	static long storeShare() {
+	public static long storeShare() {
 		return Math.min(DefaultLimits.limits().getMaxStoreBytes(), Runtime.getRuntime().maxMemory() / HEAP_PER_STORE);
 	}
 
@@ -41,7 +41,7 @@ public final class ClusterLimits {
 	 * Completes the configured limits with the given sizes. Every quota is set, so that
 	 * it returns to its default when its property is removed.
 	 */
-	static Limits derive(Limits configured, long storeBytes, long feedBytes) {
+	public static Limits derive(Limits configured, long storeBytes, long feedBytes) {
 		Limits sized = Limits.newBuilder()
 			.setMaxStoreBytes(storeBytes)
 			.setFeedMaxBytes(feedBytes)

@@ -9,21 +9,21 @@ import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Provides the initial state for a new cluster, which is the content of the configured
  * backup or, without a backup, an empty state.
  */
-public record InitialState(ServerSettings settings, SnapshotFiles snapshotFiles) {
+public record InitialState(@Nullable Path backup, String cluster, String displayName, SnapshotFiles snapshotFiles) {
 
 	private static final Logger logger = Loggers.get(InitialState.class);
 
-	ClusterState load() {
-		Path file = this.settings.restoreFrom();
-		return (file != null)
-				? readBackup(file, this.settings.cluster(), this.settings.displayName(), this.snapshotFiles, false)
-				: ClusterState.empty(this.settings.cluster(), DefaultLimits.limits());
+	public ClusterState load() {
+		return (this.backup != null)
+				? readBackup(this.backup, this.cluster, this.displayName, this.snapshotFiles, false)
+				: ClusterState.empty(this.cluster, DefaultLimits.limits());
 	}
 
 	/**

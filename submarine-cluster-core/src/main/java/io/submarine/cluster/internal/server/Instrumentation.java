@@ -68,7 +68,7 @@ public final class Instrumentation {
 		reportSince(begin, (to, nanos) -> to.read(consistency, answered, nanos));
 	}
 
-	void logFsynced(long begin) {
+	public void logFsynced(long begin) {
 		reportSince(begin, ServerObserver::logFsynced);
 	}
 

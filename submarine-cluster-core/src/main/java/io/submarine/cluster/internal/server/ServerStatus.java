@@ -36,7 +36,7 @@ public record ServerStatus(boolean leading, boolean client, @Nullable ServerAddr
 	 * Returns the reason why this server does not renew leases, or {@code null} if it
 	 * does. A leader that is low on disk space rejects writes but still renews leases.
 	 */
-	@Nullable Refusal renewalRefusal() {
+	public @Nullable Refusal renewalRefusal() {
 		return (this.linearizableReadRefusal != null || this.leading) ? this.linearizableReadRefusal
 				: RequestRefusals.notLeader(this.leader);
 	}

@@ -22,7 +22,7 @@ import io.submarine.cluster.internal.state.ClusterState;
  */
 public final class StateChecksums {
 
-	static final long MIN_PERIOD_MILLIS = 8_000;
+	public static final long MIN_PERIOD_MILLIS = 8_000;
 
 	/**
 	 * The state size that scales the check period. The period doubles as the state size
@@ -93,7 +93,7 @@ public final class StateChecksums {
 	 * Discards all checksums after the state machine has loaded a snapshot. Checksums of
 	 * the earlier state do not show whether the loaded state is correct.
 	 */
-	void loaded(ClusterState state, long index) {
+	public void loaded(ClusterState state, long index) {
 		this.applied = new StateAt(state, index);
 		this.waiting.set(null);
 		this.chosenIndex = 0;
@@ -117,7 +117,7 @@ public final class StateChecksums {
 	 * index of a snapshot, it also counts log entries that contain no commands
 	 * @param millis the time since the previous call
 	 */
-	void tick(long lastApplied, long millis) {
+	public void tick(long lastApplied, long millis) {
 		StateAt last = this.applied;
 		this.idleMillis = (lastApplied == this.idleIndex) ? this.idleMillis + millis : 0;
 		this.idleIndex = lastApplied;

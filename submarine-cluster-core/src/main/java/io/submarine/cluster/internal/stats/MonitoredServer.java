@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.stats;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -173,5 +175,11 @@ public interface MonitoredServer extends ClusterServer, AutoCloseable {
 	 * written
 	 */
 	String recover(Collection<ServerAddress> lost);
+
+	@Override
+	default void backup(OutputStream out) throws IOException {
+		openBackup(false).transferTo(out);
+		out.flush();
+	}
 
 }

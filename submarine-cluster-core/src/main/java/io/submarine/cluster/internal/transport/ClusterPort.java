@@ -41,6 +41,8 @@ import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import com.google.common.base.Throwables;
+
 /**
  * The gRPC endpoint on which a server accepts connections from clients and from the other
  * servers of the cluster. The port binds only to the configured address. This class is
@@ -261,10 +263,7 @@ public final class ClusterPort implements AutoCloseable {
 				return;
 			}
 			catch (IOException | RuntimeException ex) {
-				Throwable cause = ex;
-				while (cause.getCause() != null) {
-					cause = cause.getCause();
-				}
+				Throwable cause = Throwables.getRootCause(ex);
 				if (!(cause instanceof IOException) || !boundSocket().isOpen()) {
 					throw ex;
 				}

@@ -8,6 +8,8 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.security.Identity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Creates a client's gRPC connections to the cluster ports of the servers. The connector
  * owns event loop threads, which run until {@link #close()} is called. This class is
@@ -24,9 +26,10 @@ public final class GrpcConnector implements Connector {
 	private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * Guarded by {@code this}, so that {@link #close} sees every connection. gRPC logs an
-	 * error if a channel outlives its event loop.
+	 * The lock ensures that {@link #close} sees every connection. gRPC logs an error if a
+	 * channel outlives its event loop.
 	 */
+	@GuardedBy("this")
 	private boolean closed;
 
 	/**

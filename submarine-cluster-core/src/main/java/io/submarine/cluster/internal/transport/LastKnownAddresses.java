@@ -15,6 +15,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Resolves the host names of servers, and falls back to the last successful result if a
  * lookup fails or is slow. Otherwise, no lost connection could be reopened during a DNS
@@ -33,14 +35,14 @@ final class LastKnownAddresses {
 
 	private final Scheduler scheduler;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final Map<String, List<InetAddress>> known = new HashMap<>();
 
 	/**
 	 * The lookups in progress. Connection attempts share them, because they would
 	 * otherwise queue up faster than an unresponsive name server times out.
 	 */
+	@GuardedBy("this")
 	private final Map<String, CompletableFuture<List<InetAddress>>> pending = new HashMap<>();
 
 	LastKnownAddresses(Function<String, List<InetAddress>> dns, Executor blocking, Scheduler scheduler) {

@@ -27,17 +27,6 @@ public record LinkSettings(Duration connectTimeout, Duration reconnectInterval, 
 			Duration.ofSeconds(3));
 
 	/**
-	 * Validates the configurable values.
-	 * @throws IllegalArgumentException if a setting is not positive; the message names
-	 * the setting
-	 */
-	public LinkSettings {
-		positive("connectTimeout", connectTimeout.toMillis());
-		positive("pingInterval", pingInterval.toNanos());
-		positive("pingTimeout", pingTimeout.toNanos());
-	}
-
-	/**
 	 * Creates settings with a reconnect interval of 200 ms and a limit of 64 MiB for
 	 * requests that are waiting for a response.
 	 * @param connectTimeout the maximum duration of a connection attempt
@@ -56,12 +45,6 @@ public record LinkSettings(Duration connectTimeout, Duration reconnectInterval, 
 	 */
 	Duration silence() {
 		return this.pingInterval.plus(this.pingTimeout);
-	}
-
-	private static void positive(String name, long value) {
-		if (value <= 0) {
-			throw new IllegalArgumentException("%s must be positive, but is %s".formatted(name, value));
-		}
 	}
 
 }

@@ -86,13 +86,13 @@ final class ServerNameResolver extends NameResolverProvider {
 
 			@Override
 			public void start(Listener2 listener) {
-				ServerAddress current = MovedServers.locate(server);
-				var unused = ADDRESSES.resolve(current.host()).thenAccept(Callbacks.logged((found) -> {
+
+				var unused = ADDRESSES.resolve(server.host()).thenAccept(Callbacks.logged((found) -> {
 					if (found.isEmpty()) {
 						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}
 					else {
-						deliver(withPort(found, current), listener);
+						deliver(withPort(found, server), listener);
 					}
 				}));
 			}

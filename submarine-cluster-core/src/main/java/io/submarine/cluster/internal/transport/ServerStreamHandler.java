@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -35,9 +36,10 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 	private volatile @Nullable StreamCall parts;
 
 	/**
-	 * Whether a part has been requested from the service but not delivered yet. Guarded
-	 * by {@code this}, which is also held while sending.
+	 * Whether a part has been requested from the service but not delivered yet. The lock
+	 * is also held while sending.
 	 */
+	@GuardedBy("this")
 	private boolean requested;
 
 	/**
@@ -45,6 +47,7 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 	 * before that request returns, and this flag prevents the delivery from starting a
 	 * nested request.
 	 */
+	@GuardedBy("this")
 	private boolean requesting;
 
 	private ServerStreamHandler(ServerCall<?, InputStream> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {

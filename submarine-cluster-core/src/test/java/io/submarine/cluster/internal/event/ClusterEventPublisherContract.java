@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.member.Registrations;
+import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.metadata.Watch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,8 +172,9 @@ abstract class ClusterEventPublisherContract {
 	}
 
 	private EventMessage messageWithHeaders(Map<String, String> headers) {
-		EventMessage plain = (EventMessage) client().eventEncoder().encode(new Text("x"), "");
-		return new EventMessage(plain.id(), plain.type(), plain.origin(), plain.bytes(), plain.target(), headers);
+		Event plain = client().eventEncoder().encode(new Text("x"), "").getEvent();
+		return new EventMessage(plain.getId(), plain.getType(), plain.getOrigin(), plain.getPayload(),
+				plain.getTarget(), headers);
 	}
 
 	private void assertOnlyEventIs(PublishedEvent last) {

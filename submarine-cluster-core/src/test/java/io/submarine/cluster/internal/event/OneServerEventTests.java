@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.event;
 import java.nio.file.Path;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

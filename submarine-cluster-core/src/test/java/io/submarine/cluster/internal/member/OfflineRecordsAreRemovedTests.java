@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

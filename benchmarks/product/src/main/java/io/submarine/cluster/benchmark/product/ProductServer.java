@@ -1,6 +1,7 @@
 package io.submarine.cluster.benchmark.product;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -13,8 +14,10 @@ import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.benchmark.server.ServerProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.ServerSettings;
+import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
@@ -37,9 +40,10 @@ public final class ProductServer {
 		ServerAddress self = ServerAddress.parse(arguments[0]);
 		List<ServerAddress> peers = ProductClient.addresses(arguments[1]);
 		JRaftClusterServer server = new JRaftClusterServer(
-				ServerSettings.builder(ProductClient.CLUSTER, self, peers, Path.of(arguments[2]))
-					.writes(writes())
-					.build(),
+				new ServerSettings(ProductClient.CLUSTER, ProductClient.CLUSTER, self, peers, Path.of(arguments[2]),
+						self, Duration.ofMillis(700), null, Duration.ZERO, true, null, TopicLog.DEFAULT_BYTES,
+						SnapshotPolicy.Triggers.DEFAULT, writes(), 64L << 20, null, (options) -> {
+						}),
 				new TransportSettings(limits(), LinkSettings.DEFAULT, Secured.transport().security(), distance()));
 		server.start();
 		server.applicationReady();

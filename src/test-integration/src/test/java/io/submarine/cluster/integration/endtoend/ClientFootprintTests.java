@@ -60,7 +60,7 @@ class ClientFootprintTests {
 
 	private static boolean isOfAServer(String line) {
 		return line.contains(" com.alipay.sofa.jraft.core.") || line.contains(" com.alipay.sofa.jraft.storage.")
-				|| line.contains(" io.submarine.cluster.internal.server.ServerRuntime ");
+				|| line.contains(" io.submarine.cluster.internal.server.replicated.ServerRuntime ");
 	}
 
 	private String printed(String title) throws IOException {

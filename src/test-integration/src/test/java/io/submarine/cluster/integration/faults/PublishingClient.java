@@ -14,7 +14,7 @@ import io.submarine.cluster.integration.processes.ListeningServerMain.Numbered;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.EventContent;
+import io.submarine.cluster.internal.protocol.Publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,17 +60,17 @@ final class PublishingClient {
 		}
 	}
 
-	private void publish(EventContent event) {
+	private void publish(Publish event) {
 		try {
-			Command command = Command.newBuilder().setPublish(EventContent.publish(event)).build();
+			Command command = Command.newBuilder().setPublish(event).build();
 			long revision = ReplyReader
 				.ofWrite("publish", this.client.write("publish", command, CALL_TIMEOUT),
 						(reply) -> reply.getPublish().getRevision())
 				.await();
-			this.published.add(new ReceivedEvent(revision, event.id()));
+			this.published.add(new ReceivedEvent(revision, event.getEvent().getId()));
 		}
 		catch (OutcomeUnknownException ex) {
-			this.unknown.add(event.id());
+			this.unknown.add(event.getEvent().getId());
 		}
 		catch (NotAppliedException ex) {
 			// No listener may receive a rejected event.

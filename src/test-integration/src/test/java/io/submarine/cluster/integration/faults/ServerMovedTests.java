@@ -47,8 +47,8 @@ class ServerMovedTests {
 	private Path folder;
 
 	@BeforeEach
-	void cacheUnknownNamesForever() throws IOException {
-		Files.writeString(this.folder.resolve("security"), "networkaddress.cache.negative.ttl=-1");
+	void cacheUnknownNamesBriefly() throws IOException {
+		Files.writeString(this.folder.resolve("security"), "networkaddress.cache.negative.ttl=1");
 	}
 
 	@AfterEach

@@ -13,7 +13,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
+import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.transport.TransportSettings;
 
 /** A process that runs only a server. The process exits when the test's JVM exits. */
@@ -51,12 +54,13 @@ public final class ServerMain {
 		faults.watchMessages();
 		Path backup = given.resolveSibling(BACKUP);
 		TransportSettings transport = TransportSettings.DEFAULT;
+		ServerAddress self = ServerAddress.parse(arguments[0]);
 		JRaftClusterServer server = new JRaftClusterServer(
-				ServerSettings.builder(ClusterProcesses.CLUSTER, ServerAddress.parse(arguments[0]), peers, directory)
-					.electionTimeout(Duration.parse((arguments.length > 3) ? arguments[3] : "PT0.7S"))
-					.restoreFrom(Files.exists(backup) ? backup : null)
-					.customizeNodeOptions((options) -> faults.watchLog(options, IdentityFile.read(directory).peer()))
-					.build(),
+				new ServerSettings(ClusterProcesses.CLUSTER, ClusterProcesses.CLUSTER, self, peers, directory, self,
+						Duration.parse((arguments.length > 3) ? arguments[3] : "PT0.7S"), null, Duration.ZERO, true,
+						null, TopicLog.DEFAULT_BYTES, SnapshotPolicy.Triggers.DEFAULT, GroupCommit.Limits.DEFAULT,
+						64L << 20, Files.exists(backup) ? backup : null,
+						(options) -> faults.watchLog(options, IdentityFile.read(directory).peer())),
 				new TransportSettings(transport.limits(), transport.links(), transport.security(),
 						List.of(faults.links())));
 		Runtime.getRuntime().addShutdownHook(new Thread(server::stop));

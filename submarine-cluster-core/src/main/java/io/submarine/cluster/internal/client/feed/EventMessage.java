@@ -3,7 +3,10 @@ package io.submarine.cluster.internal.client.feed;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.protocol.EventContent;
+
+import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.Header;
+import io.submarine.cluster.internal.protocol.Publish;
 
 /**
  * A serialized event that is ready to be published. After it has been published, readers
@@ -18,7 +21,7 @@ import io.submarine.cluster.internal.protocol.EventContent;
  * @param headers the event headers, such as a trace context
  */
 public record EventMessage(String id, String type, String origin, ByteString bytes, String target,
-		Map<String, String> headers) implements EventContent {
+		Map<String, String> headers) {
 
 	/**
 	 * Creates an event that is addressed to all members and has no headers.
@@ -40,9 +43,21 @@ public record EventMessage(String id, String type, String origin, ByteString byt
 		return new EventMessage(this.id, this.type, this.origin, this.bytes, memberId, this.headers);
 	}
 
-	@Override
+	/** Returns a copy of the serialized event. */
 	public byte[] payload() {
 		return this.bytes.toByteArray();
+	}
+
+	/** Creates the operation that publishes this event. */
+	public Publish toPublish() {
+		Event.Builder event = Event.newBuilder()
+			.setId(this.id)
+			.setType(this.type)
+			.setOrigin(this.origin)
+			.setTarget(this.target)
+			.setPayload(this.bytes);
+		this.headers.forEach((name, value) -> event.addHeaders(Header.newBuilder().setName(name).setValue(value)));
+		return Publish.newBuilder().setEvent(event).build();
 	}
 
 }

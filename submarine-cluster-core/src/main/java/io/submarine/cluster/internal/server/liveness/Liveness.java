@@ -16,10 +16,11 @@ import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
-import io.submarine.cluster.internal.server.read.PendingRead;
-import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.server.Instrumentation;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
+import io.submarine.cluster.internal.support.concurrent.Ticker;
 
 /**
  * Keeps leases and members alive for as long as their holders send heartbeats. The leader
@@ -45,6 +46,14 @@ public final class Liveness {
 	private final ServerAddress self;
 
 	private final Host host;
+
+	private final Replica replica;
+
+	private final LogClock logClock;
+
+	private final Ticker ticker;
+
+	private final RestState rest;
 
 	private final Clock clock;
 
@@ -73,21 +82,26 @@ public final class Liveness {
 	 * @param reportInterval the interval at which the leader writes member reports to the
 	 * Raft log
 	 */
-	public Liveness(ServerAddress self, Duration reportInterval, Host host) {
+	public Liveness(ServerAddress self, Duration reportInterval, Replica replica, LogClock logClock, StateReader reader,
+			Ticker ticker, RestState rest, Instrumentation instrumentation, Clock clock, Host host) {
 		this.self = self;
 		this.host = host;
-		this.clock = host.clock();
+		this.replica = replica;
+		this.logClock = logClock;
+		this.ticker = ticker;
+		this.rest = rest;
+		this.clock = clock;
 		this.expiredNanos = this.clock.nanoTime();
 		this.dispatchedNanos = this.expiredNanos - TICK_NANOS;
 		this.time = new RunningTime(TICK_NANOS, this.expiredNanos);
-		this.leases = new Leases(host::state, this.time, host, host::leasesExpired);
-		this.entries = new EntryExpiry(host::state, host::logMillis, host);
-		this.members = new MemberTracker(host::state, this.time, reportInterval.toNanos(), this.clock::wallMillis,
+		this.leases = new Leases(replica::state, this.time, host, instrumentation::leasesExpired);
+		this.entries = new EntryExpiry(replica::state, logClock, host);
+		this.members = new MemberTracker(replica::state, this.time, reportInterval.toNanos(), this.clock::wallMillis,
 				host);
-		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
-				host::heartbeatsReceived);
-		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::relay, host.timeoutExtension(),
-				this.clock);
+		this.heartbeats = new Heartbeats(host::notLeading, reader::awaitLeadership, this.leases, this.members,
+				instrumentation::heartbeatsReceived);
+		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::relay,
+				ticker.timeoutExtension(), this.clock);
 	}
 
 	/**
@@ -137,7 +151,7 @@ public final class Liveness {
 		if (now - this.dispatchedNanos >= TICK_NANOS) {
 			dispatch(now);
 		}
-		this.host.tickSoon();
+		this.ticker.tickSoon();
 	}
 
 	private void dispatch(long now) {
@@ -160,7 +174,7 @@ public final class Liveness {
 		this.time.raiseUpperBound(this.clock.nanoTime());
 		KeepAliveReply reply = this.heartbeats.renew(request);
 		if (this.members.hasChanged()) {
-			this.host.tickSoon();
+			this.ticker.tickSoon();
 		}
 		return reply;
 	}
@@ -204,10 +218,10 @@ public final class Liveness {
 		if (this.self.equals(this.host.leader())) {
 			this.entries.expire();
 			long untilExpiry = this.expiredNanos + EXPIRE_NANOS - now;
-			delay = Math.min(this.host.isResting() ? Math.max(untilExpiry, restNanos()) : untilExpiry,
+			delay = Math.min(this.rest.isResting() ? Math.max(untilExpiry, restNanos()) : untilExpiry,
 					this.entries.nanosUntilDue());
 		}
-		this.members.setResting(this.host.isResting() && !hasSystemClockMoved());
+		this.members.setResting(this.rest.isResting() && !hasSystemClockMoved());
 		this.members.tick();
 		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
 		this.time.expectTickAfter(delay);
@@ -221,8 +235,8 @@ public final class Liveness {
 	 * expire early or late.
 	 */
 	private boolean hasSystemClockMoved() {
-		long offset = this.clock.wallMillis() - this.host.logMillis();
-		return Math.abs(offset - this.host.state().wallOffsetMillis()) > CLOCK_TOLERANCE_MILLIS;
+		long offset = this.clock.wallMillis() - this.logClock.getAsLong();
+		return Math.abs(offset - this.replica.state().wallOffsetMillis()) > CLOCK_TOLERANCE_MILLIS;
 	}
 
 	/**
@@ -252,15 +266,9 @@ public final class Liveness {
 	}
 
 	/**
-	 * The services that {@link Liveness} needs from its server, and the callbacks through
-	 * which it notifies the server.
+	 * Gives {@link Liveness} access to the Raft leader.
 	 */
 	public interface Host extends CommandLog {
-
-		/**
-		 * Returns the clock that measures leases and timeouts.
-		 */
-		Clock clock();
 
 		/**
 		 * Returns the address of the leader, or {@code null} if no leader is known.
@@ -273,47 +281,10 @@ public final class Liveness {
 		 */
 		@Nullable Refusal notLeading();
 
-		/** Returns whether the server is {@linkplain RestState resting}. */
-		boolean isResting();
-
-		/**
-		 * Returns the latest state that this server has applied.
-		 */
-		ClusterState state();
-
-		/**
-		 * Returns the current log time in milliseconds, as defined by {@link LogClock}.
-		 */
-		long logMillis();
-
-		/**
-		 * Lets the read proceed once a majority has confirmed that this server is still
-		 * the leader at some point after this call.
-		 */
-		void confirmLeadership(PendingRead read);
-
 		/**
 		 * Sends a keep-alive request to another server without blocking.
 		 */
 		void relay(ServerAddress leader, CallRequest request, ReplyReceiver receiver);
-
-		TimeoutExtension timeoutExtension();
-
-		/**
-		 * Records that a keep-alive request with heartbeats for the given number of
-		 * members was handled.
-		 */
-		void heartbeatsReceived(int members);
-
-		/**
-		 * Records that a command has expired the given number of leases.
-		 */
-		void leasesExpired(int leases);
-
-		/**
-		 * Requests a call to {@link Liveness#tick} within {@link Liveness#TICK_NANOS}.
-		 */
-		void tickSoon();
 
 	}
 

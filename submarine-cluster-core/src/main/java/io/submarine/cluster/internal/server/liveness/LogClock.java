@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.server.liveness;
 
 import java.util.function.LongSupplier;
 
-import io.submarine.cluster.internal.support.concurrent.Clock;
-
 /**
  * Provides the <em>log time</em>, which is the timestamp that the leader assigns to log
  * entries and that determines when key-value entries with a time to live expire. Each
@@ -44,10 +42,6 @@ public final class LogClock implements LongSupplier {
 	private boolean caughtUp;
 
 	private boolean appliedNewEntry;
-
-	public LogClock() {
-		this(Clock.SYSTEM::wallMillis, () -> Clock.SYSTEM.nanoTime() / 1_000_000);
-	}
 
 	public LogClock(LongSupplier wallClock, LongSupplier runningMillis) {
 		this.wallClock = wallClock;

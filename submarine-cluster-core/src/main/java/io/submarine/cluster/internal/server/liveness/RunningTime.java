@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * A clock that measures how long this process has been running, excluding pauses such as
  * long garbage collections. During a pause, heartbeats wait unread in the socket buffers,
@@ -19,12 +21,14 @@ final class RunningTime {
 	/** The running time at {@link #readNanos}, which can be after the last tick. */
 	private volatile long latest;
 
+	@GuardedBy("this")
 	private long readNanos;
 
 	/**
 	 * The maximum amount by which the clock advances between two ticks. Any elapsed time
 	 * beyond this amount is treated as a pause.
 	 */
+	@GuardedBy("this")
 	private long maxStepNanos;
 
 	/**
@@ -55,8 +59,9 @@ final class RunningTime {
 	/**
 	 * Counts or discards the time since the last reading. The decision is final, because
 	 * a lease would expire early if time from before its renewal were counted afterward.
-	 * The caller must hold the monitor.
+	 * 
 	 */
+	@GuardedBy("this")
 	private void advance(long nowNanos) {
 		long elapsed = nowNanos - this.readNanos;
 		if (elapsed > 0) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 
 /**
@@ -44,23 +45,28 @@ public final class CommitNotifier {
 	private final Map<PeerId, Long> uninformed = new ConcurrentHashMap<>();
 
 	/**
-	 * Whether no log entry has been proposed since the last commit. This field and the
-	 * following fields are guarded by {@code this}.
+	 * Whether no log entry has been proposed since the last commit.
 	 */
+	@GuardedBy("this")
 	private boolean paused = true;
 
+	@GuardedBy("this")
 	private long committedNanos;
 
+	@GuardedBy("this")
 	private long committedIndex;
 
 	/**
 	 * Whether the last log entry is part of a series, meaning that it was proposed less
 	 * than {@link #PAUSE_NANOS} after the previous commit, or before that commit.
 	 */
+	@GuardedBy("this")
 	private boolean inSeries;
 
+	@GuardedBy("this")
 	private boolean scheduled;
 
+	@GuardedBy("this")
 	private long delayNanos = PAUSE_NANOS;
 
 	public CommitNotifier(Loop loop, Followers followers) {
@@ -83,6 +89,7 @@ public final class CommitNotifier {
 		}
 	}
 
+	@GuardedBy("this")
 	private boolean hasPaused() {
 		return this.paused && this.loop.clock().nanoTime() - this.committedNanos >= PAUSE_NANOS;
 	}
@@ -107,6 +114,7 @@ public final class CommitNotifier {
 		sendHeartbeats();
 	}
 
+	@GuardedBy("this")
 	private void schedule() {
 		if (!this.scheduled) {
 			this.scheduled = this.loop.schedule(this::checkSeries, this.delayNanos) != Loop.Task.DROPPED;
@@ -132,6 +140,7 @@ public final class CommitNotifier {
 		sendHeartbeats();
 	}
 
+	@GuardedBy("this")
 	private void addFollowers() {
 		this.followers.all().forEach((follower) -> this.uninformed.put(follower, this.committedIndex));
 	}

@@ -110,7 +110,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	private volatile List<PeerId> voters = List.of();
 
-	private volatile LongSupplier committed = () -> 0;
+	private final LongSupplier committed;
 
 	private volatile long electionTimeoutNanos;
 
@@ -118,11 +118,13 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile @Nullable StepDownTimer stepDownTimer;
 
-	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Consumer<Throwable> errors) {
+	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, LongSupplier committed,
+			Consumer<Throwable> errors) {
 		super(group, self);
 		this.errors = errors;
 		this.disk = disk;
 		this.extension = extension;
+		this.committed = committed;
 	}
 
 	@Override
@@ -365,10 +367,6 @@ final class JRaftNode extends NodeImpl {
 		finally {
 			this.readLock.unlock();
 		}
-	}
-
-	void setCommitted(LongSupplier committed) {
-		this.committed = committed;
 	}
 
 	@Override

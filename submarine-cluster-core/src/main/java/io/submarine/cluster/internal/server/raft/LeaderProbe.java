@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.support.concurrent.Loop;
-import io.submarine.cluster.internal.transport.MovedServers;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +88,7 @@ public final class LeaderProbe {
 			// Check the leader again afterward, because a server that shuts down
 			// gracefully closes its port just after its successor has been elected.
 			if (leader != null && PeerIds.address(leader).equals(server)
-					&& refusesConnections(MovedServers.locate(server),
-							(int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))
+					&& refusesConnections(server, (int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))
 					&& leader.equals(own.getLeaderId())) {
 				own.leaderDown();
 			}

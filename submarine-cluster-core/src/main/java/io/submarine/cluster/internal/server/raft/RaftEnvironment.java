@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.logging.Filter;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
@@ -94,6 +96,14 @@ public final class RaftEnvironment {
 				.setFilter((message) -> !String.valueOf(message.getMessage()).contains("com.alipay.sofa.jraft.")
 						&& (before == null || before.isLoggable(message)));
 		}
+	}
+
+	/**
+	 * Serializes and parses one of JRaft's messages, which fails if the protobuf runtime
+	 * does not support them.
+	 */
+	public static Object parseSampleMessage() throws IOException {
+		return PingRequest.parseFrom(PingRequest.newBuilder().setSendTimestamp(1).build().toByteArray());
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -31,6 +30,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,6 +40,7 @@ import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.server.voters.NodeAccess;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
@@ -50,7 +51,7 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * {@link #loggedVoters} may block. The other methods do not block while JRaft holds the
  * node's lock.
  */
-public final class RaftNode implements ReadIndexSource {
+public final class RaftNode implements ReadIndexSource, NodeAccess {
 
 	private static final Logger logger = Loggers.get(RaftNode.class);
 
@@ -66,7 +67,7 @@ public final class RaftNode implements ReadIndexSource {
 
 	private final AtomicLong lastCommitted = new AtomicLong();
 
-	private volatile Predicate<ServerAddress> down = (server) -> false;
+	private final Predicate<ServerAddress> down;
 
 	private volatile List<ServerAddress> alive = List.of();
 
@@ -78,9 +79,7 @@ public final class RaftNode implements ReadIndexSource {
 
 	private final AtomicInteger voterChanges = new AtomicInteger();
 
-	/**
-	 * Guarded by {@code this}.
-	 */
+	@GuardedBy("this")
 	private boolean stopped;
 
 	/**
@@ -89,12 +88,16 @@ public final class RaftNode implements ReadIndexSource {
 	 * @param self the JRaft peer ID of this server, which includes the server's ID
 	 * @param disk the monitor for this server's disk space
 	 * @param extension the extension of the timeouts for responses from other servers
+	 * @param down tests whether a server is known to be unreachable
+	 * @param committed supplies the highest log index that other servers report as
+	 * committed
 	 * @param blocking the executor for tasks that have to wait for the node's lock
 	 * @param errors receives any {@link Error} that has left the node in an unknown state
 	 */
-	public RaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Executor blocking,
-			Consumer<Throwable> errors) {
-		this.node = new JRaftNode(group, self, disk, extension, errors);
+	public RaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension,
+			Predicate<ServerAddress> down, LongSupplier committed, Executor blocking, Consumer<Throwable> errors) {
+		this.node = new JRaftNode(group, self, disk, extension, committed, errors);
+		this.down = down;
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
 			.setGroupId(group)
@@ -252,6 +255,7 @@ public final class RaftNode implements ReadIndexSource {
 		return this.node.voters();
 	}
 
+	@Override
 	public void setVoters(List<PeerId> voters) {
 		this.node.setVoters(voters);
 	}
@@ -268,6 +272,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * Returns whether the JRaft node is in the leader state. The server may not be ready
 	 * to serve clients yet.
 	 */
+	@Override
 	public boolean isLeader() {
 		return this.node.getNodeState() == State.STATE_LEADER;
 	}
@@ -276,6 +281,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * Returns the voters of the latest configuration in the log, or {@code null} if the
 	 * log contains no configuration or the node is not running.
 	 */
+	@Override
 	public @Nullable Voters loggedVoters() {
 		return this.node.loggedVoters();
 	}
@@ -284,6 +290,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * Returns the ID of the last log entry on disk. The returned ID has index 0 if the
 	 * node's lock is unavailable or the node is not running.
 	 */
+	@Override
 	public LogId lastLogId() {
 		AtomicReference<LogId> last = new AtomicReference<>(new LogId());
 		this.node.tryReadLocked(() -> {
@@ -299,7 +306,8 @@ public final class RaftNode implements ReadIndexSource {
 	 * Starts an election without waiting for the election timeout. Called after a
 	 * restart, when it is known that no leader is running.
 	 */
-	public void electAfterRestart() {
+	@Override
+	public void electNow() {
 		this.node.electAfterRestart();
 	}
 
@@ -315,6 +323,7 @@ public final class RaftNode implements ReadIndexSource {
 	 * Sets whether the node is prevented from becoming a candidate. The node still votes
 	 * for other candidates.
 	 */
+	@Override
 	public void suspendElections(boolean hold) {
 		this.node.suspendElections(hold);
 	}
@@ -324,25 +333,24 @@ public final class RaftNode implements ReadIndexSource {
 	 * they are added.
 	 * @param before the voters that the caller expects to be the current ones; the change
 	 * is rejected if they are not
-	 * @param done called exactly once, with an error status if the voters were not
-	 * changed
+	 * @param done called exactly once, with the reason if the voters were not changed
 	 */
-	public void changeVoters(Collection<PeerId> before, Collection<PeerId> after, Closure done) {
+	@Override
+	public void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done) {
 		boolean free = this.node.tryWriteLocked(() -> {
 			if (isLeader() && Set.copyOf(before).equals(Set.copyOf(this.node.listPeers()))) {
 				this.voterChanges.incrementAndGet();
 				this.node.changePeers(new Configuration(after), (status) -> {
 					this.voterChanges.decrementAndGet();
-					done.run(status);
+					done.accept(status.isOk() ? null : String.valueOf(status.getErrorMsg()));
 				});
 			}
 			else {
-				done.run(new Status(RaftError.EAGAIN,
-						"the voters or the leader changed before the membership change could start"));
+				done.accept("the voters or the leader changed before the membership change could start");
 			}
 		});
 		if (!free) {
-			done.run(new Status(RaftError.EBUSY, "the Raft node is busy"));
+			done.accept("the Raft node is busy");
 		}
 	}
 
@@ -541,21 +549,6 @@ public final class RaftNode implements ReadIndexSource {
 	public boolean isQuorumDown() {
 		List<ServerAddress> voters = PeerIds.addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
-	}
-
-	/**
-	 * Sets the predicate that tells this node whether a server is known to be
-	 * unreachable.
-	 */
-	public void setDown(Predicate<ServerAddress> down) {
-		this.down = down;
-	}
-
-	/**
-	 * Sets the source of the highest log index that other servers report as committed.
-	 */
-	public void setCommitted(LongSupplier committed) {
-		this.node.setCommitted(committed);
 	}
 
 	/**

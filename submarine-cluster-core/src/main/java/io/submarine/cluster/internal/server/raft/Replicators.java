@@ -22,18 +22,10 @@ import org.slf4j.Logger;
  * Provides access to the followers through JRaft's replicators, which only exist while
  * this server is the leader.
  */
-public final class Replicators implements CommitNotifier.Followers {
+public record Replicators(RaftNode node,
+		Supplier<@Nullable ReplicatorGroup> group) implements CommitNotifier.Followers {
 
 	private static final Logger logger = Loggers.get(Replicators.class);
-
-	private final RaftNode node;
-
-	private final Supplier<@Nullable ReplicatorGroup> group;
-
-	public Replicators(RaftNode node, Supplier<@Nullable ReplicatorGroup> group) {
-		this.node = node;
-		this.group = group;
-	}
 
 	@Override
 	public List<PeerId> all() {

@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,10 @@ final class StepDownTimer implements Timer {
 
 	private final BooleanSupplier leadsAlone;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private @Nullable TimerTask suspended;
 
+	@GuardedBy("this")
 	private boolean required;
 
 	StepDownTimer(Timer timer, BooleanSupplier leadsAlone) {

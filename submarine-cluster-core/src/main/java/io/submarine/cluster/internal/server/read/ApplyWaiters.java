@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Holds reads until this server has applied a given log index or revision. As long as no
  * waiting read can proceed, the only overhead for the thread that applies the log is one
@@ -25,6 +27,7 @@ final class ApplyWaiters {
 
 	private final Executor executor;
 
+	@GuardedBy("this")
 	private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::target));
 
 	private volatile long lowestTarget = Long.MAX_VALUE;
@@ -53,7 +56,7 @@ final class ApplyWaiters {
 			read.proceed();
 			return;
 		}
-		synchronized (this.waiters) {
+		synchronized (this) {
 			this.waiters.add(new Waiter(target, read));
 			updateLowest();
 		}
@@ -68,10 +71,8 @@ final class ApplyWaiters {
 		}
 	}
 
-	boolean isEmpty() {
-		synchronized (this.waiters) {
-			return this.waiters.isEmpty();
-		}
+	synchronized boolean isEmpty() {
+		return this.waiters.isEmpty();
 	}
 
 	/**
@@ -83,7 +84,7 @@ final class ApplyWaiters {
 			return;
 		}
 		List<PendingRead> ready = new ArrayList<>();
-		synchronized (this.waiters) {
+		synchronized (this) {
 			for (Waiter next = this.waiters.peek(); next != null
 					&& next.target() <= number; next = this.waiters.peek()) {
 				ready.add(next.read());
@@ -117,15 +118,14 @@ final class ApplyWaiters {
 		remove((waiter) -> true).forEach((waiter) -> waiter.read().refuse(refusal));
 	}
 
-	private List<Waiter> remove(Predicate<Waiter> which) {
-		synchronized (this.waiters) {
-			List<Waiter> removed = this.waiters.stream().filter(which).toList();
-			this.waiters.removeIf(which);
-			updateLowest();
-			return removed;
-		}
+	private synchronized List<Waiter> remove(Predicate<Waiter> which) {
+		List<Waiter> removed = this.waiters.stream().filter(which).toList();
+		this.waiters.removeIf(which);
+		updateLowest();
+		return removed;
 	}
 
+	@GuardedBy("this")
 	private void updateLowest() {
 		Waiter first = this.waiters.peek();
 		this.lowestTarget = (first != null) ? first.target() : Long.MAX_VALUE;

@@ -15,6 +15,8 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Makes reads linearizable with Raft's ReadIndex protocol. The batcher requests the
  * commit index from the leader, and then waits until this server has applied the log up
@@ -49,21 +51,26 @@ final class ReadIndexBatcher {
 
 	private final AtomicInteger signals = new AtomicInteger();
 
+	@GuardedBy("this")
 	private final Deque<PendingRead> waiting = new ArrayDeque<>();
 
 	/**
 	 * The reads that share the ReadIndex request in flight, or {@code null} if no request
 	 * is in flight.
 	 */
+	@GuardedBy("this")
 	private @Nullable List<PendingRead> round;
 
+	@GuardedBy("this")
 	private long roundStart;
 
+	@GuardedBy("this")
 	private boolean retryScheduled;
 
 	/**
 	 * The number of ReadIndex requests that have succeeded.
 	 */
+	@GuardedBy("this")
 	private long answers;
 
 	private volatile @Nullable Refusal closed;
@@ -91,7 +98,7 @@ final class ReadIndexBatcher {
 	 * acknowledged before this call.
 	 */
 	void await(PendingRead read) {
-		synchronized (this.waiting) {
+		synchronized (this) {
 			this.waiting.add(read);
 		}
 		Refusal refusal = this.closed;
@@ -123,18 +130,17 @@ final class ReadIndexBatcher {
 		while (seen > 0);
 	}
 
-	private @Nullable List<PendingRead> beginRound() {
-		synchronized (this.waiting) {
-			if (this.round != null || this.retryScheduled || this.waiting.isEmpty()) {
-				return null;
-			}
-			List<PendingRead> reads = takeWaiting();
-			this.round = reads;
-			this.roundStart = this.clock.nanoTime();
-			return reads;
+	private synchronized @Nullable List<PendingRead> beginRound() {
+		if (this.round != null || this.retryScheduled || this.waiting.isEmpty()) {
+			return null;
 		}
+		List<PendingRead> reads = takeWaiting();
+		this.round = reads;
+		this.roundStart = this.clock.nanoTime();
+		return reads;
 	}
 
+	@GuardedBy("this")
 	private List<PendingRead> takeWaiting() {
 		List<PendingRead> reads = new ArrayList<>(this.waiting);
 		this.waiting.clear();
@@ -142,7 +148,7 @@ final class ReadIndexBatcher {
 	}
 
 	private void endRound(List<PendingRead> reads, long committed) {
-		synchronized (this.waiting) {
+		synchronized (this) {
 			boolean current = this.round == reads;
 			if (current) {
 				this.round = null;
@@ -169,6 +175,7 @@ final class ReadIndexBatcher {
 	 * Puts the reads of a failed round back at the front of the queue, and schedules the
 	 * next round after a short delay.
 	 */
+	@GuardedBy("this")
 	private void repeat(List<PendingRead> reads) {
 		for (int i = reads.size() - 1; i >= 0; i--) {
 			if (!reads.get(i).hasEnded()) {
@@ -178,7 +185,7 @@ final class ReadIndexBatcher {
 		if (!this.retryScheduled) {
 			this.retryScheduled = true;
 			this.retry.execute(() -> {
-				synchronized (this.waiting) {
+				synchronized (this) {
 					this.retryScheduled = false;
 				}
 				signal();
@@ -186,16 +193,12 @@ final class ReadIndexBatcher {
 		}
 	}
 
-	long answers() {
-		synchronized (this.waiting) {
-			return this.answers;
-		}
+	synchronized long answers() {
+		return this.answers;
 	}
 
-	boolean isEmpty() {
-		synchronized (this.waiting) {
-			return this.round == null && this.waiting.isEmpty();
-		}
+	synchronized boolean isEmpty() {
+		return this.round == null && this.waiting.isEmpty();
 	}
 
 	/**
@@ -206,7 +209,7 @@ final class ReadIndexBatcher {
 	 */
 	void expire(long nowNanos, long extensionNanos) {
 		List<PendingRead> late;
-		synchronized (this.waiting) {
+		synchronized (this) {
 			List<PendingRead> lost = this.round;
 			if (lost != null && nowNanos - this.roundStart > this.timeoutNanos + extensionNanos) {
 				this.round = null;
@@ -225,7 +228,7 @@ final class ReadIndexBatcher {
 	 */
 	void refuseAll(Refusal refusal) {
 		List<PendingRead> all;
-		synchronized (this.waiting) {
+		synchronized (this) {
 			all = takeWaiting();
 			if (this.round != null) {
 				all.addAll(this.round);

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.server.sql;
 
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -197,12 +195,6 @@ public final class LogServer implements MonitoredServer {
 		}, (row) -> appended.complete(true),
 				(refusal) -> appended.completeExceptionally(new IllegalStateException(refusal.getMessage())));
 		return appended.thenRunAsync(runtime.compactor()::takeSnapshot, context.threads().maintenance());
-	}
-
-	@Override
-	public void backup(OutputStream out) throws IOException {
-		openBackup(false).transferTo(out);
-		out.flush();
 	}
 
 	@Override

@@ -2,10 +2,8 @@ package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +13,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.internal.stats.ServerStats.Disk;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
@@ -51,13 +48,11 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static final String BEFORE_MOVE = "before-move";
 
-	private static final String DIVERGED = "diverged";
-
-	private static final String REPLACED = "replaced";
-
 	private final Path root;
 
 	private final LockFile lock;
+
+	private final Markers markers;
 
 	private volatile @Nullable RaftLog log;
 
@@ -67,19 +62,16 @@ public final class DataDirectory implements AutoCloseable {
 
 	private volatile long lastTerm;
 
-	private volatile boolean replaced;
-
 	/**
 	 * The identity that {@link #change} last read or wrote, cached to avoid reading the
 	 * file again.
 	 */
 	private @Nullable IdentityFile stored;
 
-	private volatile Disk usage = Disk.UNKNOWN;
-
 	private DataDirectory(Path root, LockFile lock) {
 		this.root = root;
 		this.lock = lock;
+		this.markers = new Markers(root);
 	}
 
 	/**
@@ -205,7 +197,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * identity and are consistent with each other.
 	 */
 	private void checkData(IdentityFile identity, SnapshotFiles snapshots) throws IOException {
-		failIfDiverged();
+		this.markers.failIfDiverged();
 		Path identityFile = this.root.resolve(IdentityFile.NAME);
 		Path voteFile = metaDirectory().resolve(RaftMetaFile.NAME);
 		RaftMetaFile vote = RaftMetaFile.read(metaDirectory());
@@ -232,7 +224,7 @@ public final class DataDirectory implements AutoCloseable {
 						.formatted(vote.term(), term),
 					null);
 		}
-		this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
+		this.markers.load(this.hasData);
 	}
 
 	private IdentityFile create(IdentityFile identity) throws IOException {
@@ -254,8 +246,7 @@ public final class DataDirectory implements AutoCloseable {
 		RetryingFiles.deleteIfExists(logDirectory().resolve(LogControl.NAME));
 		openLog(identity.id(), true);
 		RaftMetaFile.first(identity.id()).write(RetryingFiles.createDirectories(metaDirectory()));
-		RetryingFiles.deleteIfExists(this.root.resolve(REPLACED));
-		RetryingFiles.deleteIfExists(this.root.resolve(DIVERGED));
+		this.markers.delete();
 		// Write the identity file last. Once it exists, any other missing file is an
 		// error, so the directories must be durable first.
 		DurableFile.fsyncAncestors(this.root);
@@ -316,7 +307,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return the state from which the new data set was created
 	 */
 	public ClusterState recover(List<Long> replaces, Supplier<ClusterState> withoutLog) {
-		failIfDiverged();
+		this.markers.failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
 		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster())) : withoutLog.get();
@@ -411,55 +402,6 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Writes a marker file that records that the state of this server has diverged from
-	 * the majority. The marker prevents the server from starting with this data again.
-	 */
-	public void markDiverged(String reason) throws IOException {
-		DurableFile.write(this.root.resolve(DIVERGED),
-				"The server does not start while this file exists. The file was written because %s.\n".formatted(reason)
-					.getBytes(StandardCharsets.UTF_8));
-	}
-
-	private void failIfDiverged() {
-		Path file = this.root.resolve(DIVERGED);
-		if (Files.exists(file)) {
-			throw new ServerStartException(Problem.DIVERGED,
-					"the marker file %s records that the state of this server differs from the state of the majority"
-						.formatted(file),
-					null);
-		}
-	}
-
-	/**
-	 * Returns whether the data in this directory is obsolete because the cluster was
-	 * recovered on another server.
-	 */
-	public boolean isReplaced() {
-		return this.replaced;
-	}
-
-	/**
-	 * Marks the data as obsolete because the cluster was recovered on another server. The
-	 * marker is a file, so it also applies to later startups at which the recovered
-	 * cluster is unreachable.
-	 */
-	public void markReplaced() {
-		this.replaced = true;
-		Path file = this.root.resolve(REPLACED);
-		try {
-			if (!Files.exists(file)) {
-				DurableFile.write(file,
-						("The cluster was recovered without the data in this directory. The server does not use "
-								+ "the data while this file exists.\n")
-							.getBytes(StandardCharsets.UTF_8));
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	/**
 	 * Returns whether the identity file that {@link #check} found or created has since
 	 * been deleted or moved.
 	 */
@@ -541,39 +483,16 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the disk usage that {@link #updateUsage} last measured.
-	 */
-	public Disk usage() {
-		return this.usage;
-	}
-
-	/**
-	 * Measures the free disk space and the sizes of the Raft log and the newest snapshot.
-	 * Called on the background thread because the disk may be slow.
-	 */
-	public void updateUsage() {
-		try {
-			long free = DiskMonitor.freeSpace(this.root);
-			Path snapshot = SnapshotFiles.newest(snapshotDirectory());
-			Path state = (snapshot != null) ? snapshot.resolve(SnapshotFiles.STATE) : null;
-			this.usage = (state == null) ? new Disk(free, logBytes(), 0, null)
-					: new Disk(free, logBytes(), Files.size(state), Files.getLastModifiedTime(state).toInstant());
-		}
-		catch (NoSuchFileException | UncheckedIOException ex) {
-			logger.trace("A file was deleted while the disk usage was being measured", ex);
-		}
-		catch (IOException | ServerStartException ex) {
-			logger.debug("Failed to measure the disk usage of data directory {}", this.root, ex);
-		}
-	}
-
-	/**
 	 * Returns the size of the Raft log on disk in bytes, or 0 if the log has not been
 	 * opened. Never blocks.
 	 */
 	public long logBytes() {
 		RaftLog open = this.log;
 		return (open != null) ? open.bytes() : 0;
+	}
+
+	public Markers markers() {
+		return this.markers;
 	}
 
 	public Path root() {

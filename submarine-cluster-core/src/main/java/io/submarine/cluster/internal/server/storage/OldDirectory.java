@@ -44,7 +44,7 @@ public final class OldDirectory {
 			try (DataDirectory directory = DataDirectory.open(root, 0)) {
 				SnapshotFiles snapshots = new SnapshotFiles(cluster);
 				IdentityFile identity = directory.checkStopped(cluster, databaseMode, snapshots);
-				if (!directory.hasData() || directory.isReplaced()) {
+				if (!directory.hasData() || directory.markers().isReplaced()) {
 					throw new IOException(
 							"the directory contains no data, or only data that a recovery has made obsolete");
 				}

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import io.submarine.cluster.internal.server.storage.LogFormat.Frame;
 import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
@@ -126,8 +127,8 @@ final class RaftLog implements Closeable {
 	private boolean closed;
 
 	/**
-	 * Guards the following fields, which are shared with reading threads. Never held
-	 * during disk I/O.
+	 * The lock for the fields that are shared with reading threads. Never held during
+	 * disk I/O.
 	 */
 	private final Object memory = new Object();
 
@@ -138,8 +139,10 @@ final class RaftLog implements Closeable {
 	 * readable. JRaft reads a log entry after releasing its own lock, and would stop the
 	 * node if log compaction had removed the entry in the meantime.
 	 */
+	@GuardedBy("memory")
 	private LogIndex previous = new LogIndex(1);
 
+	@GuardedBy("memory")
 	private final @Nullable LogEntry[] recent = new LogEntry[RECENT];
 
 	private RaftLog(LogDirectory folder, int serverId, long fileBytes) {
@@ -404,6 +407,7 @@ final class RaftLog implements Closeable {
 		}
 	}
 
+	@GuardedBy("memory")
 	private @Nullable Position find(long at) {
 		return ((at < this.index.first()) ? this.previous : this.index).find(at);
 	}

@@ -271,16 +271,6 @@ public final class SnapshotPolicy {
 		 */
 		public static final Triggers DEFAULT = new Triggers(Duration.ofMinutes(10), 64L << 20, 10_000);
 
-		public Triggers {
-			if (interval.isNegative() || interval.isZero() || logBytes < 1 || replayCost < 1) {
-				throw new IllegalArgumentException(
-						("The snapshot triggers must all be positive, but " + "snapshotInterval is %s, "
-								+ "submarine.cluster.server.snapshot-log-size is %s bytes, and the replay cost "
-								+ "per snapshot is %s")
-							.formatted(interval, logBytes, replayCost));
-			}
-		}
-
 	}
 
 }

@@ -8,12 +8,13 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
+import io.submarine.cluster.internal.transport.raft.PeerConnections;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A side effect that a {@link VoterStep} requests and that the {@link VoterDriver} then
  * executes. Most actions correspond to a method of {@link NodeAccess},
- * {@link TransportAccess}, {@link StorageAccess} or {@link StatusAccess}. That method
+ * {@link PeerConnections}, {@link StorageAccess} or {@link ServerAccess}. That method
  * documents the effect.
  */
 sealed interface Action {

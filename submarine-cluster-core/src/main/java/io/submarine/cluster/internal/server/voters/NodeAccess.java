@@ -1,12 +1,10 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,19 +32,6 @@ public interface NodeAccess {
 	LogId lastLogId();
 
 	/**
-	 * Returns the number of log entries by which each voter and each of the given
-	 * additional servers lags behind. Only the leader has this information.
-	 */
-	Map<ServerAddress, Long> replicationLag(List<PeerId> further);
-
-	/**
-	 * Starts the Raft node.
-	 * @param firstVoter this server if it bootstraps a cluster with an empty log, or
-	 * {@code null} otherwise
-	 */
-	void startNode(@Nullable PeerId firstVoter);
-
-	/**
 	 * Passes the last known voters to the Raft node.
 	 */
 	void setVoters(List<PeerId> voters);
@@ -64,11 +49,6 @@ public interface NodeAccess {
 	 * or with {@code null} on success
 	 */
 	void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done);
-
-	/**
-	 * Transfers Raft leadership to the voter with the most up-to-date log.
-	 */
-	void transferLeadership();
 
 	/**
 	 * Starts an election without waiting for the election timeout. Called when it is

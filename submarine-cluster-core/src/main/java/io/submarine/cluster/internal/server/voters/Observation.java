@@ -87,7 +87,7 @@ sealed interface Observation {
 	 * changes
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, ServerReports.Answers answers,
-			StorageAccess.Data data, StorageAccess.Store store, StatusAccess.Status status, int connected,
+			StorageAccess.Data data, StorageAccess.Store store, ServerAccess.Status status, int connected,
 			@Nullable String unlistedCaller, int random) implements Observation {
 	}
 

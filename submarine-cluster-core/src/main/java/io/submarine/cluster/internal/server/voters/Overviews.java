@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.internal.transport.raft.PeerConnections;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
@@ -30,13 +31,13 @@ final class Overviews {
 
 	private final ReasonLog log;
 
-	private final TransportAccess transport;
+	private final PeerConnections transport;
 
-	private final StatusAccess server;
+	private final ServerAccess server;
 
 	private volatile Overview current = Overview.getDefaultInstance();
 
-	Overviews(String name, TransportAccess transport, StatusAccess server) {
+	Overviews(String name, PeerConnections transport, ServerAccess server) {
 		this.log = new ReasonLog(name);
 		this.transport = transport;
 		this.server = server;
@@ -51,7 +52,7 @@ final class Overviews {
 	 */
 	void show(Overview next, Decision waitingFor, VoterState state, String hints, long now) {
 		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + hints;
-		List<String> refusals = this.transport.rejectedConnections();
+		List<String> refusals = this.transport.refusals();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
 		if (!refusals.isEmpty()

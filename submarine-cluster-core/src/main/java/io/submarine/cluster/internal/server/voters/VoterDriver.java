@@ -1,33 +1,26 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
-import io.submarine.cluster.internal.server.voters.Decision.Wait;
-import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Moment;
+import io.submarine.cluster.internal.transport.raft.PeerConnections;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -54,25 +47,17 @@ public final class VoterDriver {
 	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-	/**
-	 * The maximum number of times that a recovery check polls the servers if a report
-	 * lacks the position of the last log entry.
-	 */
-	private static final int RECOVERY_ROUNDS = 5;
-
 	private final Run run;
 
 	private final VoterMachine machine;
 
 	private final NodeAccess node;
 
-	private final TransportAccess transport;
+	private final PeerConnections transport;
 
 	private final StorageAccess storage;
 
-	private final StatusAccess server;
+	private final ServerAccess server;
 
 	private final ServerReports reports;
 
@@ -116,26 +101,26 @@ public final class VoterDriver {
 	 * @param blocking the executor for tasks that may block until JRaft releases the lock
 	 * of the Raft node
 	 */
-	public <H extends NodeAccess & TransportAccess & StorageAccess & StatusAccess> VoterDriver(Run run,
-			IdentityFile identity, boolean knowsData, H host, ServerReports reports, Executor loop, Executor blocking,
+	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, NodeAccess node, PeerConnections transport,
+			StorageAccess storage, ServerAccess server, ServerReports reports, Executor loop, Executor blocking,
 			Clock clock, RandomGenerator random) {
 		this.run = run;
 		this.machine = new VoterMachine(VoterState.initial(run, identity, knowsData));
-		this.node = host;
-		this.transport = host;
-		this.storage = host;
-		this.server = host;
+		this.node = node;
+		this.transport = transport;
+		this.storage = storage;
+		this.server = server;
 		this.reports = reports;
 		this.loop = loop;
 		this.blocking = blocking;
 		this.clock = clock;
 		this.random = random;
-		this.overviews = new Overviews("The instance of cluster '" + run.displayName() + "' at " + run.address(), host,
-				host);
+		this.overviews = new Overviews("The instance of cluster '" + run.displayName() + "' at " + run.address(),
+				transport, server);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 	}
 
-	private VoterState state() {
+	VoterState state() {
 		return this.machine.state();
 	}
 
@@ -159,7 +144,7 @@ public final class VoterDriver {
 		if (this.run.hasFreePort() || (state.others().isEmpty() && state.leadership().confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
-		StatusAccess.Status status = this.server.status();
+		ServerAccess.Status status = this.server.status();
 		boolean stable = state.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
@@ -252,7 +237,7 @@ public final class VoterDriver {
 				now);
 	}
 
-	private List<ServerAddress> down() {
+	List<ServerAddress> down() {
 		VoterState present = state();
 		return Stream.concat(present.others().stream(), present.otherVoters().stream())
 			.filter(this.transport::isDown)
@@ -264,7 +249,7 @@ public final class VoterDriver {
 	 * Synchronized so that a slow thread cannot overwrite newer voters with the older
 	 * ones that it read earlier.
 	 */
-	private synchronized Voters readVoters() {
+	synchronized Voters readVoters() {
 		Voters logged = this.node.loggedVoters();
 		if (logged != null) {
 			step(new Observation.Logged(logged));
@@ -299,11 +284,11 @@ public final class VoterDriver {
 			this.node.suspendElections(elections.hold());
 		}
 		else if (action instanceof Action.StartNode start) {
-			this.node.startNode(start.firstVoter());
+			this.server.startNode(start.firstVoter());
 		}
 		else if (action instanceof Action.Join join) {
 			this.storage.storeIdentity(join.identity());
-			this.node.startNode(null);
+			this.server.startNode(null);
 			step(new Observation.Joined(join.identity()));
 		}
 		else if (action instanceof Action.ChangeVoters change) {
@@ -342,7 +327,7 @@ public final class VoterDriver {
 			this.server.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
 		}
 		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.node.replicationLag(state().leadership().proposed())),
+			show(Overviews.withLag(show.overview(), this.server.replicationLag(state().leadership().proposed())),
 					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
 		else {
@@ -363,7 +348,7 @@ public final class VoterDriver {
 			}
 			case ELECT_NOW -> this.node.electNow();
 			case RETIRE -> this.storage.retire();
-			case TRANSFER_LEADERSHIP -> this.node.transferLeadership();
+			case TRANSFER_LEADERSHIP -> this.server.transferLeadership();
 			case VOTE_WITH_LOGGED -> voteWithLogged();
 			case STORE_IDENTITY -> this.storage.storeIdentity(state().identity());
 		}
@@ -371,6 +356,10 @@ public final class VoterDriver {
 
 	private void show(Overview overview, Decision waitingFor) {
 		this.overviews.show(overview, waitingFor, state(), this.reports.configurationHints(), this.clock.nanoTime());
+	}
+
+	Overview overview() {
+		return this.overviews.current();
 	}
 
 	public long dataSet() {
@@ -418,111 +407,6 @@ public final class VoterDriver {
 	 */
 	public List<ServerAddress> otherVoters() {
 		return state().otherVoters();
-	}
-
-	/**
-	 * Builds the part of this server's report that describes its identity, its role and
-	 * its leader.
-	 */
-	public ServerReport.Builder report() {
-		VoterState present = state();
-		IdentityFile identity = present.identity();
-		StatusAccess.Status status = this.server.status();
-		StorageAccess.Data data = this.storage.data();
-		ServerReport.Builder report = ServerReport.newBuilder()
-			.setId(identity.id())
-			.setDataSet(identity.dataSet())
-			.addAllReplaces(identity.replaces())
-			// During a restore, the backup is on disk shortly before the state contains
-			// its data set ID. Do not report data without a data set.
-			.setHasData(identity.dataSet() != 0 && present.hasData(data))
-			.setHasVote(present.hasVote())
-			// After a restart, the replicated state is empty until a leader is known, so
-			// also derive the flag from the stored voters.
-			.setBootstrapped(this.storage.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
-			.setKnowsData(present.startup().knowsData() || present.startup().askedByVoter())
-			.setRestores(this.run.restores())
-			.setTerm(status.term())
-			.addAllListed(VoterStep.texts(this.run.listed()))
-			.addAllVoters(VoterStep.texts(identity.voters()));
-		if (this.node.isLeader()) {
-			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
-			// Report the voters only when the server is serving as leader. Until then,
-			// the term and the voters may be left over from an earlier term in which it
-			// was the leader.
-			if (status.leading()) {
-				report.addAllConfirmedVoters(VoterStep.texts(state().leadership().confirmed()));
-			}
-		}
-		else if (status.leader() != null) {
-			report.setLeader(status.leader().toString());
-		}
-		else {
-			LogId last = this.node.lastLogId();
-			report.setLastLogTerm(last.getTerm()).setLastLogIndex(last.getIndex());
-		}
-		return report;
-	}
-
-	/**
-	 * Returns the servers of the cluster as the leader last reported them. Falls back to
-	 * this server's own view if no overview from the leader applies.
-	 */
-	public VotersView view() {
-		VoterState state = state();
-		if (state.others().isEmpty()) {
-			return new VotersView(
-					List.of(new VotersView.Server(this.run.address(), state.identity().id(), true, true, 0L)), null);
-		}
-		ServerAddress leader = this.server.status().leader();
-		Overview ofLeader = (leader != null && state.hasVote()) ? this.reports.overviewOf(leader) : null;
-		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
-	}
-
-	/**
-	 * Checks whether this server may recover the cluster and continue as its only voter.
-	 * Blocks until fresh reports have arrived or timed out.
-	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
-	 */
-	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
-		if (this.storage.data().replaced()) {
-			return Messages.of(VoterStep.REPLACED);
-		}
-		String diskProblem = this.reports.disk().problem();
-		if (diskProblem != null) {
-			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
-		}
-		Map<ServerAddress, ServerReport> recent = awaitNewReports();
-		for (int round = 1; round < RECOVERY_ROUNDS && recent.values().stream().anyMatch(Recovery::lacksLog); round++) {
-			LockSupport.parkNanos(POLL_NANOS);
-			recent = awaitNewReports();
-		}
-		return recoveryRefusal(lost, recent);
-	}
-
-	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent) {
-		readVoters();
-		VoterState state = state();
-		Decision decision = Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
-				state.rules(state.voters(), this.storage.store(), recent), recent.values(), lost);
-		return (decision instanceof Wait refusal) ? Messages.of(refusal) : null;
-	}
-
-	/**
-	 * Returns the IDs of the data sets that a recovery on this server would replace.
-	 */
-	public List<Long> dataSetsToReplace() {
-		IdentityFile identity = state().identity();
-		return Stream.concat(identity.replaces().stream(), Stream.of(identity.dataSet())).toList();
-	}
-
-	private Map<ServerAddress, ServerReport> awaitNewReports() {
-		long begin = this.clock.nanoTime();
-		askOthers();
-		while (!this.reports.answers().areComplete(state().others(), down(), begin, this.clock.nanoTime())) {
-			LockSupport.parkNanos(POLL_NANOS);
-		}
-		return this.reports.since(this.run.createdNanos());
 	}
 
 	/**

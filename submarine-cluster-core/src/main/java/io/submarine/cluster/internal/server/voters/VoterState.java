@@ -83,7 +83,7 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * log. The log shows that the server is being added or removed before the leader
 	 * confirms the change, so a mismatch means that the server should poll more often.
 	 */
-	boolean isStable(StatusAccess.Status status) {
+	boolean isStable(ServerAccess.Status status) {
 		return status.leader() != null && this.membership.role() == (identity().isVoter() ? Role.VOTER : Role.CLIENT);
 	}
 

@@ -33,7 +33,7 @@
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
  * observations and executes the actions. Its {@code VoterMachine} holds the current
  * state. The driver accesses its server only through {@code NodeAccess},
- * {@code TransportAccess}, {@code StorageAccess} and {@code StatusAccess}. Tests can
+ * {@code PeerConnections}, {@code StorageAccess} and {@code ServerAccess}. Tests can
  * therefore run the driver against a simulated Raft node. To make such a simulation
  * reproducible from a random seed, the rules never read a clock or generate random
  * numbers themselves, and they iterate only over ordered collections.

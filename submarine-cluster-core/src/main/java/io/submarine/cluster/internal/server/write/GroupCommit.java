@@ -17,6 +17,8 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Batches commands into log entries. If no log entry is in flight, a command is proposed
  * immediately on the calling thread. Otherwise, commands are queued and then proposed
@@ -43,29 +45,33 @@ public final class GroupCommit {
 
 	private final Host host;
 
-	private final Object lock = new Object();
-
+	@GuardedBy("this")
 	private final Queue<PendingCommand> queue = new ArrayDeque<>();
 
+	@GuardedBy("this")
 	private final RejectedFlows rejectedFlows;
 
 	/**
 	 * The number of commands that are queued or in flight. {@link #pendingBytes} is their
 	 * total size.
 	 */
+	@GuardedBy("this")
 	private int pending;
 
+	@GuardedBy("this")
 	private long pendingBytes;
 
 	/**
 	 * The number of log entries that have been proposed but have not yet been applied or
 	 * failed.
 	 */
+	@GuardedBy("this")
 	private int inFlight;
 
 	/**
 	 * The current maximum number of log entries in flight.
 	 */
+	@GuardedBy("this")
 	private int window = 1;
 
 	/**
@@ -73,14 +79,17 @@ public final class GroupCommit {
 	 * spacing, a burst of commands would immediately use up all allowed in-flight log
 	 * entries.
 	 */
+	@GuardedBy("this")
 	private long spacingNanos;
 
+	@GuardedBy("this")
 	private long proposedNanos;
 
 	/**
 	 * Whether a task is scheduled on the loop to propose the queued commands once
 	 * {@link #spacingNanos} has elapsed.
 	 */
+	@GuardedBy("this")
 	private boolean scheduled;
 
 	/**
@@ -89,15 +98,19 @@ public final class GroupCommit {
 	 * because the later log entry could overtake it, or could be accepted after the
 	 * queued one was rejected.
 	 */
+	@GuardedBy("this")
 	private boolean queued;
 
+	@GuardedBy("this")
 	private boolean proposing;
 
 	/**
 	 * The term in which this server accepts commands, or 0 while it is not the leader.
 	 */
+	@GuardedBy("this")
 	private long term;
 
+	@GuardedBy("this")
 	private @Nullable Refusal closed;
 
 	/**
@@ -117,10 +130,8 @@ public final class GroupCommit {
 	 * Starts accepting commands in the given term. Called after all log entries of
 	 * earlier terms have been applied.
 	 */
-	public void startLeading(long newTerm) {
-		synchronized (this.lock) {
-			this.term = newTerm;
-		}
+	public synchronized void startLeading(long newTerm) {
+		this.term = newTerm;
 	}
 
 	/**
@@ -128,11 +139,9 @@ public final class GroupCommit {
 	 * One additional log entry is allowed per millisecond of round-trip time, up to
 	 * {@link Limits#maxInFlight()}.
 	 */
-	public void setRoundTrip(long nanos) {
-		synchronized (this.lock) {
-			this.window = (int) Math.min(1 + TimeUnit.NANOSECONDS.toMillis(nanos), this.limits.maxInFlight());
-			this.spacingNanos = nanos / this.window;
-		}
+	public synchronized void setRoundTrip(long nanos) {
+		this.window = (int) Math.min(1 + TimeUnit.NANOSECONDS.toMillis(nanos), this.limits.maxInFlight());
+		this.spacingNanos = nanos / this.window;
 	}
 
 	/**
@@ -142,7 +151,7 @@ public final class GroupCommit {
 	public void stopLeading() {
 		Refusal refusal = this.host.notLeader();
 		List<PendingCommand> refused;
-		synchronized (this.lock) {
+		synchronized (this) {
 			this.term = 0;
 			refused = emptyQueue();
 			// After a failed leadership transfer, this server continues as the leader of
@@ -158,7 +167,7 @@ public final class GroupCommit {
 	 */
 	public void close(Refusal refusal) {
 		List<PendingCommand> refused;
-		synchronized (this.lock) {
+		synchronized (this) {
 			this.closed = (this.closed != null) ? this.closed : refusal;
 			refused = emptyQueue();
 		}
@@ -173,7 +182,7 @@ public final class GroupCommit {
 	 */
 	public void submit(PendingCommand command, @Nullable Refusal unable) {
 		Refusal refusal;
-		synchronized (this.lock) {
+		synchronized (this) {
 			refusal = (unable != null) ? unable : refusal(command);
 			if (refusal == null) {
 				this.rejectedFlows.accepted(command);
@@ -202,6 +211,7 @@ public final class GroupCommit {
 				onRefused), null);
 	}
 
+	@GuardedBy("this")
 	private @Nullable Refusal refusal(PendingCommand command) {
 		if (this.closed != null) {
 			return this.closed;
@@ -233,7 +243,7 @@ public final class GroupCommit {
 		for (;;) {
 			List<PendingCommand> commands;
 			long inTerm;
-			synchronized (this.lock) {
+			synchronized (this) {
 				commands = takeBatch(late);
 				inTerm = this.term;
 			}
@@ -244,7 +254,7 @@ public final class GroupCommit {
 				return;
 			}
 			boolean decided = propose(commands, inTerm);
-			synchronized (this.lock) {
+			synchronized (this) {
 				this.queued = !decided;
 				this.proposing = false;
 			}
@@ -257,6 +267,7 @@ public final class GroupCommit {
 	 * queued or the calling thread may not propose now. Commands that
 	 * {@link PendingCommand#mayBeDropped may be dropped} are moved to {@code late}.
 	 */
+	@GuardedBy("this")
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
 		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
 			return List.of();
@@ -292,7 +303,7 @@ public final class GroupCommit {
 	}
 
 	private void proposeScheduled() {
-		synchronized (this.lock) {
+		synchronized (this) {
 			this.scheduled = false;
 		}
 		propose();
@@ -316,6 +327,7 @@ public final class GroupCommit {
 		}
 	}
 
+	@GuardedBy("this")
 	private List<PendingCommand> emptyQueue() {
 		List<PendingCommand> all = new ArrayList<>(this.queue);
 		this.queue.clear();
@@ -323,15 +335,14 @@ public final class GroupCommit {
 		return all;
 	}
 
+	@GuardedBy("this")
 	private void forget(PendingCommand command) {
 		this.pending--;
 		this.pendingBytes -= command.bytes();
 	}
 
-	public boolean isIdle() {
-		synchronized (this.lock) {
-			return this.pending == 0;
-		}
+	public synchronized boolean isIdle() {
+		return this.pending == 0;
 	}
 
 	/**
@@ -339,17 +350,15 @@ public final class GroupCommit {
 	 */
 	public void awaitIdle(long nanos) throws InterruptedException {
 		long deadline = this.loop.clock().nanoTime() + nanos;
-		synchronized (this.lock) {
+		synchronized (this) {
 			for (long left = nanos; this.inFlight > 0 && left > 0; left = deadline - this.loop.clock().nanoTime()) {
-				TimeUnit.NANOSECONDS.timedWait(this.lock, left);
+				TimeUnit.NANOSECONDS.timedWait(this, left);
 			}
 		}
 	}
 
-	public ServerStats.Writes stats() {
-		synchronized (this.lock) {
-			return new ServerStats.Writes(this.pending, this.pendingBytes);
-		}
+	public synchronized ServerStats.Writes stats() {
+		return new ServerStats.Writes(this.pending, this.pendingBytes);
 	}
 
 	/**
@@ -411,7 +420,7 @@ public final class GroupCommit {
 		 * returns the queued commands that belong to those flows.
 		 */
 		private List<PendingCommand> removeLaterCommands(Refusal refusal) {
-			synchronized (GroupCommit.this.lock) {
+			synchronized (GroupCommit.this) {
 				RejectedFlows refused = GroupCommit.this.rejectedFlows;
 				this.commands.forEach((command) -> refused.add(command, refusal));
 				List<PendingCommand> later = GroupCommit.this.queue.stream().filter(refused::contains).toList();
@@ -422,10 +431,10 @@ public final class GroupCommit {
 		}
 
 		private void removeFromInFlight() {
-			synchronized (GroupCommit.this.lock) {
+			synchronized (GroupCommit.this) {
 				GroupCommit.this.inFlight--;
 				this.commands.forEach(GroupCommit.this::forget);
-				GroupCommit.this.lock.notifyAll();
+				GroupCommit.this.notifyAll();
 			}
 			propose();
 		}
@@ -459,15 +468,6 @@ public final class GroupCommit {
 		 */
 		public static final Limits DEFAULT = new Limits(10_000,
 				Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16), 512L << 10, 4);
-
-		public Limits {
-			if (maxPending < 1 || maxPendingBytes < 1 || maxBatchBytes < 1 || maxInFlight < 1) {
-				throw new IllegalArgumentException(
-						("All write limits must be positive, but maxPendingWrites is %s, maxPendingWriteSize is "
-								+ "%s, the maximum size of a log entry is %s, and maxLogEntriesInFlight is %s")
-							.formatted(maxPending, maxPendingBytes, maxBatchBytes, maxInFlight));
-			}
-		}
 
 	}
 

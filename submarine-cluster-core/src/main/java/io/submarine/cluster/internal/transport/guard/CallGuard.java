@@ -21,8 +21,13 @@ import org.jspecify.annotations.Nullable;
  * these checks fails, the connection is closed.
  * <p>
  * This interceptor also rejects calls that are addressed to a different server.
+ *
+ * @param members maps a cluster name to this server's address in that cluster, as for
+ * {@link PortGuard}
  */
-final class CallGuard implements ServerInterceptor {
+record CallGuard(Function<String, @Nullable String> members, Predicate<String> otherServers,
+		@Nullable String environment, String clientService,
+		ConnectionQuota<AcceptedConnection> quota) implements ServerInterceptor {
 
 	/**
 	 * The rejection statuses that also close the connection, each mapped to the reason
@@ -31,29 +36,6 @@ final class CallGuard implements ServerInterceptor {
 	private static final Map<Status.Code, ConnectionRefusal> CLOSING = Map.of(Status.Code.PERMISSION_DENIED,
 			ConnectionRefusal.NOT_ALLOWED, Status.Code.FAILED_PRECONDITION, ConnectionRefusal.NOT_ALLOWED,
 			Status.Code.UNAVAILABLE, ConnectionRefusal.TOO_MANY);
-
-	/**
-	 * Maps a cluster name to this server's address in that cluster. See the constructor
-	 * of {@link PortGuard} for the special values.
-	 */
-	private final Function<String, @Nullable String> members;
-
-	private final Predicate<String> otherServers;
-
-	private final @Nullable String environment;
-
-	private final String clientService;
-
-	private final ConnectionQuota<AcceptedConnection> quota;
-
-	CallGuard(Function<String, @Nullable String> members, Predicate<String> otherServers, @Nullable String environment,
-			String clientService, ConnectionQuota<AcceptedConnection> quota) {
-		this.members = members;
-		this.otherServers = otherServers;
-		this.environment = environment;
-		this.clientService = clientService;
-		this.quota = quota;
-	}
 
 	@Override
 	public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers,

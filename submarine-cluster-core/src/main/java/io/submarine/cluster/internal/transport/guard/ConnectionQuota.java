@@ -7,6 +7,9 @@ import java.util.Map;
 import io.submarine.cluster.internal.security.FairQueue;
 import org.jspecify.annotations.Nullable;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+
 /**
  * Limits the number of connections, both in total and per IP address. This class is
  * thread-safe.
@@ -56,9 +59,9 @@ final class ConnectionQuota<C> {
 	/**
 	 * The number of connections from each IP address, excluding connections from servers.
 	 */
-	private final Map<InetAddress, Integer> counts = new HashMap<>();
+	private final Multiset<InetAddress> counts = HashMultiset.create();
 
-	private final Map<InetAddress, Integer> clientCounts = new HashMap<>();
+	private final Multiset<InetAddress> clientCounts = HashMultiset.create();
 
 	ConnectionQuota(int perAddress, int total) {
 		this.perAddress = perAddress;
@@ -71,7 +74,7 @@ final class ConnectionQuota<C> {
 	 * none can be evicted, the new connection; {@code null} if no limit has been reached
 	 */
 	synchronized @Nullable C enter(C connection, InetAddress address) {
-		boolean addressFull = this.counts.getOrDefault(address, 0) >= this.perAddress;
+		boolean addressFull = this.counts.count(address) >= this.perAddress;
 		C replaced = null;
 		if (addressFull || this.waiting.size() + this.clients.size() >= this.total) {
 			replaced = addressFull ? this.evictable.firstOf(address) : this.evictable.firstOfBusiest();
@@ -82,7 +85,7 @@ final class ConnectionQuota<C> {
 		}
 		this.waiting.put(connection, address);
 		this.evictable.addLast(address, connection);
-		this.counts.merge(address, 1, Integer::sum);
+		this.counts.add(address);
 		return replaced;
 	}
 
@@ -110,13 +113,13 @@ final class ConnectionQuota<C> {
 			this.servers.put(connection, address);
 			return true;
 		}
-		if (this.clientCounts.getOrDefault(address, 0) >= forClients(this.perAddress)
+		if (this.clientCounts.count(address) >= forClients(this.perAddress)
 				|| this.clients.size() >= forClients(this.total)) {
 			return false;
 		}
 		stopWaiting(connection);
 		this.clients.put(connection, address);
-		this.clientCounts.merge(address, 1, Integer::sum);
+		this.clientCounts.add(address);
 		return true;
 	}
 
@@ -129,16 +132,10 @@ final class ConnectionQuota<C> {
 	 */
 	synchronized void leave(C connection) {
 		this.servers.remove(connection);
-		decrement(this.counts, stopWaiting(connection));
+		this.counts.remove(stopWaiting(connection));
 		InetAddress client = this.clients.remove(connection);
-		decrement(this.counts, client);
-		decrement(this.clientCounts, client);
-	}
-
-	private static void decrement(Map<InetAddress, Integer> counts, @Nullable InetAddress address) {
-		if (address != null) {
-			counts.computeIfPresent(address, (key, count) -> (count > 1) ? count - 1 : null);
-		}
+		this.counts.remove(client);
+		this.clientCounts.remove(client);
 	}
 
 }

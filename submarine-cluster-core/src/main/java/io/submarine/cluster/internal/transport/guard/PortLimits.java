@@ -70,16 +70,6 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	public static final PortLimits DEFAULT = new PortLimits(8 * 1024 * 1024, 256, 8192);
 
 	/**
-	 * Validates the configurable values.
-	 * @throws IllegalArgumentException if a connection limit is not positive; the message
-	 * names the limit
-	 */
-	public PortLimits {
-		positive("connectionsPerAddress", connectionsPerAddress);
-		positive("connections", connections);
-	}
-
-	/**
 	 * Creates limits that allow the partially received messages on all connections to
 	 * occupy a quarter of the maximum heap size, or the limit for a single connection if
 	 * that is larger.
@@ -107,12 +97,6 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	 */
 	long incompleteBytes() {
 		return 4L * this.messageBytes;
-	}
-
-	private static void positive(String name, long value) {
-		if (value <= 0) {
-			throw new IllegalArgumentException("%s must be positive, but is %s".formatted(name, value));
-		}
 	}
 
 }

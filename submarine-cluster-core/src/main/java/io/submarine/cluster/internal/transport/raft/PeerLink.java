@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -91,14 +92,15 @@ final class PeerLink {
 
 	/**
 	 * A connection to the peer in the client role. It is open only while the peer does
-	 * not recognize this instance as a server. Guarded by {@code this}.
+	 * not recognize this instance as a server.
 	 */
+	@GuardedBy("this")
 	private @Nullable Connection asClient;
 
 	/**
-	 * The ID of the last request that was sent over the client connection. Guarded by
-	 * {@code this}.
+	 * The ID of the last request that was sent over the client connection.
 	 */
+	@GuardedBy("this")
 	private long lastRequestId;
 
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected,

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * server, {@link #attach} the node's options, and start the node. The transport closes
  * its connections when the node shuts down.
  */
-public final class RaftTransport {
+public final class RaftTransport implements PeerConnections {
 
 	/**
 	 * The transport of each Raft node, keyed by the identity of the node's options. JRaft
@@ -265,7 +265,8 @@ public final class RaftTransport {
 	 * even if those servers are not in the configured server list.
 	 * @param others the addresses of the other servers in the cluster
 	 */
-	public void keepConnected(Collection<ServerAddress> others) {
+	@Override
+	public void keepConnected(List<ServerAddress> others) {
 		this.port.settings().security().acceptServers(others);
 		this.port.otherServers(others);
 		others.forEach(this::link);
@@ -287,6 +288,7 @@ public final class RaftTransport {
 	 * that have shut down are not counted.
 	 * @return the number of connected servers
 	 */
+	@Override
 	public int connected() {
 		return (int) this.links.values().stream().filter(PeerLink::isUp).count();
 	}
@@ -331,6 +333,7 @@ public final class RaftTransport {
 	 * @return {@code true} if the connection is down; {@code false} otherwise, including
 	 * during the first connection attempt
 	 */
+	@Override
 	public boolean isDown(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		return link != null && link.isDown();
@@ -343,6 +346,7 @@ public final class RaftTransport {
 	 * @return {@code true} if the last connection attempt was refused or did not reach
 	 * the server's machine
 	 */
+	@Override
 	public boolean isAbsent(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		return link != null && link.isAbsent();
@@ -416,6 +420,7 @@ public final class RaftTransport {
 	 * configuration mismatch, such as different secrets.
 	 * @return one description for each affected server
 	 */
+	@Override
 	public List<String> refusals() {
 		return this.links.values().stream().map(PeerLink::refusal).filter(Objects::nonNull).sorted().toList();
 	}

@@ -5,6 +5,9 @@ import java.time.Duration;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.server.Instrumentation;
+import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
@@ -23,18 +26,19 @@ class RenewalDispatchTests {
 	void loneRenewalIsConfirmedWithoutATickAndTheFollowingRenewalsShareTheNextTick() {
 		ServerAddress self = new ServerAddress("127.0.0.1", 1);
 		Liveness.Host host = mock(Liveness.Host.class);
-		given(host.clock()).willReturn(new SimulatedScheduler());
+		StateReader reader = mock();
 		given(host.leader()).willReturn(self);
-		given(host.state()).willReturn(ClusterState.empty("test", DefaultLimits.limits()));
-		Liveness liveness = new Liveness(self, Duration.ofSeconds(1), host);
+		Replica replica = new Replica(ClusterState.empty("test", DefaultLimits.limits()));
+		Liveness liveness = new Liveness(self, Duration.ofSeconds(1), replica, mock(), reader, mock(), mock(),
+				new Instrumentation(), new SimulatedScheduler(), host);
 		for (int lease = 1; lease <= 10; lease++) {
 			liveness.take(CallRequest.newBuilder().setKeepAlive(KeepAlive.newBuilder().addLeaseIds(lease)).build(),
 					(reply) -> {
 					});
-			verify(host).confirmLeadership(any());
+			verify(reader).awaitLeadership(any());
 		}
 		liveness.tick();
-		verify(host, times(2)).confirmLeadership(any());
+		verify(reader, times(2)).awaitLeadership(any());
 	}
 
 }

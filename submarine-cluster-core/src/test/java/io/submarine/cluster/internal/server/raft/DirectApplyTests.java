@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.CommandBatch;
-import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;

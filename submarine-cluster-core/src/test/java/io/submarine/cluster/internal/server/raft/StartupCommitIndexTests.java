@@ -13,14 +13,15 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
-import io.submarine.cluster.internal.server.TestCluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
+import io.submarine.cluster.internal.server.replicated.TestCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

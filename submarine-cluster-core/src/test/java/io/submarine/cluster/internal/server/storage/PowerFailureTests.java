@@ -196,22 +196,24 @@ class PowerFailureTests {
 	@Test
 	void markerOfReplacedDataSurvives() throws Exception {
 		bootstrap("a");
-		this.disk.verifyCrashes(this.server.directory::markReplaced,
-				restart((restarted) -> restarted.directory.isReplaced() ? "replaced" : "current"), "current",
+		this.disk.verifyCrashes(this.server.directory.markers()::markReplaced,
+				restart((restarted) -> restarted.directory.markers().isReplaced() ? "replaced" : "current"), "current",
 				"replaced");
 	}
 
 	@Test
 	void divergedServerDoesNotRestart() throws Exception {
 		bootstrap("a");
-		this.disk.verifyPowerFailures(() -> this.server.directory.markDiverged("a test requested it"), (root) -> {
-			try {
-				return restart(Server::describeData).run(root);
-			}
-			catch (ServerStartException ex) {
-				return ex.getMessage().contains("differs from the state of the majority") ? "diverged" : ex.toString();
-			}
-		}, "a up to 1@1", "diverged");
+		this.disk.verifyPowerFailures(() -> this.server.directory.markers().markDiverged("a test requested it"),
+				(root) -> {
+					try {
+						return restart(Server::describeData).run(root);
+					}
+					catch (ServerStartException ex) {
+						return ex.getMessage().contains("differs from the state of the majority") ? "diverged"
+								: ex.toString();
+					}
+				}, "a up to 1@1", "diverged");
 	}
 
 	@Test

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ final class ServerListCluster extends VoterNetwork<ServerListNode> {
 		require(!Objects.requireNonNull(server.disk.voters())
 			.isQuorum((voter) -> survivors.stream().anyMatch((other) -> other.peer.equals(voter))),
 				() -> server + " recovers, although most voters run");
-		List<Long> replaces = server.driver.dataSetsToReplace();
+		List<Long> replaces = server.recovery().dataSetsToReplace();
 		wipe(server.address);
 		Disk disk = disk(server.address);
 		disk.identity = newDataSet(disk.identity, replaces);

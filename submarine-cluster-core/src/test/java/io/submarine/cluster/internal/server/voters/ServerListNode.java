@@ -34,8 +34,8 @@ final class ServerListNode extends VoterNode {
 		super(cluster, address, cluster.disk(address), listed);
 		this.cluster = cluster;
 		this.listed = listed;
-		this.driver = new VoterDriver(this.run, this.disk.identity, this.disk.knowsDataNanos != null, this,
-				this.reports, this.loop::add, this.loop::add, cluster, cluster.random);
+		this.driver = new VoterDriver(this.run, this.disk.identity, this.disk.knowsDataNanos != null, this, this, this,
+				this, this.reports, this.loop::add, this.loop::add, cluster, cluster.random);
 	}
 
 	@Override

@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.DataSet;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Disk;
 import io.submarine.cluster.internal.server.voters.VoterNetwork.Entry;
+import io.submarine.cluster.internal.transport.raft.PeerConnections;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ import static io.submarine.cluster.internal.server.voters.VoterNetwork.require;
  * configuration in its log, changes membership by joint consensus, and becomes the leader
  * at startup if it is the only voter.
  */
-abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, StatusAccess {
+abstract class VoterNode implements NodeAccess, PeerConnections, StorageAccess, ServerAccess {
 
 	private static final DiskMonitor DISK_SPACE = new DiskMonitor(Path.of("data"), 0, () -> 0,
 			(path) -> Long.MAX_VALUE);
@@ -126,7 +128,13 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	}
 
 	private ServerReport report(long startedMillis) {
-		return this.driver.report().setStartedMillis(startedMillis).build();
+		return new VoterReporter(this.driver, this, this, this, this.reports).report()
+			.setStartedMillis(startedMillis)
+			.build();
+	}
+
+	RecoveryCheck recovery() {
+		return new RecoveryCheck(this.driver, this, this.reports, this.network);
 	}
 
 	void note(String event) {
@@ -142,13 +150,14 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	 * {@code null} if a recovery is allowed.
 	 */
 	@Nullable String recoveryRefusal(List<ServerAddress> lost) {
+		RecoveryCheck check = recovery();
 		if (this.disk.replaced) {
-			return this.driver.recoveryRefusal(lost);
+			return check.refusal(lost);
 		}
 		// We query the other servers here, because the driver would wait for their
 		// responses in real time.
 		this.driver.askOthers();
-		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos));
+		return check.refusal(lost, this.reports.since(this.createdNanos));
 	}
 
 	/** Runs one step of the timer, the event loop and the Raft node. */
@@ -525,7 +534,7 @@ abstract class VoterNode implements NodeAccess, TransportAccess, StorageAccess, 
 	}
 
 	@Override
-	public List<String> rejectedConnections() {
+	public List<String> refusals() {
 		return List.of();
 	}
 

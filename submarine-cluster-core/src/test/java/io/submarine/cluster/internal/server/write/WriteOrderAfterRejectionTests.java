@@ -13,8 +13,8 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.server.TestClient;
 import io.submarine.cluster.internal.server.raft.Proposal;
+import io.submarine.cluster.internal.server.replicated.TestClient;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 

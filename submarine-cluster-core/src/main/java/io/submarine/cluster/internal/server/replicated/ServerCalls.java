@@ -1,0 +1,187 @@
+package io.submarine.cluster.internal.server.replicated;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.ClusterService;
+import io.submarine.cluster.internal.protocol.CommandText;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FeedChunk;
+import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicListenRequest;
+import io.submarine.cluster.internal.server.DataRequests;
+import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
+import io.submarine.cluster.internal.stats.MonitoredServer;
+
+/**
+ * Passes client requests to the {@link RequestHandler} of the current
+ * {@link ServerRuntime}. Remains valid across restarts of the server, and rejects all
+ * requests while the server is stopped.
+ */
+class ServerCalls implements ClusterService {
+
+	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
+
+	private final ServerLifecycle<ServerRuntime> lifecycle;
+
+	ServerCalls(ServerLifecycle<ServerRuntime> lifecycle) {
+		this.lifecycle = lifecycle;
+	}
+
+	@Nullable ServerParts parts() {
+		ServerRuntime runtime = this.lifecycle.runtime();
+		return (runtime != null) ? runtime.parts() : null;
+	}
+
+	/**
+	 * Returns whether the caller runs in the same JVM as this server.
+	 */
+	boolean isLocal() {
+		return false;
+	}
+
+	@Override
+	public void call(CallRequest request, ReplyReceiver receiver) {
+		ServerParts server = parts();
+		if (server == null) {
+			DataRequests.refuse(request, NOT_RUNNING, receiver);
+			return;
+		}
+		server.requests().call(request, isLocal(), receiver);
+	}
+
+	@Override
+	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
+		ServerParts server = parts();
+		return (server != null) ? server.requests().scan(request, receiver)
+				: DataRequests.refuse(NOT_RUNNING, receiver);
+	}
+
+	@Override
+	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		ServerParts server = parts();
+		return (server != null) ? server.requests().feed(request, receiver)
+				: DataRequests.refuse(NOT_RUNNING, receiver);
+	}
+
+	@Override
+	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
+		ServerParts server = parts();
+		return (server != null) ? server.requests().listen(request, receiver)
+				: DataRequests.refuse(NOT_RUNNING, receiver);
+	}
+
+	/**
+	 * The variant for the client in the same JVM. It additionally offers local reads that
+	 * access the replica directly, without a request.
+	 */
+	static final class Local extends ServerCalls implements LocalServer {
+
+		private final MonitoredServer server;
+
+		Local(MonitoredServer server, ServerLifecycle<ServerRuntime> lifecycle) {
+			super(lifecycle);
+			this.server = server;
+		}
+
+		@Override
+		public void call(CallRequest request, ReplyReceiver receiver) {
+			if (request.hasCommand() && !CommandText.isValid(request.getCommand())) {
+				DataRequests.refuse(request, DataRequests.NOT_UNICODE, receiver);
+			}
+			else {
+				super.call(request, receiver);
+			}
+		}
+
+		@Override
+		boolean isLocal() {
+			return true;
+		}
+
+		@Override
+		public void start() {
+			this.server.start();
+		}
+
+		@Override
+		public ServerAddress address() {
+			return this.server.address();
+		}
+
+		@Override
+		public ClusterView view() {
+			return this.server.view();
+		}
+
+		@Override
+		public boolean isResting() {
+			return resting() != null;
+		}
+
+		@Override
+		public CompletionStage<Void> endOfRest() {
+			ServerParts present = resting();
+			return (present != null) ? present.rest().end() : CompletableFuture.completedStage(null);
+		}
+
+		private @Nullable ServerParts resting() {
+			ServerParts present = parts();
+			return (present != null && present.isResting()) ? present : null;
+		}
+
+		@Override
+		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+			ServerParts present = resting();
+			return (present != null) ? present.renewAlone(request) : null;
+		}
+
+		@Override
+		public @Nullable Refusal localReadRefusal() {
+			ServerParts present = parts();
+			return (present != null) ? present.status().now().localReadRefusal() : NOT_RUNNING;
+		}
+
+		@Override
+		public @Nullable Entry localGet(String key) {
+			ServerParts present = parts();
+			return (present != null) ? present.state().get(key) : null;
+		}
+
+		@Override
+		public long localRevision() {
+			ServerParts present = parts();
+			return (present != null) ? present.state().revision() : 0;
+		}
+
+		@Override
+		public long localChangesAfter(long revision) {
+			ServerParts present = parts();
+			return (present != null) ? present.state().changesAfter(revision) : 0;
+		}
+
+		@Override
+		public long stalenessMillis() {
+			ServerParts present = parts();
+			return (present != null) ? present.status().stalenessMillis() : Long.MAX_VALUE;
+		}
+
+	}
+
+}
