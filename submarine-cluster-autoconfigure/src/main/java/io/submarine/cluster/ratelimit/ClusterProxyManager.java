@@ -21,7 +21,9 @@ import io.submarine.cluster.OutcomeUnknownException;
  * and its initial tokens apply again. An evicted bucket can come back stricter than it
  * was, because an interval refill counts from its last use, and the highest consumption
  * applies to each of its limits. Limits are similar if their capacities and refill
- * periods both differ by less than a factor of two.
+ * periods both differ by less than a factor of two. If you have lowered the capacity in
+ * the meantime, an evicted bucket can come back empty, or overdrawn by up to its new
+ * capacity.
  * <p>
  * If the cluster fails or does not respond within
  * {@code submarine.cluster.rate-limits.timeout}, a call fails with a
@@ -31,7 +33,8 @@ import io.submarine.cluster.OutcomeUnknownException;
  * <p>
  * With {@code submarine.cluster.rate-limits.local-fallback}, a call uses a bucket in this
  * instance's memory during an outage, so each instance allows the full rate, and a
- * discarded key starts with a new bucket. Removing a bucket never falls back.
+ * discarded key starts with a new bucket. After a failure, the instance tries the cluster
+ * again for that key after one second. Removing a bucket never falls back.
  * <p>
  * In database mode, all buckets together may write 1 MB per second. Beyond that, a bucket
  * behaves as if it were empty, and a call that would change even an empty bucket throws a

@@ -47,7 +47,15 @@ import org.springframework.session.SessionRepository;
  * up here, zero means immediate expiry, as with JDBC.</li>
  * <li>A changed session-scoped bean is saved before the response is sent, even during
  * asynchronous processing.</li>
+ * <li>With the flush mode {@code immediate}, a new session is stored at its first change
+ * instead of its creation.</li>
+ * <li>In a servlet request, {@code findById} returns the request's own session, including
+ * its unsaved changes.</li>
+ * <li>A logout also deletes a session without a timeout, which JDBC keeps.</li>
  * </ul>
+ * As in Spring Session JDBC 4.1, the JDBC save mode {@code always} behaves like
+ * {@code on-set-attribute}, and {@code on-get-attribute} also saves a temporary change to
+ * the security context.
  * <p>
  * Applications must not implement this interface, because it can gain methods.
  */
