@@ -25,7 +25,8 @@ import java.lang.annotation.Target;
  * in revision order. Delivery is at least once: after a crash, the events handled during
  * the last second may be redelivered with the same IDs. If the method throws an
  * exception, the call is retried. If the last attempt also fails, the event is published
- * as a {@link DeadLetter}.
+ * as a {@link DeadLetter}. A listener that has no saved position and starts automatically
+ * receives the events since the application began to create its beans.
  * <p>
  * The method can return a future or a reactive type such as {@code Mono}, or it can be a
  * Kotlin suspending function. The library subscribes to the result and waits for it to

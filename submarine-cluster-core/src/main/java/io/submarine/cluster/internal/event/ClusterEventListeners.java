@@ -20,6 +20,7 @@ import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventListenerRegistry;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.support.classpath.BeanMethods;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,12 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
 	private final int phase;
+
+	/**
+	 * A post-processor is created before the application's beans. Those can load state
+	 * long before their listeners start, and must not miss the events in between.
+	 */
+	private final long created = Clock.SYSTEM.nanoTime();
 
 	private final Map<String, ListenerContainer> listeners = new ConcurrentSkipListMap<>();
 
@@ -223,7 +230,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		}
 		// If there is no source, the application has replaced the primary Cluster bean,
 		// for example with a mock, and the listener is not created.
-		source.ifPresent((cluster) -> add(new ListenerContainer(id, cluster.events(), target, options)));
+		source.map((cluster) -> new ListenerContainer(id, cluster.events(), target, options))
+			.ifPresent((listener) -> add(options.autoStartup() ? listener.receivingSince(this.created) : listener));
 	}
 
 	private synchronized void add(ListenerContainer listener) {

@@ -78,6 +78,12 @@ final class ListenerContainer implements Lifecycle {
 		return this.autoStartup;
 	}
 
+	/** See {@link ListenerPosition#neededSince}. */
+	ListenerContainer receivingSince(long nanos) {
+		this.position.neededSince = nanos;
+		return this;
+	}
+
 	void observe(ListenerObserver newObserver) {
 		this.observer = newObserver;
 	}

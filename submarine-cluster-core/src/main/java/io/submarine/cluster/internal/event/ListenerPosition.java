@@ -37,6 +37,12 @@ final class ListenerPosition {
 	private static final Pattern CONTENT = Pattern
 		.compile("(format=1\nhistory=(\\d{1,19})\nnext-revision=([1-9]\\d{0,18})\n)crc32c=(.+)\n");
 
+	/**
+	 * The reading of the monotonic clock from which a listener without a position needs
+	 * the events, or null if it needs only those that follow its start.
+	 */
+	volatile @Nullable Long neededSince;
+
 	private final String listener;
 
 	private final @Nullable Path directory;

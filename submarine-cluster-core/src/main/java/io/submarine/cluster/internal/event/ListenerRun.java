@@ -133,19 +133,25 @@ final class ListenerRun implements FeedFollower.Reader {
 	/**
 	 * Determines where to start reading the change feed. A listener with a known position
 	 * starts immediately, without waiting for a quorum. This is safe because everything
-	 * that a server has applied is committed. A new listener starts at the end of the
-	 * change feed.
+	 * that a server has applied is committed. A new listener starts where the change feed
+	 * ended at {@link ListenerPosition#neededSince}, or else at the current end.
 	 */
 	@Override
 	public CompletableFuture<Start> read() {
-		CompletableFuture<Start> atEnd = FeedEnd.find(this.events.client, this.events.settings.timeout())
-			.thenApply((end) -> () -> startAt(end));
 		if (this.begun) {
-			return atEnd;
+			return findStart();
 		}
 		this.begun = true;
 		return CompletableFuture.supplyAsync(this.position::resume, this::execute)
-			.thenCompose((known) -> known ? CompletableFuture.completedFuture(this::startAtPosition) : atEnd);
+			.thenCompose((known) -> known ? CompletableFuture.completedFuture(this::startAtPosition) : findStart());
+	}
+
+	private CompletableFuture<Start> findStart() {
+		Long since = this.position.neededSince;
+		Duration timeout = this.events.settings.timeout();
+		return ((since != null && this.position.next() == 0) ? FeedEnd.findAt(this.events.client, since, timeout)
+				: FeedEnd.find(this.events.client, timeout))
+			.thenApply((end) -> () -> startAt(end));
 	}
 
 	private FeedCursor startAt(FeedCursor end) {

@@ -37,6 +37,9 @@ final class Queries {
 
 	static QueryReply answer(ClusterState state, Query query, long nowMillis) {
 		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setHistory(state.history());
+		if (query.hasChangesSinceMillis()) {
+			reply.setTimeMillis(state.timeMillis()).setFirstRevision(state.feed.since(query.getChangesSinceMillis()));
+		}
 		try {
 			switch (query.getQueryCase()) {
 				case GET -> {

@@ -102,6 +102,19 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 		return this.end - low;
 	}
 
+	/**
+	 * Returns the revision from which a reader gets all items of the given log time or
+	 * later. If that time precedes all retained items, the result is 1, so that the
+	 * reader is told about any trimmed items.
+	 */
+	long since(long millis) {
+		long position = this.end;
+		while (position > this.start && get(position).getTimeMillis() >= millis) {
+			position--;
+		}
+		return (position == this.end) ? this.last + 1 : (position == this.start) ? 1 : revision(position) + 1;
+	}
+
 	boolean lacks(long revision) {
 		if (revision <= this.trimmedTo) {
 			return false;

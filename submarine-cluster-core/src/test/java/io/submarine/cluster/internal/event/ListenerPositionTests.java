@@ -66,6 +66,42 @@ class ListenerPositionTests {
 		assertThat(this.handler.notes()).containsExactly("new");
 	}
 
+	private void startAfterAStartupOfOneMinute() {
+		long begun = this.listeners.client.scheduler().clock().nanoTime() - 60_000_000_000L;
+		TestListeners.start(this.listeners.create("a", Note.class, this.handler).receivingSince(begun));
+	}
+
+	@Test
+	void newListenerReceivesTheEventsOfTheStartupButNoEarlierOnes() {
+		this.listeners.publish(5);
+		this.listeners.client.setTime(1_000_000, 1_000_000);
+		this.listeners.other.publish(new Note("during"));
+		this.listeners.client.setTime(1_030_000, 1_030_000);
+		startAfterAStartupOfOneMinute();
+		this.listeners.other.publish(new Note("after"));
+		this.handler.awaitEvents(2);
+		assertThat(this.handler.notes()).containsExactly("during", "after");
+		assertThat(this.handler.gaps).isEmpty();
+	}
+
+	@Test
+	void lastEventsOfAnIdleClusterAreNotReplayedToANewListener() {
+		this.listeners.publish(5);
+		this.listeners.client.setTime(1_000_000, 1_000_000);
+		startAfterAStartupOfOneMinute();
+		this.listeners.other.publish(new Note("new"));
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.notes()).containsExactly("new");
+	}
+
+	@Test
+	void eventsOfTheStartupThatAreNoLongerRetainedAreReportedAsAGap() {
+		this.listeners.publish(TestListeners.RETAINED + 100);
+		startAfterAStartupOfOneMinute();
+		this.handler.awaitEvents(TestListeners.RETAINED);
+		assertThat(this.handler.gaps).hasSize(1);
+	}
+
 	@Test
 	void initialPositionIsSavedBeforeTheFirstEventArrives() throws IOException {
 		this.listeners.publish(5);

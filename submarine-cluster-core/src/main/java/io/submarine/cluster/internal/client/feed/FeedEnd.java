@@ -2,12 +2,17 @@ package io.submarine.cluster.internal.client.feed;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
 
 /**
  * Finds the current end of the change feed, which is the starting position for a reader
@@ -37,10 +42,36 @@ public final class FeedEnd {
 	 * time
 	 */
 	public static CompletableFuture<FeedCursor> find(ClusterClient client, Duration timeout) {
+		return read(client, END, timeout, FeedEnd::cursor);
+	}
+
+	/**
+	 * Finds where the change feed ended at an earlier reading of the client's monotonic
+	 * clock, when the client may not have been connected yet. The result can be too early
+	 * by the latency of the requests. An older server reports the current end.
+	 */
+	public static CompletableFuture<FeedCursor> findAt(ClusterClient client, long nanos, Duration timeout) {
+		// The write changes nothing, but advances the log time of an idle cluster, whose
+		// last changes would otherwise appear to be recent. They are redelivered if it
+		// fails.
+		Command tick = Command.newBuilder().setDelete(Delete.newBuilder().setKey(Keys.PUBLISHERS + "none")).build();
+		return client.write("read the cluster's clock", tick, timeout)
+			.handle((reply, failure) -> END.toBuilder().setChangesSinceMillis(Long.MAX_VALUE).build())
+			.thenCompose((now) -> read(client, now, timeout,
+					(reply) -> reply.getTimeMillis() - (client.scheduler().clock().nanoTime() - nanos) / 1_000_000))
+			.thenCompose((millis) -> read(client, END.toBuilder().setChangesSinceMillis(millis).build(), timeout,
+					FeedEnd::cursor));
+	}
+
+	private static FeedCursor cursor(QueryReply reply) {
+		long first = reply.getFirstRevision();
+		return new FeedCursor(reply.getHistory(), (first > 0) ? first : reply.getRevision() + 1);
+	}
+
+	private static <T> CompletableFuture<T> read(ClusterClient client, Query query, Duration timeout,
+			Function<QueryReply, T> result) {
 		String what = "find the end of the change feed";
-		return ReplyReader
-			.ofRead(what, client.query(what, END, timeout),
-					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getHistory()))
+		return ReplyReader.ofRead(what, client.query(what, query, timeout), result)
 			.toFuture(client.callbacks(CallbackPool.SERVICE));
 	}
 
