@@ -113,6 +113,15 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
+	void embeddedDatabaseIsRejectedOnACloudPlatform() {
+		for (DataSource embedded : List.of(h2(),
+				new DriverManagerDataSource("jdbc:h2:file:" + this.directory.resolve("shop")))) {
+			assertFails(application().withBean(DataSource.class, () -> embedded)
+				.withPropertyValues("spring.main.cloud-platform=kubernetes"), "cloud platform KUBERNETES");
+		}
+	}
+
+	@Test
 	void routingDataSourceIsRejectedEvenBehindAProxy() {
 		assertFails(
 				application().withBean(DataSource.class,

@@ -107,6 +107,8 @@ final class Deployment {
 		if (this.database) {
 			properties.put("submarine.server.addr", "database:" + this.name);
 			properties.put("submarine.cluster.self", HOST);
+			// The instances share an embedded database, even if the build runs in a pod.
+			properties.put("spring.main.cloud-platform", "none");
 		}
 		else {
 			properties.put("submarine.server.addr", String.join(",", this.servers));

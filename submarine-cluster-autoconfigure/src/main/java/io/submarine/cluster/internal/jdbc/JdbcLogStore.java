@@ -6,6 +6,7 @@ import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -63,6 +64,9 @@ public final class JdbcLogStore implements LogStore {
 
 	private volatile String schemaFile = Schema.FILES;
 
+	private volatile Consumer<String> urlCheck = (url) -> {
+	};
+
 	private volatile boolean started;
 
 	private volatile boolean appendFailed;
@@ -85,6 +89,11 @@ public final class JdbcLogStore implements LogStore {
 		this.startupTimeout = startupTimeout;
 		this.clock = clock;
 		this.tables = new TableSetup(name, createSchema);
+	}
+
+	/** Sets the startup check that gets the database's URL. */
+	public void checkUrlWith(Consumer<String> check) {
+		this.urlCheck = check;
 	}
 
 	/**
@@ -134,7 +143,9 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	private void start(Connections opened) throws SQLException {
-		this.schemaFile = opened.maintenance.withConnection(Schema::of).file();
+		Schema schema = opened.maintenance.withConnection(Schema::of);
+		this.schemaFile = schema.file();
+		this.urlCheck.accept(schema.url());
 		// Flyway rejects a schema that already contains other tables. A migration can
 		// also drop our tables or grant the privileges for them.
 		this.migrations.run();

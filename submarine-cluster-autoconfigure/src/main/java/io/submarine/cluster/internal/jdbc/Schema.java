@@ -18,9 +18,9 @@ import io.submarine.cluster.ClusterStartException;
  * Creates and checks the tables.
  *
  * @param file the class path resource that contains the DDL for the database
- * @param inMemory whether the database exists only in this JVM
+ * @param url the JDBC URL, which can contain a password
  */
-record Schema(String file, boolean inMemory) {
+record Schema(String file, String url) {
 
 	static final String FILES = "io/submarine/cluster/jdbc/schema-*.sql";
 
@@ -44,8 +44,7 @@ record Schema(String file, boolean inMemory) {
 					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use "
 							+ "a server list.");
 		};
-		return new Schema(FILES.replace("*", platform),
-				String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
+		return new Schema(FILES.replace("*", platform), String.valueOf(connection.getMetaData().getURL()));
 	}
 
 	/**

@@ -30,11 +30,6 @@ final class TableSetup {
 	void atStartup(Statements statements, LogSql sql) throws SQLException {
 		Schema schema = sql.schema;
 		String cluster = JdbcLogStore.displayName(this.name);
-		if (schema.inMemory()) {
-			logger.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process "
-					+ "forms a separate cluster, and all data is lost when it exits. Set spring.datasource.url to a "
-					+ "database that all instances share.", cluster);
-		}
 		if (provide(statements, sql)) {
 			logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", cluster,
 					statements.withConnection(Schema::name), schema.file());

@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -82,7 +83,22 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
 				this.properties.startupTimeout(), Clock.SYSTEM);
+		store.checkUrlWith(this::checkEmbedded);
 		return engine.withDatabase(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
+	}
+
+	private void checkEmbedded(String url) {
+		CloudPlatform platform = CloudPlatform.getActive(this.environment);
+		if (platform != null && platform != CloudPlatform.NONE && url.matches("jdbc:h2:(?!tcp:|ssl:).*")) {
+			throw new ClusterStartException(
+					"Each instance on the cloud platform %s would form a separate cluster in its embedded database."
+						.formatted(platform),
+					"Set spring.datasource.url to a shared database, or spring.main.cloud-platform=none for one instance.");
+		}
+		if (url.startsWith("jdbc:h2:mem:")) {
+			log.warn("Cluster '{}' uses an in-memory database. Each process forms a separate cluster, and all data is "
+					+ "lost when it exits. Set spring.datasource.url to a shared database.", displayName());
+		}
 	}
 
 	/** Other instances can reach a web server only at the address that it is bound to. */

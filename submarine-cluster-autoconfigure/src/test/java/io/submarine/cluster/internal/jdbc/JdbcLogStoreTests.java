@@ -279,7 +279,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	private void assertPollUsesThePrimaryKey(long anchor) {
-		String poll = new LogSql(new Schema(schemaFile(), false)).poll;
+		String poll = new LogSql(new Schema(schemaFile(), "")).poll;
 		String plan = this.admin.queryForList("EXPLAIN " + poll, anchor, "shop", anchor, anchor + 500, "shop")
 			.toString();
 		assertThat(plan).containsPattern(is("h2") ? "PRIMARY_KEY\\w+: NAME = \\?\\d\\s+AND IDX"
