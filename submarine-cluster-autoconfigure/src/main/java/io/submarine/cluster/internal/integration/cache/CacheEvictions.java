@@ -1,7 +1,10 @@
 package io.submarine.cluster.internal.integration.cache;
 
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,11 +38,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.context.event.EventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -50,8 +57,8 @@ import org.springframework.util.ClassUtils;
  * local evictions of the caches that are listed in {@code submarine.cluster.caches}, and
  * applies the evictions that other instances publish. Thread-safe.
  */
-final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean,
-		WatchListener<ClusterEvent<Eviction.Batch>> {
+final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory>,
+		SmartInitializingSingleton, DisposableBean, WatchListener<ClusterEvent<Eviction.Batch>> {
 
 	private static final Logger logger = Loggers.get(CacheEvictions.class);
 
@@ -66,6 +73,11 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 */
 	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
 
+	/** The version of each cache name and key at the thread's last miss, oldest first. */
+	private static final ThreadLocal<Map<List<Object>, Long>> misses = ThreadLocal.withInitial(LinkedHashMap::new);
+
+	private static final int MAX_MISSES_PER_THREAD = 1_000;
+
 	private static final int MAX_KEYS_PER_LOCK = 10_000;
 
 	private final String sender = UUID.randomUUID().toString();
@@ -79,6 +91,12 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	private final Supplier<Optional<ClusterEventTemplate>> events;
 
 	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
+
+	/**
+	 * The listed caches that a resolver has found outside of the manager beans. They are
+	 * keyed by their native cache, because a resolver may create a decorator per call.
+	 */
+	private final Map<String, Map<Object, Cache>> resolved = new ConcurrentHashMap<>();
 
 	private final EvictionQueue outgoing = new EvictionQueue();
 
@@ -115,20 +133,25 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	/**
-	 * Wraps each {@link CacheManager} bean in a proxy that returns a {@link SharedCache}
-	 * for the listed caches. The proxy is a subclass where possible, because applications
-	 * may inject a cache manager by its concrete class.
+	 * Wraps each {@link CacheManager} and {@link CacheResolver} bean in a proxy that
+	 * returns a {@link SharedCache} for the listed caches. The proxy is a subclass where
+	 * possible, because applications may inject such a bean by its concrete class.
 	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		if (!(bean instanceof CacheManager manager)) {
+		if (bean instanceof CacheManager manager) {
+			this.managers.add(manager);
+		}
+		else if (!(bean instanceof CacheResolver)) {
 			return bean;
 		}
-		this.managers.add(manager);
-		ProxyFactory proxy = new ProxyFactory(manager);
-		proxy.setProxyTargetClass(!Modifier.isFinal(manager.getClass().getModifiers()));
+		ProxyFactory proxy = new ProxyFactory(bean);
+		proxy.setProxyTargetClass(!Modifier.isFinal(bean.getClass().getModifiers()));
 		proxy.addAdvice((MethodInterceptor) (call) -> {
 			Object result = call.proceed();
+			if (call.getMethod().getName().equals("resolveCaches") && result instanceof Collection<?> caches) {
+				return caches.stream().map((cache) -> share((Cache) cache)).toList();
+			}
 			if (call.getMethod().getName().equals("resetCaches")) {
 				this.names.stream().map(Eviction::ofAll).forEach(this::send);
 			}
@@ -138,13 +161,34 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		return proxy.getProxy();
 	}
 
+	/**
+	 * A {@code CachingConfigurer} can supply a manager or resolver that is not a bean.
+	 */
+	@Override
+	public void initialize(ListableBeanFactory beans) {
+		for (CacheAspectSupport aspect : beans.getBeansOfType(CacheAspectSupport.class, false, false).values()) {
+			CacheResolver resolver = aspect.getCacheResolver();
+			if (resolver != null) {
+				aspect.setCacheResolver((call) -> resolver.resolveCaches(call).stream().map(this::share).toList());
+			}
+		}
+	}
+
+	private Cache share(Cache cache) {
+		if (cache instanceof SharedCache || !this.names.contains(cache.getName())) {
+			return cache;
+		}
+		this.resolved.computeIfAbsent(cache.getName(), (name) -> Collections.synchronizedMap(new IdentityHashMap<>()))
+			.putIfAbsent(cache.getNativeCache(), cache);
+		return new SharedCache(cache, this);
+	}
+
 	@Override
 	public void afterSingletonsInstantiated() {
 		if (this.managers.isEmpty()) {
-			logger.warn(
-					"submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
-							+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
-							+ "a bean of Spring's type CacheManager. For other caches, publish a cluster event.",
+			logger.warn("submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
+					+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
+					+ "such a bean or through Spring's cache annotations. For other caches, publish a cluster event.",
 					this.names);
 		}
 		this.events.get().ifPresent(this::connect);
@@ -240,6 +284,18 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
 	}
 
+	void missed(String cache, Object key) {
+		Map<List<Object>, Long> own = misses.get();
+		own.put(List.of(this.sender, cache, key), version(cache, key));
+		if (own.size() > MAX_MISSES_PER_THREAD) {
+			own.remove(own.keySet().iterator().next());
+		}
+	}
+
+	@Nullable Long takeMiss(String cache, Object key) {
+		return misses.get().remove(List.of(this.sender, cache, key));
+	}
+
 	/**
 	 * Returns whether the cached value may be older than a lock of the current thread.
 	 * The evictions of the previous holder can arrive after the lock, or be lost with
@@ -310,25 +366,28 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	private void apply(Eviction eviction) {
-		Object key = eviction.toKey();
-
+		String name = eviction.cache();
 		for (CacheManager manager : this.managers) {
-			try {
-				evict(manager, eviction.cache(), key);
-			}
-			catch (RuntimeException ex) {
-				logger.error("Cache '{}' of {} may serve stale values because an eviction received from another "
-						+ "instance could not be applied", eviction.cache(), manager, ex);
-			}
+			// Check the name first, because getCache may create a cache that does not
+			// exist yet.
+			evict(eviction, manager, () -> manager.getCacheNames().contains(name) ? manager.getCache(name) : null);
+		}
+		for (Cache cache : this.resolved.getOrDefault(name, Map.of()).values().toArray(new Cache[0])) {
+			evict(eviction, "a CacheResolver", () -> cache);
 		}
 	}
 
-	private static void evict(CacheManager manager, String name, @Nullable Object key) {
-		// Check the name first, because getCache may create a cache that does not exist
-		// yet.
-		Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
-		if (cache != null) {
-			locally((key != null) ? () -> cache.evictIfPresent(key) : cache::invalidate);
+	private static void evict(Eviction eviction, Object owner, Supplier<@Nullable Cache> lookup) {
+		Object key = eviction.toKey();
+		try {
+			Cache cache = lookup.get();
+			if (cache != null) {
+				locally((key != null) ? () -> cache.evictIfPresent(key) : cache::invalidate);
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.error("Cache '{}' of {} may serve stale values because an eviction received from another "
+					+ "instance could not be applied", eviction.cache(), owner, ex);
 		}
 	}
 

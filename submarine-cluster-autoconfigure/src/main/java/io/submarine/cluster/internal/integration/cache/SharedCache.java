@@ -85,7 +85,11 @@ final class SharedCache implements Cache {
 	}
 
 	private <T> @Nullable T found(Object key, @Nullable T value) {
-		this.miss.set((value == null && !this.used) ? beginMiss(key) : null);
+		Load load = (value == null && !this.used) ? beginMiss(key) : null;
+		if (value == null && (load == null || !load.annotated())) {
+			this.evictions.missed(getName(), key);
+		}
+		this.miss.set(load);
 		this.used = true;
 		return value;
 	}
@@ -131,7 +135,14 @@ final class SharedCache implements Cache {
 
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-		return this.local.putIfAbsent(key, value);
+		// The miss that started the load was seen either by this thread, or by this
+		// object if the value was loaded asynchronously.
+		Load first = this.miss.getAndSet(null);
+		Long missed = this.evictions.takeMiss(getName(), key);
+		Load seen = (first != null && first.key().equals(key)) ? first : beginLoad(key);
+		ValueWrapper present = this.local.putIfAbsent(key, value);
+		endLoad((present != null) ? null : (missed != null) ? new Load(key, missed, false) : seen);
+		return present;
 	}
 
 	private Load beginLoad(Object key) {

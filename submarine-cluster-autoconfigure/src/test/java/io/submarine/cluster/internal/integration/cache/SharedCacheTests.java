@@ -38,11 +38,14 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -148,6 +151,35 @@ class SharedCacheTests {
 		});
 
 		assertThat(b.keys("prices")).doesNotContain("tea");
+	}
+
+	@Test
+	void putIfAbsentDiscardsAValueThatWasLoadedBeforeAnEviction() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		Cache kept = b.cache("prices");
+		Cache asynchronous = b.cache("prices");
+		Stream.of("tea", "milk", "salt").forEach((key) -> assertThat(kept.get(key)).isNull());
+		assertThat(asynchronous.get("rice")).isNull();
+		Stream.of("tea", "milk", "rice").forEach(a.prices()::remove);
+		sync(a, b);
+		kept.putIfAbsent("tea", 1);
+		b.cache("prices").putIfAbsent("milk", 1);
+		kept.putIfAbsent("salt", 1);
+		CompletableFuture.runAsync(() -> asynchronous.putIfAbsent("rice", 1)).join();
+		assertThat(b.keys("prices")).containsOnly("salt");
+	}
+
+	@Test
+	void cachesAreSharedIfTheirManagerIsNotABean() {
+		for (Class<?> beans : List.of(ConfiguredManager.class, ResolverBean.class)) {
+			Prices a = start(beans).prices();
+			Prices b = start(beans).prices();
+			assertThat(b.find("tea", () -> 1)).isOne();
+			assertThat(b.find("tea", () -> 2)).isOne();
+			a.remove("tea");
+			await().until(() -> b.find("tea", () -> 3) == 3);
+		}
 	}
 
 	@Test
@@ -512,6 +544,37 @@ class SharedCacheTests {
 		@Bean
 		static CacheManager manager() {
 			return new TransactionAwareCacheManagerProxy(new CaffeineCacheManager());
+		}
+
+	}
+
+	static class ConfiguredManager extends Prices {
+
+		@Bean
+		static CachingConfigurer configurer() {
+			return new CachingConfigurer() {
+
+				@Override
+				public CacheManager cacheManager() {
+					return new CaffeineCacheManager();
+				}
+
+			};
+		}
+
+	}
+
+	static class ResolverBean extends Prices {
+
+		@Bean
+		static CacheResolver own() {
+			return new SimpleCacheResolver(new CaffeineCacheManager());
+		}
+
+		@Override
+		@Cacheable(cacheNames = "prices", key = "#key", cacheResolver = "own")
+		public int find(Object key, IntSupplier database) {
+			return database.getAsInt();
 		}
 
 	}
