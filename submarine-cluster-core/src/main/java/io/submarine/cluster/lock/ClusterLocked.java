@@ -77,11 +77,14 @@ import java.lang.annotation.Target;
  * Startup also fails if the work of the result would run after the lock has been
  * released, as with a {@code Flux}, {@code Callable} or {@code DeferredResult}. That also
  * applies inside a {@code ResponseEntity}. If the declared return type hides such a
- * result, the first call logs a warning. A call on {@code this} bypasses the proxy and
- * does not acquire the lock. The application fails to start if the library detects such a
- * call, unless the caller may already hold the lock. If the application context has no
- * cluster, as in a test slice, annotated methods run without a lock and a single warning
- * is logged.
+ * result, the first call logs a warning. If the return type is {@code Stream}, up to
+ * 1,000,000 elements are computed under the lock, and the caller receives a copy. A
+ * longer stream fails the call. Iterators, other stream types and streams inside a future
+ * or another wrapper are rejected at startup. A call on {@code this} bypasses the proxy
+ * and does not acquire the lock. The application fails to start if the library detects
+ * such a call, unless the caller may already hold the lock. If the application context
+ * has no cluster, as in a test slice, annotated methods run without a lock and a single
+ * warning is logged.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,12 +7,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.HttpEntity;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -29,10 +31,13 @@ final class DeferredWork {
 	private static final List<Class<?>> WRAPPERS = load(Optional.class.getName(), HTTP_ENTITY);
 
 	private static final List<Class<?>> TYPES = load(Callable.class.getName(), CompletionStage.class.getName(),
+			"java.util.stream.BaseStream", "java.util.Iterator", "java.util.Spliterator",
 			"java.util.concurrent.Flow$Publisher", "org.springframework.web.context.request.async.DeferredResult",
 			"org.springframework.web.context.request.async.WebAsyncTask",
 			"org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
 			"org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
+
+	private static final int MAX_ELEMENTS = 1_000_000;
 
 	private DeferredWork() {
 	}
@@ -84,6 +89,16 @@ final class DeferredWork {
 			return future.isDone() ? null : Future.class;
 		}
 		return (value != null && isDeferred(value.getClass())) ? value.getClass() : null;
+	}
+
+	/** Computes all elements of a stream now, and closes it. */
+	static Stream<?> evaluate(Stream<?> lazy) {
+		try (lazy) {
+			List<?> all = lazy.limit(MAX_ELEMENTS + 1L).toList();
+			Assert.state(all.size() <= MAX_ELEMENTS, "A @ClusterLocked method has run, but its stream exceeds the "
+					+ "limit of " + MAX_ELEMENTS + " elements. Process the elements inside the method.");
+			return all.stream();
+		}
 	}
 
 	private static boolean isDeferred(Class<?> type) {

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.LockTimeoutException;
@@ -106,6 +107,7 @@ final class LockInterceptor implements MethodInterceptor {
 				AfterCompletion.run(hold.enter()::leave);
 			}
 			Object result = invocation.proceed();
+			result = (method.returnsStream && result instanceof Stream<?> lazy) ? DeferredWork.evaluate(lazy) : result;
 			// An open transaction is checked at its commit, and a stage when it
 			// completes.
 			if (!CallingThread.isInTransaction() && !(result instanceof CompletableFuture<?> stage && !stage.isDone())

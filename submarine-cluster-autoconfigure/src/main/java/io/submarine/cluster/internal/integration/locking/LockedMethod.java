@@ -47,6 +47,8 @@ final class LockedMethod {
 	 */
 	final boolean reactive;
 
+	final boolean returnsStream;
+
 	private final LogLimiter usageWarning = new LogLimiter();
 
 	private final Method method;
@@ -62,6 +64,7 @@ final class LockedMethod {
 		this.name = resolve("name", annotation.name(), beans);
 		this.timeout = parseTimeout(resolve("acquireTimeout", annotation.acquireTimeout(), beans));
 		this.key = annotation.key().isBlank() ? null : new LockKey(annotation.key(), method, beans);
+		this.returnsStream = method.getReturnType() == Stream.class;
 		this.reactive = KotlinDetector.isSuspendingFunction(method) || method.getReturnType().getName().equals(MONO);
 	}
 
@@ -153,7 +156,7 @@ final class LockedMethod {
 				&& (stage ? result.isAssignableFrom(CompletableFuture.class) : result.getName().equals(MONO));
 		ResolvableType declared = ResolvableType.forMethodParameter(returned);
 		Class<?> deferred = DeferredWork.inType(supported ? declared.getGeneric() : declared);
-		if (deferred != null) {
+		if (deferred != null && method.getReturnType() != Stream.class) {
 			throw new IllegalArgumentException(deferredWorkProblem(deferred));
 		}
 	}
@@ -163,7 +166,7 @@ final class LockedMethod {
 	 */
 	void checkValue(@Nullable Object value) {
 		Class<?> deferred = DeferredWork.inValue(value);
-		if (deferred != null) {
+		if (deferred != null && !this.returnsStream) {
 			warnOnce(() -> deferredWorkProblem(deferred));
 		}
 	}

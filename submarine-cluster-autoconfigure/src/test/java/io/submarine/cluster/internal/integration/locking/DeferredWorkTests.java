@@ -1,12 +1,16 @@
 package io.submarine.cluster.internal.integration.locking;
 
 import java.lang.reflect.Method;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +42,25 @@ class DeferredWorkTests extends LockingTestSupport {
 		assertThat(Rejected.class.getMethods())
 			.allSatisfy((method) -> assertThatIllegalStateException().isThrownBy(() -> check(method))
 				.withMessageContaining(PROBLEM));
+	}
+
+	@Test
+	void streamsAreComputedUnderTheLock(CapturedOutput output) {
+		AtomicBoolean closed = new AtomicBoolean();
+		Stream<Boolean> result = this.service.stream(lockStates().onClose(() -> closed.set(true)));
+		assertThat(closed).isTrue();
+		assertThat(result).containsExactly(true, true);
+		assertThat(output).doesNotContain(PROBLEM);
+	}
+
+	private static Stream<Boolean> lockStates() {
+		return Stream.generate(() -> ClusterLock.current().filter(ClusterLock::isHeld).isPresent()).limit(2);
+	}
+
+	@Test
+	void infiniteStreamFailsTheCall() {
+		assertThatIllegalStateException().isThrownBy(() -> this.service.stream(Stream.generate(() -> "")))
+			.withMessageContaining("limit of 1000000 elements");
 	}
 
 	private static void check(Method method) {
@@ -75,6 +98,15 @@ class DeferredWorkTests extends LockingTestSupport {
 
 		@ClusterLocked(name = "a")
 		Callable<String> callable();
+
+		@ClusterLocked(name = "a")
+		IntStream numbers();
+
+		@ClusterLocked(name = "a")
+		Iterator<String> iterator();
+
+		@ClusterLocked(name = "a")
+		CompletableFuture<Stream<String>> streamInFuture();
 
 		@ClusterLocked(name = "a")
 		DeferredResult<String> deferred();

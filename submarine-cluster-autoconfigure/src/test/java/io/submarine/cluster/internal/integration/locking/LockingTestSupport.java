@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.locking;
 
 import java.time.Duration;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.lock.SteppedLocks;
 import io.submarine.cluster.internal.lock.TicketLocks;
@@ -67,6 +68,11 @@ abstract class LockingTestSupport {
 		@ClusterLocked(name = "x", acquireTimeout = "30s")
 		<T> T waiting(Supplier<T> work) {
 			return work.get();
+		}
+
+		@ClusterLocked(name = "x")
+		<T> Stream<T> stream(Stream<T> lazy) {
+			return lazy;
 		}
 
 	}
