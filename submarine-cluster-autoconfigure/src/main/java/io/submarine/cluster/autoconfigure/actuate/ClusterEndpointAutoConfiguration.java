@@ -72,7 +72,7 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterInstance> instances, ApplicationContext context) {
-		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(context));
+		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(context, true));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -86,7 +86,7 @@ public final class ClusterEndpointAutoConfiguration {
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
 		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
 				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()),
-				isLoginRequired(context));
+				isLoginRequired(context, endpoint.showEntries() != ShowEntries.NONE));
 	}
 
 	@Bean("submarine.clusterInfoContributor")
@@ -98,9 +98,11 @@ public final class ClusterEndpointAutoConfiguration {
 
 	/**
 	 * A separate management port and a loopback address both show that the user has
-	 * restricted who can reach the endpoints, unless a proxy forwards to that address.
+	 * restricted who can reach the endpoints, unless a proxy forwards to that address. A
+	 * management port is often open to probes and to Prometheus, so it is not enough for
+	 * an endpoint that reveals the data of users.
 	 */
-	private static BooleanSupplier isLoginRequired(ApplicationContext context) {
+	private static BooleanSupplier isLoginRequired(ApplicationContext context, boolean revealsData) {
 		Environment environment = context.getEnvironment();
 		// In WebFlux, an endpoint cannot see the request.
 		boolean local = MemberLocation.isLoopback(environment.getProperty("server.address"))
@@ -108,7 +110,9 @@ public final class ClusterEndpointAutoConfiguration {
 		boolean samePort = ManagementPortType.get(environment) == ManagementPortType.SAME;
 		BindResult<Boolean> set = Binder.get(environment)
 			.bind("management.endpoint.cluster.require-login", Boolean.class);
-		return () -> set.orElseGet(() -> samePort && (!local || isProxied()));
+		boolean exposed = revealsData
+				&& !MemberLocation.isLoopback(environment.getProperty("management.server.address"));
+		return () -> set.orElseGet(() -> samePort ? !local || isProxied() : exposed);
 	}
 
 	/** A server that applies forwarding headers removes them, but changes the client. */

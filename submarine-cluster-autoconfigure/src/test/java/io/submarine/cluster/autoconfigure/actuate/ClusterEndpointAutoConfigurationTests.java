@@ -148,7 +148,7 @@ class ClusterEndpointAutoConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "other=1, 403", "server.address=0.0.0.0, 403", "server.address=127.0.0.1, 404",
-			"management.server.port=9090, 404", "management.endpoint.cluster.require-login=false, 404" })
+			"management.endpoint.cluster.require-login=false, 404" })
 	void requestWithoutALoginIsRefusedOnAPublicPort(String property, int status) {
 		this.runner
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
@@ -166,6 +166,24 @@ class ClusterEndpointAutoConfigurationTests {
 				if (status == 403) {
 					assertThat(web.clusters(null, null).getStatus()).isEqualTo(403);
 				}
+			});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "none, other=1, 404, 403", "keys, other=1, 403, 403", "values, server.address=127.0.0.1, 403, 403",
+			"values, management.server.address=127.0.0.1, 404, 404",
+			"values, management.endpoint.cluster.require-login=false, 404, 404" })
+	void managementPortRevealsNoStoredDataWithoutALogin(String entries, String property, int cluster, int backup) {
+		this.runner
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "management.server.port=9090",
+					"management.endpoints.access.default=UNRESTRICTED",
+					"management.endpoint.cluster.show-entries=" + entries, property)
+			.run((context) -> {
+				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
+				assertThat(web.look(null, "other", "entries", null, null, null, null).getStatus()).isEqualTo(cluster);
+				assertThat(web.status(() -> "operator", "other").getStatus()).isEqualTo(404);
+				assertThat(context.getBean(ClusterBackupEndpoint.class).backup(null, "other", null).getStatus())
+					.isEqualTo(backup);
 			});
 	}
 

@@ -223,7 +223,7 @@ public class ClusterEndpoint {
 		return List.copyOf(this.clusters.keySet());
 	}
 
-	ShowEntries showEntries() {
+	public ShowEntries showEntries() {
 		return this.showEntries;
 	}
 

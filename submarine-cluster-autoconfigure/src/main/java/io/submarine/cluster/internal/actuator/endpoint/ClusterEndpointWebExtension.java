@@ -163,9 +163,9 @@ public class ClusterEndpointWebExtension {
 			Supplier<Object> operation) {
 		if (user == null && loginRequired.getAsBoolean()) {
 			return problem(new EndpointProblemException(403,
-					"The request has no login, and this endpoint is served on the application's own port, which "
-							+ "other machines can reach. Require a login for the endpoint in your security configuration, or "
-							+ "set management.server.port to a port that only operators can reach. On a development machine, "
+					"The request has no login, and other machines can reach this endpoint. "
+							+ "Require a login for the endpoint in your security configuration, or set management.server.port, "
+							+ "and for entries and backups also management.server.address=127.0.0.1. On a development machine, "
 							+ "set server.address=127.0.0.1 (not with WebFlux or a proxy). If a gateway already restricts access, set "
 							+ "management.endpoint.cluster.require-login=false."));
 		}
