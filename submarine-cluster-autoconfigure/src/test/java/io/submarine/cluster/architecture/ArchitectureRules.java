@@ -100,6 +100,14 @@ final class ArchitectureRules {
 		return classesHaveNoCycles(this.layers.in("internal.server", "internal.server.replicated"));
 	}
 
+	ArchRule sqlLogClassesHaveNoCycles() {
+		return classesHaveNoCycles(this.layers.in("internal.server.sql", "internal.sqllog"));
+	}
+
+	ArchRule lockClassesHaveNoCycles() {
+		return classesHaveNoCycles(this.layers.in("internal.lock"));
+	}
+
 	ArchRule taskClassesHaveNoCycles() {
 		return classesHaveNoCycles(this.layers.in("internal.task")
 			.or(this.layers.in("internal.state")

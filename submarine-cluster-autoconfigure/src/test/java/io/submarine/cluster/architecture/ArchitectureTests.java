@@ -64,8 +64,9 @@ class ArchitectureTests {
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
 				rules.clocksAndThreadsStayInOnePackage(), rules.stateUsesOnlyTheProtocol(),
-				rules.serverClassesHaveNoCycles(), rules.taskClassesHaveNoCycles(), rules.serverStateIsPrivate(),
-				rules.serverIsHiddenFromTheFeatures(), rules.apiDoesNotUseItsImplementation());
+				rules.serverClassesHaveNoCycles(), rules.sqlLogClassesHaveNoCycles(), rules.lockClassesHaveNoCycles(),
+				rules.taskClassesHaveNoCycles(), rules.serverStateIsPrivate(), rules.serverIsHiddenFromTheFeatures(),
+				rules.apiDoesNotUseItsImplementation());
 	}
 
 	@ParameterizedTest

@@ -20,16 +20,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * The {@link AsyncClusterMetadataOperations} implementation returned by
  * {@link ClusterMetadataTemplate#async()}.
  */
-final class AsyncTemplate implements AsyncClusterMetadataOperations {
-
-	private final MetadataCalls metadataCalls;
-
-	private final Executor callbacks;
-
-	AsyncTemplate(MetadataCalls metadataCalls) {
-		this.metadataCalls = metadataCalls;
-		this.callbacks = metadataCalls.client.callbacks();
-	}
+record AsyncTemplate(MetadataCalls metadataCalls, Executor callbacks) implements AsyncClusterMetadataOperations {
 
 	private <R> CompletableFuture<R> start(Supplier<ReplyReader<?, R>> call) {
 		return limited(() -> call.get().toFuture(this.callbacks));

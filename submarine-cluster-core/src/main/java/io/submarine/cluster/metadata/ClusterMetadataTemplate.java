@@ -151,7 +151,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public AsyncClusterMetadataOperations async() {
-		return new AsyncTemplate(this.metadataCalls);
+		return new AsyncTemplate(this.metadataCalls, this.metadataCalls.client.callbacks());
 	}
 
 }

@@ -71,15 +71,10 @@ final class HeldLease implements ClusterLease {
 		// Compute the deadline only after the grant call, because that call may first
 		// have to start the client.
 		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
-		var unused = granted.whenComplete(Callbacks.logged((id, failure) -> {
-			if (failure != null) {
-				held.completeExceptionally(failure);
-			}
-			else {
-				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline).thenAccept(
-						Callbacks.logged((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at))));
-			}
-		}));
+		var unused = granted
+			.thenCompose((id) -> confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline)
+				.thenApply((at) -> new HeldLease(metadataCalls, id, ttl, loop, at)))
+			.whenComplete(Callbacks.completing(held));
 		return held;
 	}
 
@@ -148,14 +143,10 @@ final class HeldLease implements ClusterLease {
 
 	@Override
 	public void onLost(Runnable task) {
-		var unused = this.lost.thenRunAsync(() -> {
-			try {
-				task.run();
-			}
-			catch (Throwable ex) {
-				logger.error("The onLost callback of lease {} threw an exception", id(), ex);
-			}
-		}, this.metadataCalls.client.callbacks(CallbackPool.LOSS));
+		var unused = this.lost.thenRunAsync(
+				() -> Callbacks.guard(task,
+						(ex) -> logger.error("The onLost callback of lease {} threw an exception", id(), ex)),
+				this.metadataCalls.client.callbacks(CallbackPool.LOSS));
 	}
 
 	@Override

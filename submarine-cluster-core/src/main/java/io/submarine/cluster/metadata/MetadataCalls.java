@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.feed.ListMemory;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
@@ -32,7 +33,6 @@ import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
-import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
@@ -503,8 +503,7 @@ final class MetadataCalls {
 		CompletableFuture<AppliedTransaction> result = new CompletableFuture<>();
 		var unused = sent.toFuture(async)
 			.thenCompose((reply) -> reply.toFuture(async))
-			.handle((applied, failure) -> (failure != null) ? result.completeExceptionally(Callbacks.unwrap(failure))
-					: result.complete(applied));
+			.whenComplete(Callbacks.completing(result));
 		return ReplyReader.ofWrite(what, result, Function.identity());
 	}
 
@@ -598,9 +597,7 @@ final class MetadataCalls {
 	}
 
 	ReplyReader<?, Long> revoke(long leaseId) {
-		return write("The request to revoke lease " + leaseId,
-				Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(leaseId)).build(),
-				Reply::getRevision);
+		return write("The request to revoke lease " + leaseId, LeaseCommands.revoke(leaseId), Reply::getRevision);
 	}
 
 	private <R> ReplyReader<?, R> write(String what, Command command, Function<Reply, R> reader) {

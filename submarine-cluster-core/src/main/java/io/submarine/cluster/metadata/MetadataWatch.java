@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.client.feed.FeedWatch;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.metadata.MetadataChange.Kind;
 import org.jspecify.annotations.Nullable;
@@ -205,13 +206,12 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	 * delivered.
 	 */
 	private void report(Throwable error) {
-		try {
-			this.listener.onError(error);
-		}
-		catch (Throwable ex) {
-			logger.error("The onError method of the listener for {} threw an exception. The watch continues with "
-					+ "the next change. The error being handled was: {}", this.what, error.toString(), ex);
-		}
+		Callbacks
+			.guard(() -> this.listener.onError(error),
+					(ex) -> logger.error(
+							"The onError method of the listener for {} threw an exception. The watch continues with "
+									+ "the next change. The error being handled was: {}",
+							this.what, error.toString(), ex));
 	}
 
 	/**
@@ -223,12 +223,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			return true;
 		}
 		Batch batch = new Batch(changes);
-		try {
-			this.listener.onBatch(batch);
-		}
-		catch (Throwable ex) {
-			report(ex);
-		}
+		Callbacks.guard(() -> this.listener.onBatch(batch), this::report);
 		if (!batch.aborted) {
 			advance(changes.get(changes.size() - 1).revision());
 		}

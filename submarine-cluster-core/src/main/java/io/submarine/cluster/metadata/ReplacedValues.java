@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import io.submarine.cluster.metadata.Transaction.Step;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
@@ -118,7 +119,7 @@ final class ReplacedValues {
 			return read.join();
 		}
 		catch (RuntimeException ex) {
-			Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
+			Throwable cause = Callbacks.unwrap(ex);
 			throw new NotAppliedException(this.calls.client.isStopped() ? Reason.SERVER_UNAVAILABLE : Reason.NO_QUORUM,
 					"%s was not applied. %s".formatted(this.what, cause.getMessage()), cause);
 		}

@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.support.ListenerNames;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -39,14 +40,7 @@ public interface WatchListener<E> {
 	 * @param items the changes or events, never empty
 	 */
 	default void onBatch(List<E> items) {
-		items.forEach((item) -> {
-			try {
-				onNext(item);
-			}
-			catch (Throwable ex) {
-				report(ex);
-			}
-		});
+		items.forEach((item) -> Callbacks.guard(() -> onNext(item), this::report));
 	}
 
 	/**
@@ -78,15 +72,11 @@ public interface WatchListener<E> {
 	}
 
 	private void report(Throwable error) {
-		try {
-			onError(error);
-		}
-		catch (Throwable ex) {
-			logger().error(
-					"The onError method of the listener {} threw an exception. The listener continues with "
-							+ "the next change or event. The error being handled was: {}",
-					name(), error.toString(), ex);
-		}
+		Callbacks.guard(() -> onError(error),
+				(ex) -> logger().error(
+						"The onError method of the listener {} threw an exception. The listener continues with "
+								+ "the next change or event. The error being handled was: {}",
+						name(), error.toString(), ex));
 	}
 
 	private String name() {

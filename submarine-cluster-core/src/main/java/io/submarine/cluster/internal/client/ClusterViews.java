@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
@@ -122,13 +123,10 @@ final class ClusterViews {
 	}
 
 	private static void notify(BiConsumer<ClusterView, ClusterView> listener, ClusterView before, ClusterView now) {
-		try {
-			listener.accept(before, now);
-		}
-		catch (Throwable ex) {
-			logger.error("A cluster status listener threw an exception while handling the change from {} to {}",
-					before.status(), now.status(), ex);
-		}
+		Callbacks.guard(() -> listener.accept(before, now),
+				(ex) -> logger.error(
+						"A cluster status listener threw an exception while handling the change from {} to {}",
+						before.status(), now.status(), ex));
 	}
 
 	/**

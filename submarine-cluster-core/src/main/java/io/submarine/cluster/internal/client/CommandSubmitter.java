@@ -38,9 +38,7 @@ record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads,
 			}
 			return CompletableFuture.completedFuture(
 					Reply.newBuilder().setRevision(reply.getRevision()).setTransaction(reply.getTransaction()).build());
-		})
-			.handle((reply, failure) -> (failure != null) ? result.completeExceptionally(Callbacks.unwrap(failure))
-					: result.complete(reply));
+		}).whenComplete(Callbacks.completing(result));
 		return result;
 	}
 

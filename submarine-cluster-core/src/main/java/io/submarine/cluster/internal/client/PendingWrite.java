@@ -234,13 +234,13 @@ final class PendingWrite extends Call<Reply> {
 				this.attempt.onReply(reply);
 			}
 			else {
-				this.attempt.write.dispatcher.cancellationFailed(this.attempt.write);
+				this.attempt.write.dispatcher.queue.cancellationFailed(this.attempt.write);
 			}
 		}
 
 		@Override
 		public void onFailure(LinkException failure) {
-			this.attempt.write.dispatcher.cancellationFailed(this.attempt.write);
+			this.attempt.write.dispatcher.queue.cancellationFailed(this.attempt.write);
 		}
 
 	}

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import org.jspecify.annotations.Nullable;
@@ -179,9 +178,8 @@ public final class ReplyReader<P, R> {
 
 	private ClusterException interrupted(InterruptedException ex) {
 		return this.write
-				? new OutcomeUnknownException(this.what
-						+ " may have been applied or may still be applied later: the thread was interrupted while "
-						+ "waiting for the response", null, ex)
+				? ExceptionTranslator.unknown(this.what, "the thread was interrupted while waiting for the response",
+						null, ex)
 				: new ReadFailedException(
 						this.what + " failed: the thread was interrupted while waiting for the response", ex);
 	}

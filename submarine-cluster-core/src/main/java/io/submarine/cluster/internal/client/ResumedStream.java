@@ -69,7 +69,9 @@ abstract class ResumedStream<T> implements StreamCall {
 	 * monitor held.
 	 * @return the part to deliver to the receiver, which may be a filtered copy
 	 */
-	abstract T advance(T part);
+	T advance(T part) {
+		return part;
+	}
 
 	/**
 	 * Returns whether the stream is complete when the server ends its stream normally. If

@@ -46,6 +46,8 @@ import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * The default {@link ClusterClient} implementation. It normally keeps one connection to
  * the read server, and a second one to the leader if the leader is a different server. A
@@ -110,6 +112,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	private final Map<String, Supplier<CompletableFuture<?>>> startTasks = new LinkedHashMap<>();
 
+	@GuardedBy("startTasks")
 	private boolean started;
 
 	/**

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ final class Router implements StatusRequests.Listener {
 
 	private final long statusInterval;
 
-	private boolean askLocalPlanned;
+	private final AtomicBoolean askLocalPlanned = new AtomicBoolean();
 
 	private volatile long verifiedAt;
 
@@ -292,12 +293,8 @@ final class Router implements StatusRequests.Listener {
 			this.rounds.begin(isSearchNeeded());
 		}
 		ServerRoute local = this.routes.local();
-		if (local != null && (readServer() != local || !local.serves()) && !this.askLocalPlanned) {
-			this.askLocalPlanned = true;
-			this.thread.schedule(() -> {
-				this.askLocalPlanned = false;
-				this.statusRequests.ask(local);
-			}, LOCAL_PAUSE);
+		if (local != null && (readServer() != local || !local.serves())) {
+			this.thread.loop.scheduleOnce(this.askLocalPlanned, () -> this.statusRequests.ask(local), LOCAL_PAUSE);
 		}
 	}
 

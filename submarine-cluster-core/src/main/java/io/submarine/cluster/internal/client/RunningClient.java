@@ -17,12 +17,11 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.lease.HeldLeases;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.retry.RetryQueue;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.LocalServer;
-import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionClose;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
@@ -34,6 +33,8 @@ import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+
+import com.google.common.collect.Lists;
 
 /**
  * Creates and holds the components of a running cluster client. A new object is created
@@ -242,7 +243,7 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		this.retryQueue.drain();
 		this.topics.forEach(TopicTransport.Observer::stopping);
 		revokeLeasesAndCloseSession();
-		this.writes.close();
+		this.queue.close();
 		this.streams.stop();
 		this.thread.stopCalls();
 		this.thread.close(THREAD_LIMIT);
@@ -263,16 +264,15 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		}
 		long deadline = this.thread.nanoTime() + CLOSE_LIMIT.toNanos();
 		try {
-			for (int from = 0; from < held.size(); from += this.maxPending) {
-				CompletableFuture<?>[] revoked = held.subList(from, Math.min(held.size(), from + this.maxPending))
-					.stream()
-					.map((lease) -> submit("The request to revoke lease " + lease,
-							Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease))))
+			for (List<Long> batch : Lists.partition(held, this.maxPending)) {
+				CompletableFuture<?>[] revoked = batch.stream()
+					.map((lease) -> this.writes.submit("The request to revoke lease " + lease,
+							LeaseCommands.revoke(lease), CLOSE_LIMIT))
 					.toArray(CompletableFuture[]::new);
 				CompletableFuture.allOf(revoked).get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 			}
-			submit("The request to close the session",
-					Command.newBuilder().setSessionClose(SessionClose.getDefaultInstance()))
+			Command close = Command.newBuilder().setSessionClose(SessionClose.getDefaultInstance()).build();
+			this.writes.submit("The request to close the session", close, CLOSE_LIMIT)
 				.get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
@@ -282,10 +282,6 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-	}
-
-	private CompletableFuture<Reply> submit(String what, Command.Builder command) {
-		return this.writes.submit(what, command.build(), CLOSE_LIMIT);
 	}
 
 }

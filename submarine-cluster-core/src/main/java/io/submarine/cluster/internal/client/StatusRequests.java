@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 
 import io.submarine.cluster.ServerAddress;
@@ -58,7 +59,7 @@ final class StatusRequests {
 
 	private long askedAllAt;
 
-	private boolean askAllPlanned;
+	private final AtomicBoolean askAllPlanned = new AtomicBoolean();
 
 	StatusRequests(ClientThread thread, ServerRoutes routes, Listener listener) {
 		this.thread = thread;
@@ -102,14 +103,12 @@ final class StatusRequests {
 	}
 
 	private void planAskAll() {
-		if (!this.askAllPlanned) {
-			this.askAllPlanned = true;
-			this.thread.schedule(this::askAll, Math.max(0, this.askedAllAt + ASK_ALL_PAUSE - this.thread.nanoTime()));
-		}
+		long pause = Math.max(0, this.askedAllAt + ASK_ALL_PAUSE - this.thread.nanoTime());
+		this.thread.loop.scheduleOnce(this.askAllPlanned, this::askAll, pause);
 	}
 
 	private void askAll() {
-		this.askAllPlanned = false;
+
 		this.askedAllAt = this.thread.nanoTime();
 		for (ServerAddress server : this.routes.servers()) {
 			ServerRoute route = this.routes.to(server);

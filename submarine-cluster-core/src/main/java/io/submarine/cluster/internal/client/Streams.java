@@ -245,11 +245,6 @@ final class Streams {
 				.listen(TopicListenRequest.newBuilder().setDataSet(dataSet).setPublisher(this.publisher).build(), to);
 		}
 
-		@Override
-		TopicBatch advance(TopicBatch batch) {
-			return batch;
-		}
-
 	}
 
 	/**

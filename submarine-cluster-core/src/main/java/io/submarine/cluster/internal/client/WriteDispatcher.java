@@ -47,7 +47,7 @@ final class WriteDispatcher {
 	 */
 	private static final int MAX_IMMEDIATE_RETRIES = 3;
 
-	private final WriteQueue queue;
+	final WriteQueue queue;
 
 	private final ClientThread thread;
 
@@ -322,13 +322,6 @@ final class WriteDispatcher {
 		}
 	}
 
-	/**
-	 * Lets the next answered write trigger another cancellation.
-	 */
-	void cancellationFailed(PendingWrite write) {
-		this.queue.cancellationFailed(write);
-	}
-
 	void waits(PendingWrite write, long now) {
 		if (this.queue.isSentBefore(write, now - SLOW_ANSWER_NANOS)) {
 			this.router.verify();
@@ -363,13 +356,6 @@ final class WriteDispatcher {
 		return ExceptionTranslator.unknown(write.what,
 				"the write was sent to %s, but %s".formatted((last != null) ? last.leader : "no server", why),
 				write.id(), write.failure);
-	}
-
-	/**
-	 * Rejects further writes. Writes that are already in flight continue.
-	 */
-	void close() {
-		this.queue.close();
 	}
 
 }

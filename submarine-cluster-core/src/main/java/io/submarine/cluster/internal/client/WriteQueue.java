@@ -474,6 +474,7 @@ final class WriteQueue {
 		return cancellations;
 	}
 
+	/** Lets the next answered write trigger another cancellation. */
 	synchronized void cancellationFailed(PendingWrite write) {
 		write.canceling = false;
 		this.cancellationDue = true;

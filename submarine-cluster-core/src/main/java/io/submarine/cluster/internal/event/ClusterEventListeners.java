@@ -207,7 +207,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 					("Listener method %s would never be called. A FeedGap method is notified when other "
 							+ "listener methods of the same bean miss events, but this bean has no other listener "
 							+ "methods. Move the method to the bean that handles the events.")
-						.formatted(gapMethods.get(0).method()));
+						.formatted(gapMethods.get(0).method));
 		}
 		listeners.forEach((method) -> method.callAfterGap(gapMethods));
 		return listeners;
@@ -216,10 +216,10 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	private void add(String id, List<ListenerMethod> methods) {
 		ListenerMethod first = methods.get(0);
 		ListenerTarget target = (first.order() != null) ? new OrderedMethods(id, methods) : first;
-		String autoStartup = first.resolve(first.annotation().autoStartup());
-		ListenerContainer.Options options = new ListenerContainer.Options(first.annotation().ownEvents(),
+		String autoStartup = first.resolve(first.annotation.autoStartup());
+		ListenerContainer.Options options = new ListenerContainer.Options(first.annotation.ownEvents(),
 				autoStartup.isEmpty() || Boolean.parseBoolean(autoStartup), true);
-		String selected = first.resolve(first.annotation().cluster());
+		String selected = first.resolve(first.annotation.cluster());
 		String name = selected.isEmpty() ? beans().getBean(Cluster.class).name() : selected;
 		Optional<EventSource> source = clusters().stream().filter((cluster) -> cluster.name().equals(name)).findFirst();
 		if (source.isEmpty() && !selected.isEmpty()) {
@@ -235,14 +235,14 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	private synchronized void add(ListenerContainer listener) {
-		if (this.listeners.putIfAbsent(listener.id(), listener) != null) {
+		if (this.listeners.putIfAbsent(listener.id, listener) != null) {
 			throw new IllegalArgumentException(
 					("Two listeners have the same ID '%s'. Give one of them a different ID, or annotate both "
 							+ "methods with @Order so that they share one listener.")
-						.formatted(listener.id()));
+						.formatted(listener.id));
 		}
 		observe(listener);
-		if (this.running && listener.isAutoStartup()) {
+		if (this.running && listener.autoStartup) {
 			listener.start();
 		}
 	}
@@ -296,7 +296,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	private void observe(ListenerContainer listener) {
-		listener.observe(this.observers.create(listener.cluster(), listener.id(), listener::lag));
+		listener.observe(this.observers.create(listener.cluster(), listener.id, listener::lag));
 	}
 
 	/**
@@ -318,7 +318,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	@Override
 	public synchronized void start() {
 		this.running = true;
-		this.listeners.values().stream().filter(ListenerContainer::isAutoStartup).forEach(ListenerContainer::start);
+		this.listeners.values().stream().filter((listener) -> listener.autoStartup).forEach(ListenerContainer::start);
 	}
 
 	/**

@@ -174,15 +174,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private boolean store(Outbox.Kind kind, Supplier<EventMessage> event) {
-		for (Outbox outbox : this.outboxes) {
-			if (outbox.isAvailable()) {
-				EventMessage message = event.get();
-				this.observed.store(message.toPublish(),
-						(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
-				return true;
-			}
+		Outbox outbox = availableOutbox();
+		if (outbox != null) {
+			this.observed.store(event.get().toPublish(),
+					(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
 		}
-		return false;
+		return outbox != null;
 	}
 
 	/** Returns the outbox of the calling thread's transaction, or null if it has none. */

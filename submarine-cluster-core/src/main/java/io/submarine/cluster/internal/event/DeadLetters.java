@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * Publishes a {@link DeadLetter} for each event that a listener failed to handle. The
  * listener does not continue with the next event until this step has finished.
  */
-final class DeadLetters {
+record DeadLetters(String listener, ClusterEventTemplate events, Supplier<ListenerObserver> observer) {
 
 	private static final Logger logger = Loggers.get(ClusterEventListener.class);
 
@@ -34,18 +34,6 @@ final class DeadLetters {
 	private static final long PAUSE_MILLIS = 1_000;
 
 	private static final int MAX_ERROR = 1_000;
-
-	private final String listener;
-
-	private final ClusterEventTemplate events;
-
-	private final Supplier<ListenerObserver> observer;
-
-	DeadLetters(String listener, ClusterEventTemplate events, Supplier<ListenerObserver> observer) {
-		this.listener = listener;
-		this.events = events;
-		this.observer = observer;
-	}
 
 	/**
 	 * Publishes a dead letter, retrying transient failures indefinitely. Blocking the

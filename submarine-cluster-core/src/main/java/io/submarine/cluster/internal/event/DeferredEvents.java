@@ -20,6 +20,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Publishes the events of transactions that cannot use an {@link Outbox}, after the
  * commit. Events are retried until the cluster has accepted them. Because they exist only
@@ -45,10 +47,10 @@ final class DeferredEvents {
 	/** The events that wait for a retry, in order. Modified only under the monitor. */
 	private final Queue<EventMessage> backlog = new ConcurrentLinkedQueue<>();
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private int count;
 
+	@GuardedBy("this")
 	private long bytes;
 
 	DeferredEvents(ClusterEventTemplate template) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.event;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.Observation;
@@ -117,7 +118,8 @@ final class EventDelivery {
 	 * satisfy the listener's condition.
 	 */
 	private boolean handle(EventPublished event) throws Exception {
-		Observation observation = observation(event);
+		Observation observation = new ClusterObservations(this.events.settings.observations(), this.events.cluster())
+			.listen(this.listener, event);
 		this.lastCall = observation;
 		ClusterEvent<?> read;
 		try {
@@ -139,12 +141,13 @@ final class EventDelivery {
 		return true;
 	}
 
-	private Observation observation(EventPublished event) {
-		return ClusterObservations.listen(this.events.settings.observations(), this.events.cluster(), this.listener,
-				event);
-	}
-
-	private boolean attempt(Object what, Callable<Boolean> call, StopSignal stop, LastFailure lastFailure) {
+	/**
+	 * Makes a call with retries. {@code lastFailure} receives the number of attempts and
+	 * the last error. Both it and this method return false if the listener is stopped
+	 * before they have finished.
+	 */
+	private boolean attempt(Object what, Callable<Boolean> call, StopSignal stop,
+			BiPredicate<Integer, Throwable> lastFailure) {
 		Clock clock = this.events.client.scheduler().clock();
 		BackOffExecution pauses = this.events.settings.retries().start();
 		for (int attempt = 1;; attempt++) {
@@ -168,7 +171,7 @@ final class EventDelivery {
 				if (pause == BackOffExecution.STOP) {
 					logger.error("Listener '{}' failed to handle {} on attempt {} and will not retry", this.listener,
 							what, attempt, ex);
-					return lastFailure.handle(attempt, ex);
+					return lastFailure.test(attempt, ex);
 				}
 				logger.warn("Listener '{}' failed to handle {} on attempt {}. Retrying in {} ms. Cause: {}",
 						this.listener, what, attempt, pause, ex.toString());
@@ -189,17 +192,6 @@ final class EventDelivery {
 		if (!stop.isGiven() && Thread.interrupted()) {
 			logger.debug("Cleared the interrupt flag that a listener method left set on its thread");
 		}
-	}
-
-	@FunctionalInterface
-	private interface LastFailure {
-
-		/**
-		 * Handles the failure of the last attempt. Returns false if the listener is
-		 * stopped before the handling has finished.
-		 */
-		boolean handle(int attempts, Throwable error);
-
 	}
 
 	/**

@@ -22,11 +22,11 @@ final class ListenerContainer implements Lifecycle {
 
 	private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
-	private final String id;
+	final String id;
 
 	private final ClusterEventTemplate events;
 
-	private final boolean autoStartup;
+	final boolean autoStartup;
 
 	private final ListenerPosition position;
 
@@ -66,16 +66,8 @@ final class ListenerContainer implements Lifecycle {
 		return ID.matcher(text).matches();
 	}
 
-	String id() {
-		return this.id;
-	}
-
 	String cluster() {
 		return this.events.cluster();
-	}
-
-	boolean isAutoStartup() {
-		return this.autoStartup;
 	}
 
 	/** See {@link ListenerPosition#neededSince}. */

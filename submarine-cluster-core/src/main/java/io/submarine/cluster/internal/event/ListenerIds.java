@@ -2,15 +2,14 @@ package io.submarine.cluster.internal.event;
 
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+
+import com.google.common.hash.Hashing;
 
 /**
  * Assigns listener IDs. An ID that is set in the annotation takes precedence. Otherwise
@@ -20,9 +19,9 @@ import java.util.stream.Collectors;
  */
 final class ListenerIds {
 
-	private static final int HASH_BYTES = 8;
+	private static final int HASH_CHARS = 16;
 
-	private static final int MAX_NAME = 100 - 1 - 2 * HASH_BYTES;
+	private static final int MAX_NAME = 100 - 1 - HASH_CHARS;
 
 	/**
 	 * The IDs that more than one method would use. IDs are compared in lowercase because
@@ -33,7 +32,7 @@ final class ListenerIds {
 	ListenerIds(List<ListenerMethod> methods) {
 		Set<String> once = new HashSet<>();
 		for (ListenerMethod method : methods) {
-			String given = method.resolve(method.annotation().id());
+			String given = method.resolve(method.annotation.id());
 			String id = lower(given.isEmpty() ? name(method) : given);
 			if (!once.add(id)) {
 				this.ambiguous.add(id);
@@ -42,7 +41,7 @@ final class ListenerIds {
 	}
 
 	String of(ListenerMethod listener) {
-		String given = listener.resolve(listener.annotation().id());
+		String given = listener.resolve(listener.annotation.id());
 		if (!given.isEmpty()) {
 			return given;
 		}
@@ -53,18 +52,19 @@ final class ListenerIds {
 		if (own && ListenerContainer.isId(name)) {
 			return name;
 		}
-		Method method = listener.method();
+		Method method = listener.method;
 		String parameters = Arrays.stream(method.getParameterTypes())
 			.map(Class::getSimpleName)
 			.collect(Collectors.joining("-"));
-		String signature = listener.bean() + "." + method.getName()
+		String signature = listener.bean + "." + method.getName()
 				+ Arrays.stream(method.getParameterTypes()).map(Class::getName).toList();
 		String readable = clean(name + "-" + parameters).replaceFirst("^[^A-Za-z0-9]+", "");
-		return readable.substring(0, Math.min(readable.length(), MAX_NAME)) + "-" + hash(signature);
+		String hash = Hashing.sha256().hashString(signature, StandardCharsets.UTF_8).toString();
+		return readable.substring(0, Math.min(readable.length(), MAX_NAME)) + "-" + hash.substring(0, HASH_CHARS);
 	}
 
 	private static String name(ListenerMethod listener) {
-		return clean(listener.bean() + "." + listener.method().getName());
+		return clean(listener.bean + "." + listener.method.getName());
 	}
 
 	private static String clean(String text) {
@@ -73,16 +73,6 @@ final class ListenerIds {
 
 	private static String lower(String id) {
 		return id.toLowerCase(Locale.ROOT);
-	}
-
-	private static String hash(String text) {
-		try {
-			byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-			return HexFormat.of().formatHex(hash, 0, HASH_BYTES);
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException(ex);
-		}
 	}
 
 }

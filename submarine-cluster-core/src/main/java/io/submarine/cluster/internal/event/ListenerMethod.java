@@ -43,11 +43,11 @@ final class ListenerMethod implements ListenerTarget {
 
 	private final ConfigurableListableBeanFactory beans;
 
-	private final String bean;
+	final String bean;
 
-	private final Method method;
+	final Method method;
 
-	private final ClusterEventListener annotation;
+	final ClusterEventListener annotation;
 
 	private final ListenerResults results;
 
@@ -141,18 +141,6 @@ final class ListenerMethod implements ListenerTarget {
 		this.gapMethods = methods;
 	}
 
-	String bean() {
-		return this.bean;
-	}
-
-	Method method() {
-		return this.method;
-	}
-
-	ClusterEventListener annotation() {
-		return this.annotation;
-	}
-
 	@Override
 	public List<Class<?>> payloads() {
 		return this.payloads;
@@ -182,7 +170,7 @@ final class ListenerMethod implements ListenerTarget {
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(event, this.method, arguments(event),
 				NAMES);
 		context.setBeanResolver(new BeanFactoryResolver(this.beans));
-		context.addPropertyAccessor(new SpringRoot(arguments(event)));
+		context.addPropertyAccessor(new SpringRoot(List.of(arguments(event))));
 		context.setVariable("payload", event.payload());
 		return Boolean.TRUE.equals(this.condition.getValue(context, Boolean.class));
 	}
@@ -230,13 +218,7 @@ final class ListenerMethod implements ListenerTarget {
 	 * condition, so that conditions can be written as they are for
 	 * {@code @EventListener}.
 	 */
-	private static final class SpringRoot implements PropertyAccessor {
-
-		private final Object[] arguments;
-
-		SpringRoot(Object[] arguments) {
-			this.arguments = arguments;
-		}
+	private record SpringRoot(List<Object> arguments) implements PropertyAccessor {
 
 		@Override
 		public Class<?>[] getSpecificTargetClasses() {
@@ -250,7 +232,7 @@ final class ListenerMethod implements ListenerTarget {
 
 		@Override
 		public TypedValue read(EvaluationContext context, @Nullable Object target, String name) {
-			return new TypedValue(name.equals("event") ? target : this.arguments);
+			return new TypedValue(name.equals("event") ? target : this.arguments.toArray());
 		}
 
 		@Override

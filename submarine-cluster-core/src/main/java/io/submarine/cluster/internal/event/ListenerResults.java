@@ -27,18 +27,9 @@ import org.springframework.util.ClassUtils;
  * complete, and publishes the resulting values as Spring application events, as
  * {@code @EventListener} does.
  */
-final class ListenerResults {
+record ListenerResults(Method method, ApplicationEventPublisher events) {
 
 	private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
-
-	private final Method method;
-
-	private final ApplicationEventPublisher events;
-
-	ListenerResults(Method method, ApplicationEventPublisher events) {
-		this.method = method;
-		this.events = events;
-	}
 
 	private static boolean isPresent(String name) {
 		return ClassUtils.isPresent(name, ListenerResults.class.getClassLoader());

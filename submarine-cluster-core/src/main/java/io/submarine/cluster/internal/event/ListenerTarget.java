@@ -23,12 +23,7 @@ interface ListenerTarget {
 	}
 
 	default boolean takes(Class<?> payload) {
-		for (Class<?> wanted : payloads()) {
-			if (wanted.isAssignableFrom(payload)) {
-				return true;
-			}
-		}
-		return false;
+		return payloads().stream().anyMatch((wanted) -> wanted.isAssignableFrom(payload));
 	}
 
 	/**

@@ -33,11 +33,11 @@ final class OrderedMethods implements ListenerTarget {
 			.sorted(Comparator.comparing((method) -> Objects.requireNonNullElse(method.order(), 0)))
 			.toList();
 		this.payloads = methods.stream().flatMap((method) -> method.payloads().stream()).distinct().toList();
-		ClusterEventListener first = methods.get(0).annotation();
+		ClusterEventListener first = methods.get(0).annotation;
 		if (!methods.stream()
-			.allMatch((method) -> method.isRaw() == isRaw() && method.annotation().cluster().equals(first.cluster())
-					&& method.annotation().ownEvents() == first.ownEvents()
-					&& method.annotation().autoStartup().equals(first.autoStartup()))) {
+			.allMatch((method) -> method.isRaw() == isRaw() && method.annotation.cluster().equals(first.cluster())
+					&& method.annotation.ownEvents() == first.ownEvents()
+					&& method.annotation.autoStartup().equals(first.autoStartup()))) {
 			throw new IllegalArgumentException(
 					("The methods that share listener '%s' must have the same 'cluster', 'ownEvents' and "
 							+ "'autoStartup' attributes, and either all or none of them must take raw JSON (byte[])")

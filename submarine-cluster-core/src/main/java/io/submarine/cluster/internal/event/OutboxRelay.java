@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.NotAppliedException;
@@ -63,7 +64,8 @@ public final class OutboxRelay {
 
 	private final AtomicLong startedPasses = new AtomicLong();
 
-	/** The number of the last pass that left no rows behind. Guarded by the lock. */
+	/** The number of the last pass that left no rows behind. */
+	@GuardedBy("lock")
 	private long completedPass;
 
 	OutboxRelay(ClusterClient client, String name, Duration timeout) {

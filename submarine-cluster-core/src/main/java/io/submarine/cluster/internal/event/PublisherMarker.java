@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.EntryDeleted;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
@@ -17,13 +18,14 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * An entry that tells listeners when this instance may have lost events. The entry is
@@ -44,7 +46,7 @@ final class PublisherMarker {
 
 	private final BooleanSupplier hasUnsentEvents;
 
-	/** Guarded by "this". */
+	@GuardedBy("this")
 	private @Nullable CompletableFuture<LeaseKeeper> stored;
 
 	PublisherMarker(ClusterClient client, Duration timeout, BooleanSupplier hasUnsentEvents) {
@@ -95,8 +97,7 @@ final class PublisherMarker {
 		if (this.stored == null || this.stored.isCompletedExceptionally()
 				|| (this.stored.isDone() && !this.stored.join().isAlive())) {
 			Moment sentAt = this.client.scheduler().clock().now();
-			this.stored = write(
-					Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(TTL.toMillis())))
+			this.stored = write(LeaseCommands.grant(TTL).toBuilder())
 				.thenCompose((reply) -> store(reply.getLease().getId(), sentAt));
 		}
 		return this.stored;

@@ -1,15 +1,9 @@
 package io.submarine.cluster.internal.instance;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,7 +13,6 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
-import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -35,12 +28,8 @@ import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
-import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
-import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.store.TransientEntries;
-import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.task.JobTemplate;
@@ -64,23 +53,19 @@ public final class ClusterInstance implements EventSource {
 
 	private static final Logger log = Loggers.get(ClusterInstance.class);
 
-	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
+	final InstanceMode mode;
 
-	private static final Duration SHUTDOWN_CHECK = Duration.ofMillis(200);
-
-	private final InstanceMode mode;
-
-	private final Application application;
+	final Application application;
 
 	private final ProcessRole role;
 
-	private final QuorumWait quorumWait;
+	private final InstanceStartup startup;
 
-	private final StartupTimeout startupTimeout;
+	private final DrainControl drainControl;
 
-	private final @Nullable MonitoredServer server;
+	final @Nullable MonitoredServer server;
 
-	private final RoutedClusterClient client;
+	final RoutedClusterClient client;
 
 	private final ClusterRegistration registration;
 
@@ -105,29 +90,6 @@ public final class ClusterInstance implements EventSource {
 	private boolean publishing;
 
 	/**
-	 * The watches that beans have requested before {@link #start}, by description.
-	 */
-	private volatile Map<String, CompletableFuture<?>> watches = Map.of();
-
-	/**
-	 * Whether {@link #join} has ever been called. From then on, Spring handles SIGTERM.
-	 */
-	private volatile boolean started;
-
-	private volatile boolean applicationReady;
-
-	/**
-	 * Whether {@link #isReady} has ever returned {@code true}.
-	 */
-	private volatile boolean ready;
-
-	/**
-	 * Whether the application has started and is not shutting down. Guarded by the
-	 * monitor of the {@code locks} field.
-	 */
-	private boolean joined;
-
-	/**
 	 * Creates the components without starting them.
 	 * @param closeLater receives each component as soon as it has been created. The
 	 * caller must close the components in reverse order, because the client needs the
@@ -138,7 +100,7 @@ public final class ClusterInstance implements EventSource {
 		this.application = application;
 		this.role = settings.role();
 		this.mode = mode;
-		this.quorumWait = new QuorumWait(settings.awaitQuorum());
+		QuorumWait quorumWait = new QuorumWait(settings.awaitQuorum());
 		this.server = mode.server();
 		if (this.server != null) {
 			closeLater.accept(this.server);
@@ -150,17 +112,14 @@ public final class ClusterInstance implements EventSource {
 		closeLater.accept(this.client);
 		this.topics = application.topics(this.client);
 		this.client.addTopics(this.topics);
-		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
-				() -> !this.client.isRefused() && QuorumWait.pause(), this::abortOnShutdown);
-		this.client.setStartupWait(this.startupTimeout);
+		this.startup = new InstanceStartup(this.client, quorumWait, settings.startupTimeout(),
+				this.server == null || this.role.embedded(), () -> locks().endWaits());
+		this.client.setStartupWait(this.startup.timeout);
 		// The registration and the readiness also depend on status changes, and must not
 		// wait for a listener of the application.
 		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
 		publishViews(this.server, this.client, (before, now) -> {
-			if (this.applicationReady) {
-				// Check now, because the quorum may be lost again before the next probe.
-				checkReadiness();
-			}
+			this.startup.viewChanged();
 			statusEvents.execute(() -> application.viewChanged(before, now));
 		});
 
@@ -186,37 +145,8 @@ public final class ClusterInstance implements EventSource {
 		TaskTemplate template = application.tasks(this.engine, this.events::availableOutbox);
 		this.client.encodeTasksWith((task) -> template.encode((Task) task));
 		this.tasks = template;
-	}
-
-	private WaitLog newWaitLog() {
-		return new WaitLog(this.client.displayName(), this.client::view, this.client::unreached);
-	}
-
-	/**
-	 * Checks periodically whether the JVM is shutting down while the application context
-	 * is starting. Spring cannot close such a context, so startup code that waits for a
-	 * lock or for the future of an asynchronous call would otherwise outlast SIGTERM.
-	 */
-	private void abortOnShutdown() {
-		this.client.scheduler().schedule(() -> {
-			if (this.started || this.client.isStopped()) {
-				return;
-			}
-			if (QuorumWait.isJvmShuttingDown()) {
-				DaemonThreads.create("submarine-cluster-abort", this::failWaitingCalls).start();
-			}
-			else {
-				abortOnShutdown();
-			}
-		}, SHUTDOWN_CHECK, Runnable::run);
-	}
-
-	private void failWaitingCalls() {
-		this.locks.endWaits();
-		// A working client is still needed to release locks and to close the session.
-		if (!StartupTimeout.isUsable(view(), false)) {
-			this.client.stop();
-		}
+		this.drainControl = new DrainControl(this.client.displayName(), mode, this.registration, this.locks,
+				this.engine);
 	}
 
 	private static void publishViews(@Nullable MonitoredServer server, RoutedClusterClient client,
@@ -259,10 +189,6 @@ public final class ClusterInstance implements EventSource {
 		return this.client.view();
 	}
 
-	RetryQueueView retryQueue() {
-		return this.client.retryQueue();
-	}
-
 	@Override
 	public Optional<ClusterMember> self() {
 		return this.members.self();
@@ -296,19 +222,6 @@ public final class ClusterInstance implements EventSource {
 		return this.engine;
 	}
 
-	/**
-	 * Returns the application name, which is used as the prefix of this application's job
-	 * names.
-	 */
-	public String applicationName() {
-		return this.application.name();
-	}
-
-	/** Returns the name by which log messages refer to the cluster. */
-	String displayName() {
-		return this.client.displayName();
-	}
-
 	@Override
 	public ClusterEventTemplate events() {
 		return this.events;
@@ -337,10 +250,6 @@ public final class ClusterInstance implements EventSource {
 	/** Returns the server, or {@code null} if this instance is a client. */
 	@Nullable MonitoredServer monitoredServer() {
 		return this.role.server() ? this.server : null;
-	}
-
-	@Nullable MonitoredServer localServer() {
-		return this.server;
 	}
 
 	/** Returns the Raft server, or {@code null} for a client and in database mode. */
@@ -382,44 +291,12 @@ public final class ClusterInstance implements EventSource {
 			log.warn(warning);
 		}
 		this.locks.start();
-		this.watches = this.client.startAndOpen();
-		this.quorumWait.await(this.client, newWaitLog());
-		awaitWatches();
+		this.startup.startClient();
 		this.members.start();
 		if (!this.publishing) {
 			this.publishing = true;
 			this.members.listen(this.application::memberChanged);
 		}
-	}
-
-	/**
-	 * Returns the source of the state of database mode, or {@code null} with a server
-	 * list.
-	 */
-	@Nullable Supplier<DatabaseView> databaseView() {
-		return this.mode.databaseView();
-	}
-
-	/**
-	 * Waits up to {@link #WATCH_LIMIT} for the watches to open. If the cluster responds
-	 * in time, beans that cache entries have therefore loaded them before the application
-	 * receives its first request.
-	 */
-	private void awaitWatches() {
-		long begun = Clock.SYSTEM.nanoTime();
-		while (!areWatchesOpen()) {
-			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
-				log.warn("The watches {} are not open yet, because no server responded within {} s. The "
-						+ "application continues to start without them. The watches will open as soon as a server "
-						+ "responds.", this.watches.keySet(), WATCH_LIMIT.toSeconds());
-				return;
-			}
-			QuorumWait.pauseStartup("for its watches to open");
-		}
-	}
-
-	private boolean areWatchesOpen() {
-		return this.watches.values().stream().allMatch(CompletableFuture::isDone);
 	}
 
 	/**
@@ -431,7 +308,7 @@ public final class ClusterInstance implements EventSource {
 	 * no longer called. Calls that are waiting for a lock fail.
 	 */
 	public void prepareToClose() {
-		this.startupTimeout.end();
+		this.startup.timeout.end();
 		this.members.listen(null);
 		this.locks.endWaits();
 	}
@@ -457,12 +334,11 @@ public final class ClusterInstance implements EventSource {
 	 * Signals that the application has finished starting.
 	 */
 	public void applicationReady() {
-		this.startupTimeout.end();
+		this.startup.timeout.end();
 		if (this.server != null) {
 			this.server.applicationReady();
 		}
-		this.applicationReady = true;
-		checkReadiness();
+		this.startup.applicationReady();
 	}
 
 	/**
@@ -476,31 +352,16 @@ public final class ClusterInstance implements EventSource {
 	 * joined early during a long startup may have lost contact again in the meantime.
 	 */
 	public boolean isReady() {
-		checkReadiness();
-		return this.ready;
-	}
-
-	private void checkReadiness() {
-		if (!this.ready
-				&& (this.server == null || this.role.embedded() || view().status() == ClusterStatus.AVAILABLE)) {
-			this.ready = true;
-		}
+		return this.startup.checkReadiness();
 	}
 
 	/**
 	 * Registers this instance as a member and, unless it is drained, makes it a candidate
 	 * in its leader elections.
 	 */
-	public synchronized void join() {
-		this.started = true;
-		this.registration.start();
-		synchronized (this.locks) {
-			this.joined = true;
-			if (!isDrained()) {
-				this.locks.joinElections();
-				this.engine.start();
-			}
-		}
+	public void join() {
+		this.startup.joined = true;
+		this.drainControl.join();
 	}
 
 	/**
@@ -509,17 +370,11 @@ public final class ClusterInstance implements EventSource {
 	 * @return a future that completes when this instance has resigned
 	 */
 	public CompletableFuture<?> leave() {
-		this.startupTimeout.end();
+		this.startup.timeout.end();
 		if (this.server != null) {
 			this.server.applicationStopping();
 		}
-		CompletableFuture<?> resigned;
-		synchronized (this.locks) {
-			this.joined = false;
-			resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(true));
-		}
-		this.registration.stop();
-		return resigned;
+		return this.drainControl.leave();
 	}
 
 	/**
@@ -537,71 +392,13 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	@Override
-	public synchronized void drain(Duration timeout) {
-		if (isDrained()) {
-			return;
-		}
-		if (this.server != null) {
-			this.server.avoidLeadership(true);
-		}
-		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(false), runsEnded());
-		this.registration.drain();
-		awaitJobs(resigned, timeout);
-		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
-				+ "and does not take part in leader elections.", this.client.displayName());
-		ClusterServer raft = raftServer();
-		if (raft != null && raft.view().role() == RaftRole.LEADER) {
-			handOver(raft, timeout);
-		}
-	}
-
-	private void awaitJobs(Future<?> resigned, Duration timeout) {
-		try {
-			resigned.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			log.info(
-					"Jobs of cluster '{}' are still running on this instance while it is being drained. "
-							+ "Other instances will take over these jobs when the current runs have finished.",
-					this.client.displayName());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	private void handOver(ClusterServer leader, Duration timeout) {
-		if (leader.reachableServers().size() < 2) {
-			log.info("This instance is drained but remains the Raft leader of cluster '{}', because no other "
-					+ "server is responding", this.client.displayName());
-			return;
-		}
-		try {
-			leader.transferLeadership(timeout).join();
-		}
-		catch (CompletionException ex) {
-			log.info("This instance is drained but remains the Raft leader of cluster '{}' until another "
-					+ "server can take over. Cause: {}", this.client.displayName(), ex.getMessage());
-		}
+	public void drain(Duration timeout) {
+		this.drainControl.drain(timeout);
 	}
 
 	@Override
-	public synchronized void undrain() {
-		if (!isDrained()) {
-			return;
-		}
-		if (this.server != null && this.server.isRunning()) {
-			this.server.avoidLeadership(false);
-		}
-		this.registration.undrain();
-		synchronized (this.locks) {
-			if (this.joined) {
-				this.locks.joinElections();
-				this.engine.start();
-			}
-		}
-		log.info("This instance is no longer drained and is back in service in cluster '{}'",
-				this.client.displayName());
+	public void undrain() {
+		this.drainControl.undrain();
 	}
 
 	@Override

@@ -35,9 +35,9 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterInstance> instances) {
 		for (ClusterInstance instance : instances) {
 			if (instance.name().equals(cluster.name())) {
-				return new ClusterParts(cluster, instance.monitoredServer(), instance.localServer(),
-						instance.databaseView(), instance::retryQueue,
-						new Services(instance.name(), instance.displayName(), instance.applicationName(),
+				return new ClusterParts(cluster, instance.monitoredServer(), instance.server,
+						instance.mode.databaseView(), instance.client::retryQueue,
+						new Services(instance.name(), instance.client.displayName(), instance.application.name(),
 								instance.members(), instance.locks(), instance.engine(), instance.jobs(),
 								instance.tasks(), instance.events(), instance.topics(), instance.transientEntries()));
 			}

@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Lets the calls of a starting application wait for the cluster. All calls share one
  * deadline, which is measured from the first call. An application that catches the
@@ -41,8 +43,9 @@ final class StartupTimeout implements StartupWait {
 	private final AtomicBoolean over = new AtomicBoolean();
 
 	/**
-	 * The time of the first call. Guarded by {@code this}.
+	 * The time of the first call.
 	 */
+	@GuardedBy("this")
 	private @Nullable Long firstCallNanos;
 
 	StartupTimeout(Duration limit, ClusterClient client, WaitLog log, Clock clock, Pause pause, Runnable firstCall) {

@@ -5,6 +5,8 @@
  * instance is a server), the client, the member registration, the member directory,
  * locks, jobs, and the templates for events and the key-value store. The steps that
  * differ between a server list and database mode are in {@code InstanceMode}.
+ * {@code InstanceStartup} has the waits of the startup and the readiness, and
+ * {@code DrainControl} has joining, leaving and draining.
  * <p>
  * <b>Startup</b>
  * <ol>

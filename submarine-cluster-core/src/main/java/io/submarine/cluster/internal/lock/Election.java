@@ -25,11 +25,9 @@ final class Election implements LeaderElection {
 
 	private static final Logger logger = Loggers.get(LeaderElection.class);
 
-	static final String PURPOSE = "election";
-
 	private final String name;
 
-	private final TicketLocks locks;
+	private final LockQueues queues;
 
 	private final Loop steps;
 
@@ -54,9 +52,9 @@ final class Election implements LeaderElection {
 	 */
 	private @Nullable LeadershipEvent published;
 
-	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
+	Election(String name, LockQueues queues, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
 		this.name = name;
-		this.locks = locks;
+		this.queues = queues;
 		this.steps = steps;
 		this.pause = pause;
 		this.listener = listener;
@@ -81,7 +79,7 @@ final class Election implements LeaderElection {
 	@Override
 	public Optional<String> leader() {
 		if (isLeader()) {
-			return Optional.of(this.locks.self());
+			return Optional.of(this.queues.self());
 		}
 		// Ignore a ticket that carries this instance's member ID. This instance is not
 		// the leader, so the ticket belongs either to a lost lock or to a killed process
@@ -89,7 +87,7 @@ final class Election implements LeaderElection {
 		return Optional.ofNullable(this.waiter)
 			.map((waiting) -> waiting.holder)
 			.map((ticket) -> Ticket.of(ticket).holder())
-			.filter((id) -> !id.equals(this.locks.self()));
+			.filter((id) -> !id.equals(this.queues.self()));
 	}
 
 	synchronized void join() {
@@ -112,7 +110,7 @@ final class Election implements LeaderElection {
 	}
 
 	private Loop.Task scheduleListenerWarning() {
-		return this.locks
+		return this.queues
 			.schedule(
 					() -> logger
 						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "
@@ -125,7 +123,7 @@ final class Election implements LeaderElection {
 		if (!this.candidate || this.waiter != null) {
 			return;
 		}
-		Waiter waiting = this.locks.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, PURPOSE));
+		Waiter waiting = this.queues.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, Ticket.CANDIDACY));
 		this.waiter = waiting;
 		var unused = waiting.answered.thenRunAsync(Callbacks.logged(() -> {
 			if (this.published == null && !waiting.result.isDone()) {
@@ -182,7 +180,7 @@ final class Election implements LeaderElection {
 		this.leadership = null;
 		publishStepDown();
 		if (waiting != null) {
-			this.released = this.locks.cancel(waiting);
+			this.released = this.queues.cancel(waiting);
 		}
 	}
 

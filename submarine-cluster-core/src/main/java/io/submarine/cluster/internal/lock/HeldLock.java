@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -24,6 +25,9 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * The {@link ClusterLock} that a caller receives after acquiring a lock.
@@ -51,6 +55,9 @@ final class HeldLock implements SettlingLock {
 
 	private final Consumer<String> onGivenUp;
 
+	/** Called on a thread that closes the lock inside a transaction. */
+	private final Consumer<ClusterLock> onKept;
+
 	/**
 	 * Tasks that run when the lock may have changed its state. They must not block.
 	 */
@@ -60,25 +67,29 @@ final class HeldLock implements SettlingLock {
 
 	/**
 	 * For each thread that has started an {@code onLost} callback, a future that
-	 * completes when the callback returns. Guarded by "this".
+	 * completes when the callback returns.
 	 */
+	@GuardedBy("this")
 	private final Map<Thread, Future<?>> begun = new HashMap<>();
 
 	/**
 	 * The first attempt to delete the ticket, or null if the lock has not been released
-	 * yet. Guarded by "this".
+	 * yet.
 	 */
+	@GuardedBy("this")
 	private @Nullable CompletableFuture<?> deletion;
 
 	/**
-	 * The number of open transactions in which the lock was closed. Guarded by "this".
+	 * The number of open transactions in which the lock was closed.
 	 */
+	@GuardedBy("this")
 	private int transactions;
 
 	/**
 	 * How often the lock was reopened, so that the callbacks of an earlier use do not
-	 * run. Guarded by "this".
+	 * run.
 	 */
+	@GuardedBy("this")
 	private int use;
 
 	private volatile boolean closed;
@@ -101,7 +112,7 @@ final class HeldLock implements SettlingLock {
 	private final CompletableFuture<Boolean> lostAtRelease = new CompletableFuture<>();
 
 	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, long period,
-			Supplier<CompletableFuture<?>> release, Consumer<String> onGivenUp) {
+			Supplier<CompletableFuture<?>> release, Consumer<String> onGivenUp, Consumer<ClusterLock> onKept) {
 		this.lockCalls = lockCalls;
 		this.lease = lease;
 		this.key = key;
@@ -109,6 +120,7 @@ final class HeldLock implements SettlingLock {
 		this.confirmedPeriod = period;
 		this.release = release;
 		this.onGivenUp = onGivenUp;
+		this.onKept = onKept;
 	}
 
 	@Override
@@ -203,9 +215,9 @@ final class HeldLock implements SettlingLock {
 				settled.complete(!wasLost());
 			}
 		};
-		Loop.Task limit = this.lockCalls.loop.schedule(() -> giveUp(
-				"the cluster has not confirmed the lock within %s s".formatted(ThreadLocks.MAX_DOUBT.toSeconds())),
-				ThreadLocks.MAX_DOUBT);
+		Loop.Task limit = this.lockCalls.loop.schedule(
+				() -> giveUp("the cluster has not confirmed the lock within %s s".formatted(MAX_DOUBT.toSeconds())),
+				MAX_DOUBT);
 		observe(check);
 		check.run();
 		return settled.whenComplete((held, failure) -> {
@@ -237,12 +249,7 @@ final class HeldLock implements SettlingLock {
 			}
 			this.begun.put(Thread.currentThread(), ended);
 		}
-		try {
-			task.run();
-		}
-		catch (Throwable ex) {
-			logger.error("The onLost callback for {} threw an exception", this, ex);
-		}
+		Callbacks.guard(task, (ex) -> logger.error("The onLost callback for {} threw an exception", this, ex));
 		ended.complete(null);
 	}
 
@@ -280,7 +287,7 @@ final class HeldLock implements SettlingLock {
 		this.hasCallbacks = false;
 		if (CallingThread.isInTransaction()) {
 			this.transactions++;
-			ThreadLocks.addAcquired(this);
+			this.onKept.accept(this);
 			AfterCompletion.run(this::transactionCompleted);
 		}
 		return this.transactions > 0;
@@ -363,7 +370,7 @@ final class HeldLock implements SettlingLock {
 	 */
 	private @Nullable String await(Future<?> done, long deadline) {
 		try {
-			done.get(deadline - this.lockCalls.nanoTime(), TimeUnit.NANOSECONDS);
+			Uninterruptibles.getUninterruptibly(done, deadline - this.lockCalls.nanoTime(), TimeUnit.NANOSECONDS);
 			return null;
 		}
 		catch (ExecutionException ex) {
@@ -372,11 +379,7 @@ final class HeldLock implements SettlingLock {
 		catch (TimeoutException ex) {
 			return "the cluster did not respond within the operation timeout";
 		}
-		catch (InterruptedException ex) {
-			String problem = await(done, deadline);
-			Thread.currentThread().interrupt();
-			return problem;
-		}
+
 	}
 
 	@Override

@@ -3,12 +3,16 @@ package io.submarine.cluster.internal.lock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -17,7 +21,6 @@ import io.submarine.cluster.internal.client.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
@@ -125,9 +128,12 @@ final class LockCalls implements Executor {
 		})));
 	}
 
-	CompletableFuture<Reply> grant(Duration ttl) {
-		return write("The request to grant a lease for locks",
-				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())));
+	NotAppliedException noAnswer() {
+		ClusterView view = this.client.view();
+		return new NotAppliedException(Reason.NO_QUORUM,
+				"The cluster did not respond within %s ms: %s".formatted(this.timeout.toMillis(),
+						Objects.requireNonNullElse(view.detail(), "the cluster is slow or unreachable")),
+				null);
 	}
 
 	/**

@@ -29,17 +29,6 @@ import io.submarine.cluster.internal.support.concurrent.Moment;
  */
 final class LockLease {
 
-	static final String STOPPED = "this instance has stopped using the cluster";
-
-	static final String ENDED = "the lease for this instance's locks has expired or was revoked";
-
-	static final String TICKET_DELETED = "one of this instance's lock entries was deleted from the cluster, or the lease for its "
-			+ "locks has expired or was revoked";
-
-	static final String REPLACED = "the cluster's data was replaced";
-
-	static final String STEP_FAILED = "an unexpected error interrupted the processing of this instance's locks";
-
 	/**
 	 * The number of renewals that are sent during the time for which the lease is
 	 * trusted.
@@ -169,9 +158,9 @@ final class LockLease {
 					+ "unavailable, this process was paused, the machine was suspended, or "
 					+ "the system clock was set forward)")
 				.formatted(this.trusted.get().toMillis());
-			case ENDED -> ENDED;
-			case REPLACED -> REPLACED;
-			case STOPPED -> STOPPED;
+			case ENDED -> LossReasons.ENDED;
+			case REPLACED -> LossReasons.REPLACED;
+			case STOPPED -> LossReasons.STOPPED;
 		};
 	}
 

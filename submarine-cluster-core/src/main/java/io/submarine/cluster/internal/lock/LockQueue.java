@@ -38,7 +38,9 @@ final class LockQueue {
 
 	private final String name;
 
-	private final TicketLocks locks;
+	private final Owner owner;
+
+	private final LockStatistics statistics;
 
 	private final LockCalls lockCalls;
 
@@ -56,9 +58,10 @@ final class LockQueue {
 
 	private final LogLimiter failureWarning = new LogLimiter();
 
-	LockQueue(String name, TicketLocks locks, LockCalls lockCalls) {
+	LockQueue(String name, Owner owner, LockCalls lockCalls, LockStatistics statistics) {
 		this.name = name;
-		this.locks = locks;
+		this.owner = owner;
+		this.statistics = statistics;
 		this.lockCalls = lockCalls;
 		this.backOff = lockCalls.backOff();
 	}
@@ -102,7 +105,7 @@ final class LockQueue {
 	void recover() {
 		this.preparing = false;
 		if (this.turn != null) {
-			leaseLost(this.turn.lease, LockLease.STEP_FAILED);
+			leaseLost(this.turn.lease, LossReasons.STEP_FAILED);
 		}
 		else {
 			advance();
@@ -132,7 +135,7 @@ final class LockQueue {
 		}
 		Waiter first = first();
 		if (first == null) {
-			this.locks.forget(this.name, this);
+			this.owner.forget(this.name, this);
 			return;
 		}
 		this.preparing = true;
@@ -165,7 +168,7 @@ final class LockQueue {
 	}
 
 	private void begin() {
-		this.lockCalls.when(this.locks.lease(), (lease) -> {
+		this.lockCalls.when(this.owner.lease(), (lease) -> {
 			Waiter first = first();
 			// After a recovery, two preparations can be in progress at the same time.
 			if (this.turn == null && first != null && lease.isAlive()) {
@@ -205,6 +208,23 @@ final class LockQueue {
 			logger.warn("This instance cannot join the queue for lock '{}' and will keep retrying. Cause: {}",
 					this.name, failure.getMessage());
 		}
+	}
+
+	/** Provides what the queues of all locks share. */
+	interface Owner {
+
+		/**
+		 * Returns the current lease, or requests a new lease if none exists yet or the
+		 * current lease is lost.
+		 */
+		CompletableFuture<LockLease> lease();
+
+		/** Returns the member ID of this instance. */
+		String self();
+
+		/** Discards a queue that has neither waiters nor a ticket. */
+		void forget(String name, LockQueue queue);
+
 	}
 
 	private enum State {
@@ -271,7 +291,7 @@ final class LockQueue {
 		}
 
 		void put() {
-			ByteString value = Ticket.value(this.requestedName, LockQueue.this.locks.self(), this.purpose,
+			ByteString value = Ticket.value(this.requestedName, LockQueue.this.owner.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
 			this.feed.add(LockQueue.this.name, this);
 			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(
@@ -285,7 +305,7 @@ final class LockQueue {
 				delete();
 			}
 			else if (rejected.reason() == Reason.LEASE_NOT_FOUND) {
-				this.lease.lose(LockLease.ENDED);
+				this.lease.lose(LossReasons.ENDED);
 			}
 			else if (isCurrent()) {
 				LockQueue.this.turn = null;
@@ -436,7 +456,7 @@ final class LockQueue {
 		public void deleted(String ticket) {
 			if (this.state == State.HELD) {
 				if (ticket.equals(this.key)) {
-					this.lease.lose(LockLease.TICKET_DELETED);
+					this.lease.lose(LossReasons.TICKET_DELETED);
 				}
 			}
 			else if (!isWaiting()) {
@@ -449,7 +469,7 @@ final class LockQueue {
 
 		private void lineChanged() {
 			if (!this.line.containsKey(this.key)) {
-				this.lease.lose(LockLease.ENDED);
+				this.lease.lose(LossReasons.ENDED);
 			}
 			else if (this.line.size() > 1 && isCurrent()) {
 				taken(oldest());
@@ -480,8 +500,8 @@ final class LockQueue {
 
 		private void offer(Waiter waiter, long period) {
 			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
-					oldest().getCreateRevision(), period, this::release, this::giveUp);
-			LockQueue.this.locks.countAcquired();
+					oldest().getCreateRevision(), period, this::release, this::giveUp, ThreadLocks::addAcquired);
+			LockQueue.this.statistics.held.incrementAndGet();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;
@@ -489,7 +509,7 @@ final class LockQueue {
 				taken(oldest());
 			}
 			else {
-				LockQueue.this.locks.countReleased();
+				LockQueue.this.statistics.held.decrementAndGet();
 			}
 		}
 
@@ -500,7 +520,7 @@ final class LockQueue {
 		private CompletableFuture<?> release() {
 			LockQueue.this.lockCalls.execute(() -> {
 				if (isCurrent()) {
-					LockQueue.this.locks.countReleased();
+					LockQueue.this.statistics.held.decrementAndGet();
 				}
 				delete();
 			});
@@ -518,7 +538,7 @@ final class LockQueue {
 					this.lease.givenUp.add(this.key);
 					lose(why);
 					end();
-					LockQueue.this.locks.schedule(() -> LockQueue.this.lockCalls.execute(() -> {
+					LockQueue.this.lockCalls.loop.schedule(() -> LockQueue.this.lockCalls.execute(() -> {
 						if (this.state == State.HELD) {
 							delete();
 						}
@@ -536,7 +556,8 @@ final class LockQueue {
 			if (this.state == State.HELD && this.lock != null) {
 				logger.warn("Lock '{}' is lost: {}. Another caller may now acquire the lock.", LockQueue.this.name,
 						why);
-				LockQueue.this.locks.countLost();
+				LockQueue.this.statistics.held.decrementAndGet();
+				LockQueue.this.statistics.lost.incrementAndGet();
 				this.lock.lost();
 			}
 			decide();

@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.internal.client.StartupWait;
+import io.submarine.cluster.internal.lock.LockObserver.Outcome;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -28,7 +29,7 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private final CompletableFuture<T> result = new CompletableFuture<>();
 
-	private final TicketLocks locks;
+	private final LockQueues queues;
 
 	private final LockCalls lockCalls;
 
@@ -40,10 +41,10 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private final Function<ClusterLock, ? extends CompletionStage<T>> work;
 
-	LockedWork(TicketLocks locks, LockCalls lockCalls, Executor callbacks, Waiter waiter, Duration wait,
+	LockedWork(LockQueues queues, Executor callbacks, Waiter waiter, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
-		this.locks = locks;
-		this.lockCalls = lockCalls;
+		this.queues = queues;
+		this.lockCalls = queues.lockCalls;
 		this.callbacks = callbacks;
 		this.wait = wait;
 		this.waiter = waiter;
@@ -70,8 +71,8 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private void await() {
 		long begun = this.lockCalls.nanoTime();
-		this.locks.enqueue(this.waiter);
-		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.locks.noAnswer()),
+		this.queues.enqueue(this.waiter);
+		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.lockCalls.noAnswer()),
 				this.lockCalls.timeout);
 		Loop.Task waitTimeout = this.lockCalls.loop.schedule(() -> {
 			var unused = this.waiter.answered.thenRun(Callbacks.logged(this.waiter::giveUp));
@@ -80,15 +81,15 @@ final class LockedWork<T extends @Nullable Object> {
 		var unusedToo = this.waiter.result.whenCompleteAsync(Callbacks.logged((lock, failure) -> {
 			unanswered.cancel();
 			waitTimeout.cancel();
-			this.locks.waited((lock != null) ? TicketLocks.Outcome.ACQUIRED
-					: (failure != null) ? TicketLocks.Outcome.FAILED : TicketLocks.Outcome.TAKEN, begun);
+			this.queues.statistics.waited(
+					(lock != null) ? Outcome.ACQUIRED : (failure != null) ? Outcome.FAILED : Outcome.TAKEN,
+					this.lockCalls.nanoTime() - begun);
 			if (lock != null) {
 				run(lock);
 			}
 			else {
-				this.locks.withdraw(this.waiter);
-				this.result.completeExceptionally(
-						(failure != null) ? TicketLocks.notAcquired(this.waiter, failure) : timedOut());
+				this.queues.withdraw(this.waiter);
+				this.result.completeExceptionally((failure != null) ? this.waiter.notAcquired(failure) : timedOut());
 			}
 		}), this.callbacks);
 	}

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.lock;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -22,13 +21,6 @@ import org.jspecify.annotations.Nullable;
  * or passed to another thread, while the acquiring thread has returned to its pool.
  */
 public final class ThreadLocks {
-
-	/**
-	 * How long work waits for a lock that is in doubt. This covers a database outage of a
-	 * minute and the reconnection. The wait needs a limit because a waiting transaction
-	 * keeps its row locks, which can block a new holder on the other side of a partition.
-	 */
-	public static final Duration MAX_DOUBT = Duration.ofMinutes(2);
 
 	// The sets are synchronized because any thread can close a lock.
 
@@ -123,8 +115,8 @@ public final class ThreadLocks {
 	/**
 	 * Returns a future that completes when a lock is no longer in doubt, with whether the
 	 * lock has protected all work so far. A lock that is not confirmed within
-	 * {@link #MAX_DOUBT} is lost. The future may complete on a thread that must not
-	 * block.
+	 * {@link SettlingLock#MAX_DOUBT} is lost. The future may complete on a thread that
+	 * must not block.
 	 */
 	public static CompletableFuture<Boolean> whenSettled(ClusterLock lock) {
 		return (lock instanceof SettlingLock held) ? held.whenSettled()

@@ -2,12 +2,10 @@ package io.submarine.cluster.internal.lock;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.regex.Pattern;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -36,6 +34,9 @@ import tools.jackson.databind.node.ObjectNode;
 public record Ticket(String key, long token, String holder, String since, String purpose, String displayName) {
 
 	static final String PREFIX = Keys.TICKETS;
+
+	/** The purpose of the ticket of a candidate in a leader election. */
+	static final String CANDIDACY = "election";
 
 	private static final String MARK = "/!";
 
@@ -66,7 +67,7 @@ public record Ticket(String key, long token, String holder, String since, String
 	 * @return {@code false} for the ticket of an ordinary lock
 	 */
 	public boolean isCandidacy() {
-		return Election.PURPOSE.equals(this.purpose);
+		return CANDIDACY.equals(this.purpose);
 	}
 
 	static String nameOf(String key) {
@@ -113,13 +114,7 @@ public record Ticket(String key, long token, String holder, String since, String
 	public static String hash(String text) {
 		ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
 		bytes.asCharBuffer().put(text);
-		try {
-			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.array()));
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("SHA-256 is not available, although every JVM is required to provide it",
-					ex);
-		}
+		return Hashing.sha256().hashBytes(bytes.array()).toString();
 	}
 
 	static ByteString value(String name, String holder, String purpose, Instant since) {

@@ -94,12 +94,9 @@ final class TicketFeed implements FeedFollower.Reader {
 	 */
 	void review() {
 		List.copyOf(this.readers.values()).forEach(Place::followIfHeld);
-		for (Place reader : this.readers.values()) {
-			if (reader.isFollowing()) {
-				return;
-			}
+		if (this.readers.values().stream().noneMatch(Place::isFollowing)) {
+			close();
 		}
-		close();
 	}
 
 	@Override
@@ -143,12 +140,12 @@ final class TicketFeed implements FeedFollower.Reader {
 
 	@Override
 	public void onReplaced(FeedGap gap, FeedCursor cursor) {
-		this.loseLease.accept(LockLease.REPLACED);
+		this.loseLease.accept(LossReasons.REPLACED);
 	}
 
 	@Override
 	public void onError(Throwable error, FeedCursor cursor) {
-		this.loseLease.accept(LockLease.STEP_FAILED);
+		this.loseLease.accept(LossReasons.STEP_FAILED);
 		logger.error("Failed to process a lock release from the change feed. This instance gives up its locks, and "
 				+ "waiting callers request their locks again.", error);
 	}
@@ -156,7 +153,7 @@ final class TicketFeed implements FeedFollower.Reader {
 	@Override
 	public void onEnd(FeedCursor cursor) {
 		close();
-		this.loseLease.accept(LockLease.STOPPED);
+		this.loseLease.accept(LossReasons.STOPPED);
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,31 +16,29 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StartupWait;
+import io.submarine.cluster.internal.lock.LockObserver.Outcome;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.support.caller.CallingThread;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
-import io.submarine.cluster.internal.support.concurrent.Moment;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Manages this instance's locks and elections in one cluster. No requests are sent until
@@ -49,35 +46,23 @@ import org.slf4j.Logger;
  */
 public final class TicketLocks implements ClusterLocks {
 
-	private static final Logger logger = Loggers.get(ClusterLocks.class);
-
 	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
 	static final int MAX_PENDING_CALLS = 10_000;
 
 	private final AtomicInteger pendingCalls = new AtomicInteger();
 
-	private final AtomicInteger held = new AtomicInteger();
-
-	private final AtomicLong lost = new AtomicLong();
-
 	private final UnstableNames unstableNames = new UnstableNames();
 
 	private final LockCalls lockCalls;
 
+	final LockQueues queues;
+
 	private final LongWaits longWaits;
-
-	private final Supplier<String> self;
-
-	private final Duration ttl;
 
 	private final Consumer<LeadershipEvent> events;
 
-	private volatile @Nullable Observer observer;
-
 	private volatile @Nullable Consumer<ClusterLock> onAcquired;
-
-	private volatile boolean stopped;
 
 	/**
 	 * The elections by name. Modified only while synchronized on "this".
@@ -85,17 +70,10 @@ public final class TicketLocks implements ClusterLocks {
 	private final Map<String, Election> elections = new ConcurrentSkipListMap<>();
 
 	/**
-	 * Whether this instance currently takes part in its elections. Guarded by "this".
+	 * Whether this instance currently takes part in its elections.
 	 */
+	@GuardedBy("this")
 	private boolean candidate;
-
-	// The fields below are accessed only on the LockCalls executor.
-
-	private final Map<String, LockQueue> queues = new HashMap<>();
-
-	private @Nullable LockLease lease;
-
-	private @Nullable CompletableFuture<LockLease> granting;
 
 	/**
 	 * Creates a lock manager that is ready for use.
@@ -114,22 +92,9 @@ public final class TicketLocks implements ClusterLocks {
 	TicketLocks(LockCalls lockCalls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
 		this.lockCalls = lockCalls;
 		this.longWaits = new LongWaits(lockCalls.loop);
-		this.self = self;
-		this.ttl = ttl;
+		this.queues = new LockQueues(lockCalls, self, ttl);
 		this.events = events;
-		lockCalls.afterFailedStep(this::recover);
-	}
 
-	/**
-	 * Gives up the lease after a protocol step has thrown, for example because the heap
-	 * was exhausted. The step may have left a ticket that nothing will ever delete, which
-	 * would block the lock on all instances for as long as the lease is renewed.
-	 */
-	private void recover() {
-		if (this.lease != null) {
-			this.lease.lose(LockLease.STEP_FAILED);
-		}
-		List.copyOf(this.queues.values()).forEach(LockQueue::recover);
 	}
 
 	@Override
@@ -188,12 +153,12 @@ public final class TicketLocks implements ClusterLocks {
 		long begun = this.lockCalls.nanoTime();
 		Outcome outcome = Outcome.FAILED;
 		try {
-			HeldLock lock = await(enqueue(waiter), begun + nanos);
+			HeldLock lock = await(this.queues.enqueue(waiter), begun + nanos);
 			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
 			return lock;
 		}
 		finally {
-			waited(outcome, begun);
+			this.queues.statistics.waited(outcome, this.lockCalls.nanoTime() - begun);
 		}
 	}
 
@@ -241,8 +206,7 @@ public final class TicketLocks implements ClusterLocks {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 			Waiter waiter = newWaiter(name, nanos, "");
-			return new LockedWork<T>(this, this.lockCalls, executor, waiter, Duration.ofNanos(nanos), work)
-				.start(startup);
+			return new LockedWork<T>(this.queues, executor, waiter, Duration.ofNanos(nanos), work).start(startup);
 		}
 		catch (NotAppliedException ex) {
 			return CompletableFuture.failedFuture(ex);
@@ -290,32 +254,12 @@ public final class TicketLocks implements ClusterLocks {
 		this.lockCalls.client.startupWait().await(false);
 	}
 
-	void waited(Outcome outcome, long begun) {
-		notifyObserver((observing) -> observing.waited(outcome, this.lockCalls.nanoTime() - begun));
-	}
-
-	/**
-	 * Calls the observer, which runs the application's meter registry. A failure must not
-	 * reach the caller, because a lock that was just granted would never be released.
-	 */
-	private void notifyObserver(Consumer<Observer> call) {
-		Observer observing = this.observer;
-		if (observing != null) {
-			try {
-				call.accept(observing);
-			}
-			catch (RuntimeException | Error ex) {
-				logger.warn("Failed to update the metrics for locks and elections. The locks are not affected.", ex);
-			}
-		}
-	}
-
 	private @Nullable HeldLock await(Waiter waiter, long deadline) {
 		Loop.Task warning = Loop.Task.DROPPED;
 		try {
 			if (!isDoneWithin(waiter.answered, this.lockCalls.timeout.toNanos())) {
-				var unused = cancel(waiter);
-				throw notAcquired(waiter, noAnswer());
+				var unused = this.queues.cancel(waiter);
+				throw waiter.notAcquired(this.lockCalls.noAnswer());
 			}
 			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
 				this.lockCalls.warnOfMisuse(waiter.name,
@@ -329,28 +273,20 @@ public final class TicketLocks implements ClusterLocks {
 			}
 			HeldLock lock = isDoneWithin(waiter.result, deadline - this.lockCalls.nanoTime()) ? waiter.result.get()
 					: null;
-			return (lock != null) ? lock : withdraw(waiter);
+			return (lock != null) ? lock : this.queues.withdraw(waiter);
 		}
 		catch (InterruptedException ex) {
-			var unused = cancel(waiter);
+			var unused = this.queues.cancel(waiter);
 			Thread.currentThread().interrupt();
-			throw notAcquired(waiter, Reason.INTERRUPTED, "the calling thread was interrupted", ex);
+			throw waiter.notAcquired(Reason.INTERRUPTED, "the calling thread was interrupted", ex);
 		}
 		catch (ExecutionException ex) {
-			var unused = cancel(waiter);
-			throw notAcquired(waiter, Objects.requireNonNullElse(ex.getCause(), ex));
+			var unused = this.queues.cancel(waiter);
+			throw waiter.notAcquired(Objects.requireNonNullElse(ex.getCause(), ex));
 		}
 		finally {
 			warning.cancel();
 		}
-	}
-
-	NotAppliedException noAnswer() {
-		ClusterView view = this.lockCalls.client.view();
-		return new NotAppliedException(Reason.NO_QUORUM,
-				"The cluster did not respond within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
-						Objects.requireNonNullElse(view.detail(), "the cluster is slow or unreachable")),
-				null);
 	}
 
 	private static boolean isDoneWithin(Future<?> future, long nanos) throws InterruptedException, ExecutionException {
@@ -363,110 +299,6 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
-	static NotAppliedException notAcquired(Waiter waiter, Throwable cause) {
-		return notAcquired(waiter,
-				(cause instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM,
-				cause.getMessage(), cause);
-	}
-
-	private static NotAppliedException notAcquired(Waiter waiter, Reason reason, @Nullable String why,
-			Throwable cause) {
-		return new NotAppliedException(reason, "Lock '%.400s' was not acquired. Cause: %s".formatted(waiter.name, why),
-				cause);
-	}
-
-	Waiter enqueue(Waiter waiter) {
-
-		this.lockCalls.execute(() -> {
-			if (this.stopped) {
-				waiter.result.completeExceptionally(stoppedFailure());
-			}
-			else {
-				this.queues.computeIfAbsent(waiter.storedName, (name) -> new LockQueue(name, this, this.lockCalls))
-					.add(waiter);
-			}
-		});
-		return waiter;
-	}
-
-	/**
-	 * Stops waiting for a lock and removes the waiter from its queue. Returns the lock if
-	 * it has already been granted, otherwise null.
-	 */
-	@Nullable HeldLock withdraw(Waiter waiter) {
-		HeldLock lock = waiter.giveUp();
-		this.lockCalls.execute(() -> {
-			LockQueue queue = this.queues.get(waiter.storedName);
-			if (queue != null) {
-				queue.remove(waiter);
-			}
-		});
-		return lock;
-	}
-
-	/**
-	 * Stops waiting for a lock, and releases the lock if it has already been granted.
-	 * Does not block.
-	 */
-	CompletableFuture<?> cancel(Waiter waiter) {
-		HeldLock lock = withdraw(waiter);
-		return (lock != null) ? lock.release() : CompletableFuture.completedFuture(true);
-	}
-
-	Loop.Task schedule(Runnable step, Duration delay) {
-		return this.lockCalls.loop.schedule(step, delay);
-	}
-
-	void forget(String name, LockQueue queue) {
-		this.queues.remove(name, queue);
-	}
-
-	void countAcquired() {
-		this.held.incrementAndGet();
-	}
-
-	void countReleased() {
-		this.held.decrementAndGet();
-	}
-
-	void countLost() {
-		this.held.decrementAndGet();
-		this.lost.incrementAndGet();
-	}
-
-	String self() {
-		return this.self.get();
-	}
-
-	/**
-	 * Returns the current lease, or requests a new lease if none exists yet or the
-	 * current lease is lost.
-	 */
-	CompletableFuture<LockLease> lease() {
-		if (this.lease != null && this.lease.isAlive()) {
-			return CompletableFuture.completedFuture(this.lease);
-		}
-		if (this.granting == null || this.granting.isDone()) {
-			Moment sentAt = this.lockCalls.loop.clock().now();
-			this.granting = this.lockCalls.grant(this.ttl).thenApplyAsync((reply) -> {
-				LockLease granted = new LockLease(this.lockCalls, reply.getLease().getId(), this.ttl, sentAt,
-						this::leaseLost);
-				this.lease = granted;
-				granted.start(this::trustChanged);
-				return granted;
-			}, this.lockCalls);
-		}
-		return this.granting;
-	}
-
-	private void trustChanged() {
-		List.copyOf(this.queues.values()).forEach(LockQueue::trustChanged);
-	}
-
-	private void leaseLost(LockLease ended, String why) {
-		List.copyOf(this.queues.values()).forEach((queue) -> queue.leaseLost(ended, why));
-	}
-
 	@Override
 	public synchronized LeaderElection election(String name) {
 		this.unstableNames.check(name);
@@ -476,11 +308,11 @@ public final class TicketLocks implements ClusterLocks {
 		}
 		var unused = Ticket.storedName(name);
 		Executor executor = this.lockCalls.client.callbacks(CallbackPool.ELECTION);
-		Election election = new Election(name, this,
-				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.ttl.dividedBy(3),
+		Election election = new Election(name, this.queues,
+				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.queues.ttl.dividedBy(3),
 				this.events);
 		this.elections.put(name, election);
-		notifyObserver((observing) -> observing.electionAdded(name, election));
+		this.queues.statistics.notifyObserver((observing) -> observing.electionAdded(name, election));
 		if (this.candidate) {
 			election.join();
 		}
@@ -507,11 +339,9 @@ public final class TicketLocks implements ClusterLocks {
 			.allOf(this.elections.values().stream().map(Election::resign).toArray(CompletableFuture[]::new));
 	}
 
-	/**
-	 * Allows locks to be acquired again after {@link #stop()}.
-	 */
+	/** Allows locks to be acquired again after {@link #stop()}. */
 	public void start() {
-		this.stopped = false;
+		this.queues.stopped = false;
 	}
 
 	/**
@@ -521,9 +351,9 @@ public final class TicketLocks implements ClusterLocks {
 	 * have time to stop their work.
 	 */
 	public void stop() {
-		this.stopped = true;
+		this.queues.stopped = true;
 		if (this.lockCalls.client.isRunning()) {
-			CompletableFuture.runAsync(this::endAll, this.lockCalls).join();
+			CompletableFuture.runAsync(this.queues::endAll, this.lockCalls).join();
 		}
 	}
 
@@ -532,29 +362,7 @@ public final class TicketLocks implements ClusterLocks {
 	 * lock can finish during shutdown. Later requests are processed normally.
 	 */
 	public void endWaits() {
-		this.lockCalls.execute(this::failWaiters);
-	}
-
-	private void failWaiters() {
-		this.queues.values().forEach((queue) -> queue.failAll(stoppedFailure()));
-	}
-
-	private void endAll() {
-		failWaiters();
-		if (this.lease != null && this.held.get() > 0) {
-			logger.warn(
-					"This instance is shutting down while it still holds locks that were not closed. Other "
-							+ "instances can acquire those locks when the lease expires, within {} ms.",
-					this.ttl.toMillis());
-			this.lease.lose(LockLease.STOPPED);
-		}
-		else if (this.lease != null) {
-			this.lease.end(LockLease.STOPPED);
-		}
-	}
-
-	private static NotAppliedException stoppedFailure() {
-		return new NotAppliedException(Reason.SERVER_UNAVAILABLE, LockLease.STOPPED, null);
+		this.lockCalls.execute(this.queues::failWaiters);
 	}
 
 	/**
@@ -584,43 +392,22 @@ public final class TicketLocks implements ClusterLocks {
 	 * elections.
 	 */
 	public int heldCount() {
-		return this.held.get();
+		return this.queues.statistics.held.get();
 	}
 
 	/**
 	 * Returns the total number of locks that this instance has lost.
 	 */
 	public long lostCount() {
-		return this.lost.get();
+		return this.queues.statistics.lost.get();
 	}
 
 	/**
 	 * Replaces the observer and reports all existing elections to the new observer.
 	 */
-	public synchronized void observe(Observer next) {
-		this.observer = next;
+	public synchronized void observe(LockObserver next) {
+		this.queues.statistics.observer = next;
 		this.elections.forEach(next::electionAdded);
-	}
-
-	/**
-	 * The outcome of an attempt to acquire a lock.
-	 */
-	public enum Outcome {
-
-		ACQUIRED, TAKEN, FAILED
-
-	}
-
-	/**
-	 * Callback interface for recording lock and election metrics. Implementations must
-	 * not block.
-	 */
-	public interface Observer {
-
-		void waited(Outcome outcome, long nanos);
-
-		void electionAdded(String name, LeaderElection election);
-
 	}
 
 }

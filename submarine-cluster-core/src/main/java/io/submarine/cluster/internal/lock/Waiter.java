@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.lock;
 
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.protocol.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,16 @@ final class Waiter {
 	@Nullable HeldLock giveUp() {
 		this.result.complete(null);
 		return this.result.isCompletedExceptionally() ? null : this.result.join();
+	}
+
+	NotAppliedException notAcquired(Throwable cause) {
+		return notAcquired((cause instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM,
+				cause.getMessage(), cause);
+	}
+
+	NotAppliedException notAcquired(Reason reason, @Nullable String why, Throwable cause) {
+		return new NotAppliedException(reason, "Lock '%.400s' was not acquired. Cause: %s".formatted(this.name, why),
+				cause);
 	}
 
 	enum Kind {

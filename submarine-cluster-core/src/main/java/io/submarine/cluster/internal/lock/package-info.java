@@ -5,8 +5,9 @@
  * {@link io.submarine.cluster.internal.lock.TicketLocks}.
  * <h2>Protocol</h2> To request a lock, an instance stores an entry, called a
  * {@code Ticket}, under the lock's name. The ticket with the lowest revision holds the
- * lock, and that revision is the fencing token. {@code LockQueue} performs the following
- * steps on behalf of the first local caller that is waiting for a lock:
+ * lock, and that revision is the fencing token. {@code LockQueues} keeps a
+ * {@code LockQueue} for each lock in use, which performs the following steps on behalf of
+ * the first local caller that is waiting for a lock:
  * <ol>
  * <li>Obtain the {@code LockLease}, which all tickets of this instance share.</li>
  * <li>Store the ticket. This takes one Raft log entry.</li>

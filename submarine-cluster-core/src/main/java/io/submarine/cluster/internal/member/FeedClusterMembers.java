@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -26,6 +24,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.member.MemberEvent;
@@ -35,6 +34,8 @@ import org.slf4j.Logger;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * {@link ClusterMembers} implementation that serves lookups from a local table of
@@ -85,8 +86,10 @@ public final class FeedClusterMembers implements ClusterMembers {
 	// once.
 	private volatile MemberTable table;
 
+	@GuardedBy("lock")
 	private @Nullable MemberEventQueue events;
 
+	@GuardedBy("lock")
 	private int stops;
 
 	private final Object reportsLock = new Object();
@@ -112,7 +115,8 @@ public final class FeedClusterMembers implements ClusterMembers {
 		this.reportPeriod = reportPeriod;
 		this.timeout = timeout;
 		this.table = MemberTable.empty(client.cluster());
-		this.reader = new MemberReader(this.client, timeout, () -> this.table.revision(), new Updates());
+		this.reader = new MemberReader(this.client, timeout, () -> this.table.revision(), this::onMembers,
+				this::onChanges);
 		this.readAt = this.client.scheduler().clock().nanoTime() - reportPeriod.toNanos();
 	}
 
@@ -328,16 +332,10 @@ public final class FeedClusterMembers implements ClusterMembers {
 	@Override
 	public Map<String, MemberReport> reports() {
 		MemberTable members = table();
-		try {
-			readReports().get(REPORTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("Could not refresh the member reports of cluster {}. The previous reports are used instead.",
-					this.client.displayName(), ex);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		Callbacks.await(readReports(), REPORTS_TIMEOUT,
+				(ex) -> logger.debug(
+						"Could not refresh the member reports of cluster {}. The previous reports are used instead.",
+						this.client.displayName(), ex));
 		Map<String, MemberReport> found = new HashMap<>();
 		members.members().values().forEach((known) -> {
 			MemberReport report = report(known);
@@ -407,48 +405,38 @@ public final class FeedClusterMembers implements ClusterMembers {
 				null);
 	}
 
-	/**
-	 * Applies the results of the {@link MemberReader} to the table and notifies the
-	 * listener. The reader makes one call at a time.
-	 */
-	private final class Updates implements MemberReader.Receiver {
+	private void onMembers(MemberReader.Members members) {
+		this.reports = members.reports();
+		List<MemberEvent> news = new ArrayList<>();
+		MemberTable.difference(this.table, members.table(), news::add);
+		show(members.table(), news);
+		this.loaded.countDown();
+	}
 
-		@Override
-		public void onMembers(MemberReader.Members members) {
-			FeedClusterMembers.this.reports = members.reports();
-			List<MemberEvent> news = new ArrayList<>();
-			MemberTable.difference(FeedClusterMembers.this.table, members.table(), news::add);
-			show(members.table(), news);
-			FeedClusterMembers.this.loaded.countDown();
-		}
+	private void onChanges(List<FeedItem> items) {
+		List<MemberEvent> news = new ArrayList<>();
+		show(this.table.after(items, news::add), news);
+	}
 
-		@Override
-		public void onChanges(List<FeedItem> items) {
-			List<MemberEvent> news = new ArrayList<>();
-			show(FeedClusterMembers.this.table.after(items, news::add), news);
-		}
-
-		private void show(MemberTable next, List<MemberEvent> news) {
-			MemberEventQueue queue;
-			FeedClusterMembers.this.lock.lock();
-			try {
-				FeedClusterMembers.this.table = next;
-				queue = FeedClusterMembers.this.events;
-				if (queue != null) {
-					queue.add(next, news);
-				}
-				if (!news.isEmpty()) {
-					FeedClusterMembers.this.changed.signalAll();
-				}
-			}
-			finally {
-				FeedClusterMembers.this.lock.unlock();
-			}
+	private void show(MemberTable next, List<MemberEvent> news) {
+		MemberEventQueue queue;
+		this.lock.lock();
+		try {
+			this.table = next;
+			queue = this.events;
 			if (queue != null) {
-				queue.deliver();
+				queue.add(next, news);
+			}
+			if (!news.isEmpty()) {
+				this.changed.signalAll();
 			}
 		}
-
+		finally {
+			this.lock.unlock();
+		}
+		if (queue != null) {
+			queue.deliver();
+		}
 	}
 
 }

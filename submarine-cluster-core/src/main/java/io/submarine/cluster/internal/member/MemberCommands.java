@@ -1,12 +1,8 @@
 package io.submarine.cluster.internal.member;
 
-import java.time.Duration;
-
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Get;
-import io.submarine.cluster.internal.protocol.LeaseGrant;
-import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Transaction;
@@ -24,17 +20,6 @@ final class MemberCommands {
 	static final long TOO_LATE = -1;
 
 	private MemberCommands() {
-	}
-
-	static Command grant(Duration ttl) {
-		return Command.newBuilder()
-			.setReservedKeys(true)
-			.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))
-			.build();
-	}
-
-	static Command revoke(long lease) {
-		return Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease)).build();
 	}
 
 	/**

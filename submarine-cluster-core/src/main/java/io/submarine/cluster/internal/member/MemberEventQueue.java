@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.member.MemberEvent;
 import org.slf4j.Logger;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * A bounded queue of the member events that a listener has not received yet. If the queue
@@ -31,13 +34,16 @@ final class MemberEventQueue {
 
 	private final Executor executor;
 
-	// All remaining fields are guarded by "this".
+	@GuardedBy("this")
 	private List<MemberEvent> waiting = new ArrayList<>();
 
+	@GuardedBy("this")
 	private boolean behind = true;
 
+	@GuardedBy("this")
 	private MemberTable known;
 
+	@GuardedBy("this")
 	private MemberTable current;
 
 	private volatile boolean closed;
@@ -88,15 +94,11 @@ final class MemberEventQueue {
 	}
 
 	private void deliver(MemberEvent event) {
-		if (this.closed) {
-			return;
-		}
-		try {
-			this.listener.accept(event);
-		}
-		catch (Throwable ex) {
-			logger.error("A member event listener failed to handle {}. Delivery continues with the next event.", event,
-					ex);
+		if (!this.closed) {
+			Callbacks.guard(() -> this.listener.accept(event),
+					(ex) -> logger.error(
+							"A member event listener failed to handle {}. Delivery continues with the next event.",
+							event, ex));
 		}
 	}
 

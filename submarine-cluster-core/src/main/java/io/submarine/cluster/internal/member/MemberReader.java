@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.submarine.cluster.ClusterMember.State;
@@ -35,6 +36,8 @@ import org.pcollections.TreePMap;
 import org.slf4j.Logger;
 import tools.jackson.databind.json.JsonMapper;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Loads all members and then follows the change feed to keep them up to date. The members
  * are read from the local state of the server that this instance is connected to, so the
@@ -55,26 +58,31 @@ final class MemberReader {
 
 	private final LongSupplier revision;
 
-	private final Receiver receiver;
+	private final Consumer<Members> onMembers;
+
+	private final Consumer<List<FeedItem>> onChanges;
 
 	/**
-	 * The ID of the history that the receiver's current members were read from. Guarded
-	 * by "this".
+	 * The ID of the history that the receiver's current members were read from.
 	 */
+	@GuardedBy("this")
 	private long history;
 
 	private volatile @Nullable FeedFollower follower;
 
 	/**
-	 * Creates a reader. The reader never passes the receiver members that are older than
-	 * the revision returned by the {@code revision} supplier, unless the data of the
-	 * cluster has been replaced.
+	 * Creates a reader. The two callbacks, together called the receiver, are called one
+	 * at a time. The reader never passes the receiver members that are older than the
+	 * revision returned by the {@code revision} supplier, unless the data of the cluster
+	 * has been replaced.
 	 */
-	MemberReader(ClusterClient client, Duration timeout, LongSupplier revision, Receiver receiver) {
+	MemberReader(ClusterClient client, Duration timeout, LongSupplier revision, Consumer<Members> onMembers,
+			Consumer<List<FeedItem>> onChanges) {
 		this.client = client;
 		this.timeout = timeout;
 		this.revision = revision;
-		this.receiver = receiver;
+		this.onMembers = onMembers;
+		this.onChanges = onChanges;
 	}
 
 	synchronized void start() {
@@ -147,18 +155,6 @@ final class MemberReader {
 	}
 
 	/**
-	 * Callback that receives the full set of members and the subsequent changes. The
-	 * methods are called one at a time.
-	 */
-	interface Receiver {
-
-		void onMembers(Members members);
-
-		void onChanges(List<FeedItem> items);
-
-	}
-
-	/**
 	 * The result of reading all members. The reports are keyed by the key of each
 	 * member's entry.
 	 */
@@ -217,7 +213,7 @@ final class MemberReader {
 				synchronized (MemberReader.this) {
 					if (!this.follower.isStopped()) {
 						MemberReader.this.history = members.history();
-						MemberReader.this.receiver.onMembers(members);
+						MemberReader.this.onMembers.accept(members);
 					}
 				}
 				return FeedCursor.after(members.table().revision()).in(members.history());
@@ -238,7 +234,7 @@ final class MemberReader {
 		public void onItems(List<FeedItem> items) {
 			synchronized (MemberReader.this) {
 				if (!this.follower.isStopped()) {
-					MemberReader.this.receiver.onChanges(items);
+					MemberReader.this.onChanges.accept(items);
 				}
 			}
 		}

@@ -3,10 +3,7 @@ package io.submarine.cluster.internal.member;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,6 +14,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Heartbeat;
@@ -246,20 +244,12 @@ public final class MemberRegistration {
 		if (this.closed.compareAndSet(false, true)) {
 			this.loop.execute(() -> leave(limit));
 		}
-		try {
-			this.left.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			Throwable cause = ex.getCause();
-			logger.info(
-					"Cluster '{}' did not confirm the deregistration of this member. If the member is still "
-							+ "registered, the cluster removes it {} s after its last heartbeat. Cause: {}",
-					this.client.displayName(), this.settings.timeout().toSeconds(),
-					(cause != null) ? cause.getMessage() : "no response within " + limit.toMillis() + " ms");
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		Callbacks.await(this.left, limit,
+				(ex) -> logger.info(
+						"Cluster '{}' did not confirm the deregistration of this member. If the member is still "
+								+ "registered, the cluster removes it {} s after its last heartbeat. Cause: {}",
+						this.client.displayName(), this.settings.timeout().toSeconds(), (ex.getCause() != null)
+								? ex.getCause().getMessage() : "no response within " + limit.toMillis() + " ms"));
 		this.loop.close(THREAD_STOP_TIMEOUT);
 		endIncarnation();
 		endWithoutRegistration("This instance left the cluster before it was registered as a member");
@@ -277,7 +267,7 @@ public final class MemberRegistration {
 		if (this.lease == 0) {
 			Moment sentAt = this.loop.clock().now();
 			call(() -> this.client.write("The request to grant a member lease",
-					MemberCommands.grant(this.settings.timeout()), this.settings.callTimeout()),
+					LeaseCommands.grant(this.settings.timeout()), this.settings.callTimeout()),
 					(reply) -> granted(reply.getLease().getId(), sentAt));
 		}
 		else if (this.unwritten) {
@@ -577,7 +567,7 @@ public final class MemberRegistration {
 			return CompletableFuture.completedFuture(null);
 		}
 		return this.client.write("The request to revoke the lease of '%s'".formatted(this.key),
-				MemberCommands.revoke(ending), limit);
+				LeaseCommands.revoke(ending), limit);
 	}
 
 	private void endWithoutRegistration(String reason) {
@@ -585,14 +575,8 @@ public final class MemberRegistration {
 	}
 
 	private void notify(Consumer<Listener> change) {
-		this.callbacks.execute(() -> {
-			try {
-				change.accept(this.listener);
-			}
-			catch (Throwable ex) {
-				logger.error("The listener for this instance's member registration threw an exception", ex);
-			}
-		});
+		this.callbacks.execute(() -> Callbacks.guard(() -> change.accept(this.listener),
+				(ex) -> logger.error("The listener for this instance's member registration threw an exception", ex)));
 	}
 
 	private enum State {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
@@ -71,14 +72,15 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	/**
 	 * The number of heartbeats until the next sample. The first sample covers almost no
-	 * time, so the second sample is taken early. Guarded by {@code this}.
+	 * time, so the second sample is taken early.
 	 */
+	@GuardedBy("this")
 	private long heartbeatsLeft;
 
 	/**
 	 * The JSON for the current samples, or {@code null} if it must be built again.
-	 * Guarded by {@code this}.
 	 */
+	@GuardedBy("this")
 	private byte @Nullable [] json;
 
 	/**

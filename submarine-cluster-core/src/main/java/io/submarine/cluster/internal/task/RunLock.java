@@ -10,7 +10,6 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.lock.SettlingLock;
-import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -117,8 +116,9 @@ final class RunLock implements SettlingLock {
 		}
 		Loop.Task limit = this.client.scheduler()
 			.schedule(
-					() -> giveUp("the cluster has not confirmed it within " + ThreadLocks.MAX_DOUBT.toSeconds() + " s"),
-					ThreadLocks.MAX_DOUBT, this.client.ownTasks());
+					() -> giveUp(
+							"the cluster has not confirmed it within " + SettlingLock.MAX_DOUBT.toSeconds() + " s"),
+					SettlingLock.MAX_DOUBT, this.client.ownTasks());
 		return settled.whenComplete((held, failure) -> limit.cancel());
 	}
 

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.NotAppliedException;
@@ -26,6 +24,7 @@ import io.submarine.cluster.internal.support.caller.AfterCommit;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -52,7 +51,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private static final int MAX_SUBSCRIPTIONS = 50_000;
 
-	private static final long FLUSH_MILLIS = 1000;
+	private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
 	private static final Duration ERROR_INTERVAL = Duration.ofMinutes(1);
 
@@ -76,21 +75,27 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private final LongAdder failures = new LongAdder();
 
-	/** The published messages. The log's monitor also guards the following fields. */
+	/** The published messages. */
 	private final TopicLog log;
 
+	@GuardedBy("log")
 	private @Nullable TopicTransport transport;
 
 	private volatile @Nullable TopicSender sender;
 
+	@GuardedBy("log")
 	private long publisher;
 
+	@GuardedBy("log")
 	private long sequence;
 
+	@GuardedBy("log")
 	private long sessionEventSequence;
 
+	@GuardedBy("log")
 	private boolean used;
 
+	@GuardedBy("log")
 	private boolean stopped;
 
 	/**
@@ -105,7 +110,9 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		this.executor = executor;
 		this.log = new TopicLog(bufferBytes);
 		this.receiver = new TopicReceiver(scheduler.clock());
-		choosePublisher();
+		synchronized (this.log) {
+			choosePublisher();
+		}
 	}
 
 	/**
@@ -113,6 +120,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * involves the clocks, because instances that are restored from one JVM checkpoint
 	 * would otherwise share an ID and discard each other's messages as duplicates.
 	 */
+	@GuardedBy("log")
 	private void choosePublisher() {
 		this.publisher = this.scheduler.newRandom().nextLong() ^ now()
 				^ Long.reverse(this.scheduler.clock().wallMillis());
@@ -253,6 +261,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		send();
 	}
 
+	@GuardedBy("log")
 	private void add(TopicItem item, boolean local) {
 		this.log.add(item, now());
 		// The log's lock ensures that local and remote subscribers see the same order.
@@ -330,6 +339,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		return new Immediate();
 	}
 
+	@GuardedBy("log")
 	private void activate() {
 		this.used = true;
 		if (this.sender == null && this.transport != null) {
@@ -378,15 +388,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		if (last == null) {
 			return;
 		}
-		try {
-			last.flush().get(FLUSH_MILLIS, TimeUnit.MILLISECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("Not every server has confirmed the last topic messages before shutdown", ex);
-		}
+		Callbacks.await(last.flush(), FLUSH_TIMEOUT,
+				(ex) -> logger.debug("Not every server has confirmed the last topic messages before shutdown", ex));
 		this.sender = null;
 		if (!last.isAcknowledged()) {
 			logger.warn("This instance is shutting down although no server has confirmed its last topic messages. "

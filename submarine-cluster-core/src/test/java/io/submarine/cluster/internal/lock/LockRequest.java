@@ -7,13 +7,13 @@ import io.submarine.cluster.lock.ClusterLock;
 /** A non-blocking lock request for use in simulations. */
 public final class LockRequest {
 
-	private final TicketLocks locks;
+	private final LockQueues queues;
 
 	private final Waiter waiter;
 
 	public LockRequest(TicketLocks locks, String name, boolean wait) {
-		this.locks = locks;
-		this.waiter = locks.enqueue(new Waiter(name, wait ? Waiter.Kind.WAITING : Waiter.Kind.NOW, ""));
+		this.queues = locks.queues;
+		this.waiter = this.queues.enqueue(new Waiter(name, wait ? Waiter.Kind.WAITING : Waiter.Kind.NOW, ""));
 	}
 
 	/**
@@ -31,7 +31,7 @@ public final class LockRequest {
 			var unused = lock.release();
 		}
 		else {
-			var unused = this.locks.cancel(this.waiter);
+			var unused = this.queues.cancel(this.waiter);
 		}
 	}
 

@@ -60,7 +60,7 @@ public final class SteppedLocks implements AutoCloseable {
 	/** Waits until a caller is waiting for the confirmation of a lock. */
 	public void awaitDoubt() {
 		await().until(() -> this.timers.stream()
-			.anyMatch((timer) -> timer.due() - this.nanos.get() == ThreadLocks.MAX_DOUBT.toNanos()));
+			.anyMatch((timer) -> timer.due() - this.nanos.get() == SettlingLock.MAX_DOUBT.toNanos()));
 	}
 
 	/**

@@ -108,7 +108,7 @@ class TicketLocksTests {
 
 	/** Requests the lock, and returns once the instance knows that it has to wait. */
 	private CompletableFuture<HeldLock> waiting(TicketLocks locks, String name) {
-		Waiter waiter = locks.enqueue(new Waiter(name, Waiter.Kind.WAITING, ""));
+		Waiter waiter = locks.queues.enqueue(new Waiter(name, Waiter.Kind.WAITING, ""));
 		assertThat(waiter.answered).succeedsWithin(LONG);
 		assertThat(waiter.result).isNotDone();
 		return waiter.result;
@@ -166,7 +166,7 @@ class TicketLocksTests {
 
 	@Test
 	void observerThatThrowsDoesNotLeakALock() {
-		this.a.observe(mock(TicketLocks.Observer.class, (call) -> {
+		this.a.observe(mock(LockObserver.class, (call) -> {
 			throw new IllegalStateException("of the test");
 		}));
 		this.a.acquire("x").close();
@@ -206,10 +206,10 @@ class TicketLocksTests {
 	@Test
 	void cancelingAWaiterDoesNotGrantAHeldLockToTheNextWaiter() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter middle = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
+		Waiter middle = this.b.queues.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		middle.answered.join();
 		var last = waiting(process("c", LONG), "x");
-		var unused = this.b.cancel(middle);
+		var unused = this.b.queues.cancel(middle);
 		await().until(() -> queue("x").equals(List.of("a", "c")));
 		assertThat(last).isNotDone();
 		int reads = this.client.queries().size();
@@ -221,10 +221,10 @@ class TicketLocksTests {
 	@Test
 	void canceledWaiterPassesItsQueuePositionToTheNextThreadOfItsInstance() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter first = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
+		Waiter first = this.b.queues.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		var second = waiting(this.b, "x");
 		var later = waiting(process("c", LONG), "x");
-		var unused = this.b.cancel(first);
+		var unused = this.b.queues.cancel(first);
 		holder.close();
 		assertThat(second).succeedsWithin(LONG);
 		assertThat(later).isNotDone();
@@ -436,11 +436,11 @@ class TicketLocksTests {
 			TicketLocks locks = processes.computeIfAbsent(id, (absent) -> process(id, Duration.ofHours(1)));
 			Waiter leaving = line.remove(id);
 			if (leaving == null) {
-				line.put(id, locks.enqueue(new Waiter("x", Waiter.Kind.WAITING, "")));
+				line.put(id, locks.queues.enqueue(new Waiter("x", Waiter.Kind.WAITING, "")));
 				line.get(id).answered.join();
 			}
 			else if (random.nextBoolean()) {
-				var unused = locks.cancel(leaving);
+				var unused = locks.queues.cancel(leaving);
 			}
 			else {
 				long lease = leaseOf(locks.tickets("x", false).get("x").get(queue("x").indexOf(id)).key());

@@ -13,6 +13,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import org.junit.jupiter.api.Test;
@@ -140,7 +141,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 
 	/** Simulates a newly started instance that registers with the same member ID. */
 	private void registerAnother() {
-		long lease = this.client.apply(MemberCommands.grant(Duration.ofMinutes(1))).getLease().getId();
+		long lease = this.client.apply(LeaseCommands.grant(Duration.ofMinutes(1))).getLease().getId();
 		this.client.apply(MemberCommands.register(fields(), lease, lease));
 	}
 

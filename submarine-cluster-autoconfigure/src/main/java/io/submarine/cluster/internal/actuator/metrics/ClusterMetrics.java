@@ -17,6 +17,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
+import io.submarine.cluster.internal.lock.LockObserver;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -94,8 +95,7 @@ public final class ClusterMetrics implements MeterBinder {
 				Topics topics = services.topics();
 				topics.whenUsed(updates.defer(Runnable.class, () -> bindTopics(topics, meters), "run"));
 				TicketLocks locks = services.locks();
-				locks
-					.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded"));
+				locks.observe(updates.defer(LockObserver.class, new LockMeters(locks, meters), "electionAdded"));
 				JobMonitor jobs = services.engine().monitor();
 				jobs.observe(updates.defer(JobMonitor.Observer.class, new JobMeters(jobs, meters), "jobAdded",
 						"counterAdded", "jobRemoved"));

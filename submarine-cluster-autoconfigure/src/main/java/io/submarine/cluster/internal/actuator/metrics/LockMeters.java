@@ -6,15 +6,16 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.micrometer.core.instrument.Timer;
+import io.submarine.cluster.internal.lock.LockObserver;
+import io.submarine.cluster.internal.lock.LockObserver.Outcome;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.lock.TicketLocks.Outcome;
 import io.submarine.cluster.lock.LeaderElection;
 
 /**
  * The meters for locks and leader elections. Lock names are not used as tags because an
  * application can use an unbounded number of them.
  */
-final class LockMeters implements TicketLocks.Observer {
+final class LockMeters implements LockObserver {
 
 	private final Meters meters;
 

@@ -8,20 +8,14 @@ import io.submarine.cluster.internal.protocol.FeedRequest;
  * Selects the changes that a reader of the change feed wants to receive. Changes that no
  * reader of an instance selects are not sent over the network. Filters are immutable, and
  * each {@code with...} method returns a modified copy.
+ *
+ * @param wanted the selection, without a position
+ * @param singleKey whether the prefixes are complete keys
  */
-public final class FeedFilter {
-
-	private final FeedRequest wanted;
-
-	private final boolean singleKey;
+public record FeedFilter(FeedRequest wanted, boolean singleKey) {
 
 	private FeedFilter(FeedRequest.Builder wanted) {
-		this(wanted, false);
-	}
-
-	private FeedFilter(FeedRequest.Builder wanted, boolean singleKey) {
-		this.wanted = wanted.build();
-		this.singleKey = singleKey;
+		this(wanted.build(), false);
 	}
 
 	/**
@@ -31,7 +25,7 @@ public final class FeedFilter {
 	 * @return the filter
 	 */
 	public static FeedFilter ofKey(String key) {
-		return new FeedFilter(FeedRequest.newBuilder().addPrefixes(key), true);
+		return new FeedFilter(FeedRequest.newBuilder().addPrefixes(key).build(), true);
 	}
 
 	/**
@@ -88,10 +82,6 @@ public final class FeedFilter {
 	 */
 	public FeedFilter withMemberChanges() {
 		return new FeedFilter(this.wanted.toBuilder().setMemberChanges(true));
-	}
-
-	boolean isSingleKey() {
-		return this.singleKey;
 	}
 
 	FeedRequest request(FeedCursor cursor) {

@@ -1,12 +1,10 @@
 package io.submarine.cluster.internal.client.feed;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
@@ -147,7 +145,7 @@ public final class FeedFollower {
 	 * there. Each start or restart of the follower creates a new round and ends the
 	 * previous round.
 	 */
-	private final class Round implements FeedListener {
+	private final class Round {
 
 		private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
@@ -227,8 +225,8 @@ public final class FeedFollower {
 
 		private void subscribe(FeedCursor cursor) {
 			ClusterClient client = FeedFollower.this.client;
-			FeedSubscription created = new FeedSubscription(cursor, this, FeedFollower.this.executor,
-					client.callbacks());
+			FeedSubscription created = new FeedSubscription(cursor, FeedFollower.this.reader, this::subscriptionEnded,
+					FeedFollower.this.executor, client.callbacks());
 			// Store the subscription before starting it. The reader may end this round
 			// while handling the first item, and end() must then be able to close the
 			// subscription.
@@ -257,36 +255,10 @@ public final class FeedFollower {
 			readAfter(MIN_PAUSE.plusNanos(FeedFollower.this.backOff.pause(now)));
 		}
 
-		@Override
-		public void onItems(List<FeedItem> items) {
-			FeedFollower.this.reader.onItems(items);
-		}
-
-		@Override
-		public void onGap(FeedGap gap) {
-			FeedFollower.this.reader.onGap(gap);
-		}
-
-		@Override
-		public void onReplaced(FeedGap gap, FeedCursor cursor) {
-			FeedFollower.this.reader.onReplaced(gap, cursor);
-		}
-
-		@Override
-		public void onError(Throwable error, FeedCursor cursor) {
-			FeedFollower.this.reader.onError(error, cursor);
-		}
-
-		@Override
-		public void onEnd(FeedCursor cursor) {
-			try {
-				FeedFollower.this.reader.onEnd(cursor);
-			}
-			finally {
-				this.subscription = null;
-				if (!isOver() && !awaitClientStart()) {
-					restart(MIN_PAUSE);
-				}
+		private void subscriptionEnded() {
+			this.subscription = null;
+			if (!isOver() && !awaitClientStart()) {
+				restart(MIN_PAUSE);
 			}
 		}
 

@@ -36,6 +36,9 @@ public final class FeedSubscription implements AutoCloseable {
 
 	private final FeedListener listener;
 
+	/** Runs after the listener's {@code onEnd}, even if that method throws. */
+	private final Runnable afterEnd;
+
 	private final Executor executor;
 
 	private final Executor fallback;
@@ -65,9 +68,11 @@ public final class FeedSubscription implements AutoCloseable {
 	 * {@code onEnd} call, or if it runs tasks on the submitting thread, which may be an
 	 * internal thread that must not block
 	 */
-	FeedSubscription(FeedCursor cursor, FeedListener listener, Executor executor, Executor fallback) {
+	FeedSubscription(FeedCursor cursor, FeedListener listener, Runnable afterEnd, Executor executor,
+			Executor fallback) {
 		this.cursor = new AtomicReference<>(cursor);
 		this.listener = listener;
+		this.afterEnd = afterEnd;
 		this.fallback = fallback;
 		this.executor = new SerialExecutor(neverOnCaller(executor, fallback));
 	}
@@ -96,7 +101,7 @@ public final class FeedSubscription implements AutoCloseable {
 	void start(ClusterClient client, FeedFilter filter) {
 		FeedRequest request = filter.request(cursor());
 		Receiver receiver = new Receiver(client.scheduler());
-		StreamCall opened = filter.isSingleKey() ? client.feedOfKey(request, receiver) : client.feed(request, receiver);
+		StreamCall opened = filter.singleKey() ? client.feedOfKey(request, receiver) : client.feed(request, receiver);
 		this.call = opened;
 		if (isOpen()) {
 			opened.request(1);
@@ -211,6 +216,7 @@ public final class FeedSubscription implements AutoCloseable {
 		Runnable last = () -> {
 			if (!this.closed) {
 				call(() -> this.listener.onEnd(cursor()));
+				call(this.afterEnd);
 			}
 		};
 		try {

@@ -34,7 +34,7 @@ public final class ListMemory {
 	public CompletableFuture<QueryReply> read(ClusterClient client, String what, Query query, Duration timeout) {
 		CompletableFuture<Boolean> ended = new CompletableFuture<>();
 		PrefixReader reader = new PrefixReader(client.scheduler(), client::query, (request, pages) -> {
-			StreamCall scan = client.scan(request, new CountingReceiver(pages, ended));
+			StreamCall scan = client.scan(request, new CountingReceiver(this, pages, ended));
 			var unused = ended.thenRun(scan::cancel);
 			return scan;
 		});
@@ -47,29 +47,21 @@ public final class ListMemory {
 		return result;
 	}
 
-	private final class CountingReceiver implements StreamReceiver<ScanPage> {
-
-		private final StreamReceiver<ScanPage> target;
-
-		private final CompletableFuture<Boolean> ended;
-
-		CountingReceiver(StreamReceiver<ScanPage> target, CompletableFuture<Boolean> ended) {
-			this.target = target;
-			this.ended = ended;
-		}
+	private record CountingReceiver(ListMemory memory, StreamReceiver<ScanPage> target,
+			CompletableFuture<Boolean> ended) implements StreamReceiver<ScanPage> {
 
 		@Override
 		public void onNext(ScanPage page) {
 			long bytes = page.getSerializedSize() + (long) ENTRY_BYTES * page.getEntriesCount();
-			long total = ListMemory.this.used.addAndGet(bytes);
-			var unused = this.ended.thenRun(() -> ListMemory.this.used.addAndGet(-bytes));
-			if (total <= ListMemory.this.maxBytes) {
+			long total = this.memory.used.addAndGet(bytes);
+			var unused = this.ended.thenRun(() -> this.memory.used.addAndGet(-bytes));
+			if (total <= this.memory.maxBytes) {
 				this.target.onNext(page);
 				return;
 			}
 			onFailure(new LinkException(("the lists that this instance is reading exceed the limit of %s bytes (an "
 					+ "eighth of the maximum heap size, -Xmx). Read the entries in pages with ReadOptions.limit().")
-				.formatted(ListMemory.this.maxBytes), true, null));
+				.formatted(this.memory.maxBytes), true, null));
 		}
 
 		@Override

@@ -24,27 +24,11 @@ import org.jspecify.annotations.Nullable;
  * result does not fit into one response, it falls back to a scan, which streams the
  * result in pages.
  */
-public final class PrefixReader {
-
-	private final Scheduler scheduler;
-
-	private final QuerySender queries;
-
-	private final BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans;
+public record PrefixReader(Scheduler scheduler, QuerySender queries,
+		BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {
 
 	public PrefixReader(ClusterClient client) {
 		this(client.scheduler(), client::query, client::scan);
-	}
-
-	/**
-	 * Creates a reader that sends its queries and scans through the given functions, for
-	 * example to prefer the Raft leader.
-	 */
-	public PrefixReader(Scheduler scheduler, QuerySender queries,
-			BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {
-		this.scheduler = scheduler;
-		this.queries = queries;
-		this.scans = scans;
 	}
 
 	/**

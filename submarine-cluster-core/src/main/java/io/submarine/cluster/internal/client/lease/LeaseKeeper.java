@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Renews a single lease periodically, and tracks whether the lease is guaranteed to still
  * exist.
@@ -42,24 +44,31 @@ public final class LeaseKeeper {
 
 	private final Consumer<Loss> onLost;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private Moment confirmedAt;
 
+	@GuardedBy("this")
 	private Duration trusted;
 
+	@GuardedBy("this")
 	private boolean ended;
 
+	@GuardedBy("this")
 	private boolean lapsed;
 
+	@GuardedBy("this")
 	private long trustedPeriods = 1;
 
+	@GuardedBy("this")
 	private @Nullable Runnable onTrustChanged;
 
+	@GuardedBy("this")
 	private Loop.Task nextRenewal = Loop.Task.DROPPED;
 
+	@GuardedBy("this")
 	private Loop.Task deadline = Loop.Task.DROPPED;
 
+	@GuardedBy("this")
 	private @Nullable HeldLeases revoker;
 
 	/**

@@ -35,7 +35,13 @@ final class EventHeaders {
 		Transaction transaction = command.getTransaction();
 		boolean carriers = Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())
 			.anyMatch((operation) -> operation.hasPublish() || operation.hasTaskEdit());
-		return carriers ? command.toBuilder().setTransaction(add(transaction, headers)).build() : command;
+		if (!carriers) {
+			return command;
+		}
+		Command.Builder changed = command.toBuilder();
+		changed.getTransactionBuilder().getSuccessBuilderList().forEach((operation) -> add(operation, headers));
+		changed.getTransactionBuilder().getFailureBuilderList().forEach((operation) -> add(operation, headers));
+		return changed.build();
 	}
 
 	static TaskEdit add(TaskEdit edit, Map<String, String> headers) {
@@ -46,13 +52,6 @@ final class EventHeaders {
 
 	static boolean stores(TaskEdit edit) {
 		return edit.getAction() == TaskEdit.Action.ENQUEUE || edit.getAction() == TaskEdit.Action.PUT;
-	}
-
-	private static Transaction add(Transaction transaction, Map<String, String> headers) {
-		Transaction.Builder changed = transaction.toBuilder();
-		changed.getSuccessBuilderList().forEach((operation) -> add(operation, headers));
-		changed.getFailureBuilderList().forEach((operation) -> add(operation, headers));
-		return changed.build();
 	}
 
 	private static void add(Operation.Builder operation, Map<String, String> headers) {

@@ -47,10 +47,9 @@ public final class ObservedClient {
 		}
 		Map<String, String> headers = new HashMap<>();
 		Observation observation = command.hasPublish()
-				? ClusterObservations.publish(this.registry, this.client.cluster(), command.getPublish().getEvent(),
-						headers)
+				? observations().publish(command.getPublish().getEvent(), headers)
 				: command.hasTaskEdit() ? editObservation(command.getTaskEdit(), headers)
-						: writeObservation(operation(command), headers);
+						: observations().write(operation(command), headers);
 		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
 				Reply::getRevision);
 	}
@@ -65,7 +64,7 @@ public final class ObservedClient {
 			return;
 		}
 		Map<String, String> headers = new HashMap<>();
-		ClusterObservations.publish(this.registry, this.client.cluster(), publish.getEvent(), headers)
+		observations().publish(publish.getEvent(), headers)
 			.highCardinalityKeyValue("revision", "0")
 			.observe(() -> store
 				.accept(EventHeaders.add(Command.newBuilder().setPublish(publish).build(), headers).getPublish()));
@@ -82,10 +81,13 @@ public final class ObservedClient {
 			.observe(() -> store.accept(EventHeaders.add(edit, headers)));
 	}
 
+	private ClusterObservations observations() {
+		return new ClusterObservations(this.registry, this.client.cluster());
+	}
+
 	private Observation editObservation(TaskEdit edit, Map<String, String> headers) {
-		return EventHeaders.stores(edit)
-				? ClusterObservations.enqueue(this.registry, this.client.cluster(), edit.getKey().getType(), headers)
-				: writeObservation("task", headers);
+		return EventHeaders.stores(edit) ? observations().enqueue(edit.getKey().getType(), headers)
+				: observations().write("task", headers);
 	}
 
 	/**
@@ -96,7 +98,7 @@ public final class ObservedClient {
 			handler.run();
 			return;
 		}
-		Observation observation = ClusterObservations.run(this.registry, this.client.cluster(), task);
+		Observation observation = observations().run(task);
 		observation.observe(() -> {
 			String outcome = "ERROR";
 			try {
@@ -123,24 +125,20 @@ public final class ObservedClient {
 
 	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		return this.registry.isNoop() ? this.client.enqueue(what, change, replaceable)
-				: observe(writeObservation("submit", new HashMap<>()),
+				: observe(observations().write("submit", new HashMap<>()),
 						() -> this.client.enqueue(what, change, replaceable), Long::longValue);
 	}
 
 	public CompletableFuture<Reply> resubmit(RequestId request, Duration timeout) {
 		return this.registry.isNoop() ? this.client.resubmit(request, timeout)
-				: observe(writeObservation("resubmit", new HashMap<>()), () -> this.client.resubmit(request, timeout),
-						Reply::getRevision);
-	}
-
-	private Observation writeObservation(String operation, Map<String, String> headers) {
-		return ClusterObservations.write(this.registry, this.client.cluster(), operation, headers);
+				: observe(observations().write("resubmit", new HashMap<>()),
+						() -> this.client.resubmit(request, timeout), Reply::getRevision);
 	}
 
 	public CompletableFuture<QueryReply> query(String what, Query query, Duration timeout) {
 		return this.registry.isNoop() ? this.client.query(what, query, timeout)
-				: observe(read(operation(query), query.getConsistency()), () -> this.client.query(what, query, timeout),
-						QueryReply::getRevision);
+				: observe(observations().read(operation(query), query.getConsistency()),
+						() -> this.client.query(what, query, timeout), QueryReply::getRevision);
 	}
 
 	private static String operation(Query query) {
@@ -163,11 +161,7 @@ public final class ObservedClient {
 	/** Observes a read of all results of a list query that the caller performs. */
 	public CompletableFuture<QueryReply> listAll(Query query, Supplier<CompletableFuture<QueryReply>> reader) {
 		return this.registry.isNoop() ? reader.get()
-				: observe(read("list", query.getConsistency()), reader, QueryReply::getRevision);
-	}
-
-	private Observation read(String operation, Query.Consistency consistency) {
-		return ClusterObservations.read(this.registry, this.client.cluster(), operation, consistency);
+				: observe(observations().read("list", query.getConsistency()), reader, QueryReply::getRevision);
 	}
 
 	/**

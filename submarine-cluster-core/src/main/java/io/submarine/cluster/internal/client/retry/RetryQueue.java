@@ -113,7 +113,7 @@ public final class RetryQueue {
 		return write.result;
 	}
 
-	private void failWaiting(DirectWrite write, Reason reason, String message) {
+	private void failWaiting(QueuedWrite write, Reason reason, String message) {
 		if (this.queue.withdraw(write)) {
 			write.fail(new NotAppliedException(reason, message, null));
 		}
@@ -182,10 +182,8 @@ public final class RetryQueue {
 	 */
 	public void close() {
 		for (QueuedWrite write : this.queue.waiting()) {
-			if (this.queue.withdraw(write)) {
-				write.fail(new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-						"%s was not applied: the cluster client was stopped".formatted(write.what), null));
-			}
+			failWaiting(write, Reason.SERVER_UNAVAILABLE,
+					"%s was not applied: the cluster client was stopped".formatted(write.what));
 		}
 	}
 

@@ -1,7 +1,12 @@
 package io.submarine.cluster.internal.support.concurrent;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -46,7 +51,7 @@ public final class Callbacks {
 	public static <T> BiConsumer<T, Throwable> completing(CompletableFuture<T> target) {
 		return (value, failure) -> {
 			if (failure != null) {
-				target.completeExceptionally(failure);
+				target.completeExceptionally(unwrap(failure));
 			}
 			else {
 				target.complete(value);
@@ -63,14 +68,44 @@ public final class Callbacks {
 		return (failure instanceof CompletionException && cause != null) ? cause : failure;
 	}
 
-	private static void run(Runnable callback) {
+	/**
+	 * Runs a task, and passes anything that it throws to a handler.
+	 * @param task the task, which is typically application code
+	 * @param onFailure receives the exception or error
+	 */
+	public static void guard(Runnable task, Consumer<Throwable> onFailure) {
 		try {
-			callback.run();
+			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("An internal callback threw an unexpected exception. The operation that the stack trace "
-					+ "shows may not continue.", ex);
+			onFailure.accept(ex);
 		}
+	}
+
+	/**
+	 * Waits for work whose outcome does not change what the caller does next. An
+	 * interrupt ends the wait, and the interrupt flag stays set.
+	 * @param work the work to wait for
+	 * @param limit the timeout
+	 * @param onFailure receives the {@link ExecutionException} or
+	 * {@link TimeoutException}
+	 */
+	public static void await(Future<?> work, Duration limit, Consumer<Exception> onFailure) {
+		try {
+			work.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			onFailure.accept(ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private static void run(Runnable callback) {
+		guard(callback,
+				(ex) -> logger.error("An internal callback threw an unexpected exception. The operation that the "
+						+ "stack trace shows may not continue.", ex));
 	}
 
 }

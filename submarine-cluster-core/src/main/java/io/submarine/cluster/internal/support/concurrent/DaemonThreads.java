@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import org.jspecify.annotations.Nullable;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 /**
  * A thread factory that creates daemon threads whose names consist of a common prefix and
  * a sequence number. This class also provides utilities for starting threads and waiting
@@ -107,19 +109,7 @@ public final class DaemonThreads implements ThreadFactory {
 	 * @return whether the thread has exited
 	 */
 	public static boolean join(Thread thread, Duration limit) {
-		long deadline = Clock.SYSTEM.nanoTime() + limit.toNanos();
-		boolean interrupted = false;
-		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - Clock.SYSTEM.nanoTime()) {
-			try {
-				TimeUnit.NANOSECONDS.timedJoin(thread, left);
-			}
-			catch (InterruptedException ex) {
-				interrupted = true;
-			}
-		}
-		if (interrupted) {
-			Thread.currentThread().interrupt();
-		}
+		Uninterruptibles.joinUninterruptibly(thread, limit);
 		return !thread.isAlive();
 	}
 

@@ -10,6 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Writes log messages in order on a dedicated thread, because the application's appenders
  * can block indefinitely. Messages that do not fit into the queue are dropped, counted,
@@ -44,25 +46,32 @@ public final class LogQueue {
 
 	private final Logger reports;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final Queue<LogMessage> waiting = new ArrayDeque<>();
 
+	@GuardedBy("this")
 	private @Nullable Thread writer;
 
 	/** The number of open loops. The thread cannot exit while there are any. */
+	@GuardedBy("this")
 	private int loops;
 
+	@GuardedBy("this")
 	private long added;
 
+	@GuardedBy("this")
 	private long finished;
 
+	@GuardedBy("this")
 	private long dropped;
 
+	@GuardedBy("this")
 	private long reported;
 
+	@GuardedBy("this")
 	private long budget = BUDGET_NANOS;
 
+	@GuardedBy("this")
 	private long budgetSince = Clock.SYSTEM.nanoTime();
 
 	LogQueue(Logger reports) {
@@ -121,8 +130,7 @@ public final class LogQueue {
 		return Thread.currentThread() == this.writer;
 	}
 
-	/** Called with this object's monitor held. */
-	private void awaitWritten(long nanos) {
+	private synchronized void awaitWritten(long nanos) {
 		long last = this.added;
 		long deadline = Clock.SYSTEM.nanoTime() + nanos;
 		try {

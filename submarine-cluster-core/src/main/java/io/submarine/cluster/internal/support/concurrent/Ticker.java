@@ -5,6 +5,8 @@ import java.util.function.LongSupplier;
 
 import org.slf4j.Logger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Runs the periodic checks of a component together in a single task, called a tick. Ticks
  * are frequent while a check has pending work, and infrequent while the component is
@@ -32,21 +34,25 @@ public final class Ticker {
 	private volatile boolean requested;
 
 	/**
-	 * Whether the next tick is scheduled with more than the minimum delay. This field and
-	 * the following fields are guarded by {@code this}.
+	 * Whether the next tick is scheduled with more than the minimum delay.
 	 */
+	@GuardedBy("this")
 	private boolean resting;
 
+	@GuardedBy("this")
 	private long endedNanos;
 
+	@GuardedBy("this")
 	private long dueNanos;
 
 	/**
 	 * The sequence number of the next tick. A scheduled tick with a different number has
 	 * been superseded and does nothing.
 	 */
+	@GuardedBy("this")
 	private long next;
 
+	@GuardedBy("this")
 	private Loop.Task scheduled = Loop.Task.DROPPED;
 
 	/**
@@ -103,7 +109,7 @@ public final class Ticker {
 		return Math.max(0, this.loop.clock().nanoTime() - this.dueNanos);
 	}
 
-	private void schedule(long nanos) {
+	private synchronized void schedule(long nanos) {
 		this.dueNanos = this.loop.clock().nanoTime() + nanos;
 		long number = ++this.next;
 		this.extension.timerScheduled(nanos);

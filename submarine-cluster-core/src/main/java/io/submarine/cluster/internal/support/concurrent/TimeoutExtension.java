@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.util.concurrent.TimeUnit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * The additional time that a server or a client currently waits before it concludes that
  * another instance has failed.
@@ -53,17 +55,19 @@ public final class TimeoutExtension {
 
 	private final Clock clock;
 
-	// The fields below are guarded by "this".
-
 	/**
 	 * The extension at the time {@link #raisedNanos}.
 	 */
+	@GuardedBy("this")
 	private long peak;
 
+	@GuardedBy("this")
 	private long raisedNanos;
 
+	@GuardedBy("this")
 	private boolean timerPending;
 
+	@GuardedBy("this")
 	private long timerDueNanos;
 
 	public TimeoutExtension(Clock clock) {
@@ -119,12 +123,12 @@ public final class TimeoutExtension {
 		raise(Math.min(MAX_NANOS, timeoutNanos + 2 * decayed(now)), now);
 	}
 
-	private void raise(long extension, long now) {
+	private synchronized void raise(long extension, long now) {
 		this.peak = extension;
 		this.raisedNanos = now;
 	}
 
-	private long decayed(long now) {
+	private synchronized long decayed(long now) {
 		return (this.peak == 0) ? 0 : (long) (this.peak * Math.pow(0.5, (now - this.raisedNanos) / HALF_LIFE_NANOS));
 	}
 

@@ -76,7 +76,8 @@ class FeedSubscriptionTests {
 			return mock(StreamCall.class);
 		});
 		Loop loop = time.newLoop("listener");
-		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), new Recorder(), loop, loop);
+		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), new Recorder(), () -> {
+		}, loop, loop);
 		subscription.start(client, ALL);
 		time.advance(Duration.ofMinutes(1));
 		assertThat(subscription.cursor().nextRevision()).isEqualTo(8);

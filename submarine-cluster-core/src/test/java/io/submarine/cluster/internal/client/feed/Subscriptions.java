@@ -14,7 +14,8 @@ public record Subscriptions(ClusterClient client) {
 	}
 
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener, Executor executor) {
-		FeedSubscription subscription = new FeedSubscription(cursor, listener, executor, this.client.callbacks());
+		FeedSubscription subscription = new FeedSubscription(cursor, listener, () -> {
+		}, executor, this.client.callbacks());
 		subscription.start(this.client, filter);
 		return subscription;
 	}

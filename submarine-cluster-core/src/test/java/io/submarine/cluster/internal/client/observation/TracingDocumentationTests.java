@@ -77,7 +77,7 @@ class TracingDocumentationTests {
 		given(event.id()).willReturn("1");
 		given(event.type()).willReturn("moved");
 		given(event.origin()).willReturn("");
-		ClusterObservations.listen(registry, "submarine-server", "audit", event).start().stop();
+		new ClusterObservations(registry, "submarine-server").listen("audit", event).start().stop();
 		assertThat(documented()).isEqualTo(this.observed);
 	}
 
