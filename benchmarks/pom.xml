@@ -11,15 +11,15 @@
 	<artifactId>submarine-cluster-benchmarks</artifactId>
 	<packaging>pom</packaging>
 	<name>Submarine Cluster Benchmarks</name>
-	<description>Three processes of this project beside three of plain JRaft, measured in one run; see benchmarks/README.md</description>
+	<description>Measures this project beside its peers; see benchmarks/README.md</description>
 
 	<modules>
+		<module>application</module>
 		<module>empty-application</module>
+		<module>etcd-zookeeper</module>
 		<module>harness</module>
 		<module>plain-jraft</module>
 		<module>product</module>
-		<module>sessions-compared</module>
-		<module>pub-sub</module>
 		<module>tasks-compared</module>
 	</modules>
 
@@ -29,7 +29,7 @@
 
 	<build>
 		<plugins>
-			<!-- What benchmarks/run starts the processes with: the systems have class paths of their own. -->
+			<!-- Each system has its own class path, with which the harness starts its processes. -->
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
@@ -52,11 +52,46 @@
 
 	<profiles>
 		<profile>
-			<!-- A separate profile, so that the other benchmarks do not download ZooKeeper, Curator and jetcd. -->
-			<id>other-locks</id>
-			<modules>
-				<module>other-locks</module>
-			</modules>
+			<!-- Applies the static checks for test code. Unlike the profile "full", it does not check the library again. -->
+			<id>lint-benchmarks</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-compiler-plugin</artifactId>
+						<configuration>
+							<failOnWarning>true</failOnWarning>
+							<!-- Checks the tests even with -Dmaven.test.skip. -->
+							<skip>false</skip>
+							<annotationProcessorPaths>
+								<path>
+									<groupId>com.google.errorprone</groupId>
+									<artifactId>error_prone_core</artifactId>
+									<version>${error-prone.version}</version>
+								</path>
+							</annotationProcessorPaths>
+							<compilerArgs>
+								<arg>-Xlint:${compiler.lint}</arg>
+								<arg>-XDcompilePolicy=simple</arg>
+								<arg>--should-stop=ifError=FLOW</arg>
+								<arg>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR</arg>
+							</compilerArgs>
+						</configuration>
+					</plugin>
+					<plugin>
+						<groupId>io.spring.javaformat</groupId>
+						<artifactId>spring-javaformat-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<phase>validate</phase>
+								<goals>
+									<goal>validate</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
 		</profile>
 	</profiles>
 </project>

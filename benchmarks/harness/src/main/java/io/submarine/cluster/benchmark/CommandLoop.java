@@ -4,8 +4,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+
+import javax.management.JMException;
 
 /**
  * The main thread of a benchmark process: answers requests of the parent process until
@@ -20,6 +23,10 @@ public final class CommandLoop {
 	 * The verb of an answer to a request that failed; its {@code why} has the failure.
 	 */
 	public static final String FAILED = "failed";
+
+	/** A process overrides {@code settle} if it has to wait until its system is ready. */
+	private static final Map<String, Command> DEFAULTS = Map.of("settle", (request) -> Message.of("done"), "allocated",
+			(request) -> Message.of("done").with("bytes", allocatedBytes()));
 
 	private static final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
@@ -45,7 +52,7 @@ public final class CommandLoop {
 	}
 
 	private static Message carryOut(Map<String, Command> commands, Message request) {
-		Command command = commands.get(request.verb());
+		Command command = commands.getOrDefault(request.verb(), DEFAULTS.get(request.verb()));
 		if (command == null) {
 			return Message.of(FAILED).with("why", "unknown request " + request.verb());
 		}
@@ -56,6 +63,14 @@ public final class CommandLoop {
 			ex.printStackTrace();
 			return Message.of(FAILED).with("why", ex);
 		}
+	}
+
+	/**
+	 * Reads the attribute by name, because its method is missing from the API of Java 17.
+	 */
+	private static Object allocatedBytes() throws JMException {
+		return ManagementFactory.getPlatformMBeanServer()
+			.getAttribute(ManagementFactory.getThreadMXBean().getObjectName(), "TotalThreadAllocatedBytes");
 	}
 
 	private static void answer(Message message) {

@@ -1,50 +1,74 @@
 package io.submarine.cluster.benchmark.client;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 
 import io.submarine.cluster.benchmark.CommandLoop;
+import io.submarine.cluster.benchmark.CommandLoop.Command;
 import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.benchmark.client.Workload.Operation;
 
-/** The client process of a system: executes the requests of the benchmark. */
+/**
+ * A process that runs workloads. A workload that fails is reported in the field
+ * {@code error} of the answer, so that the process remains available for the next row.
+ */
 public final class ClientProgram {
 
-	private ClientProgram() {
+	private final Map<String, Workload> workloads;
+
+	private Operation operation;
+
+	private ClientProgram(Map<String, Workload> workloads) {
+		this.workloads = workloads;
+	}
+
+	/** Answers requests for the workloads of a store, until the parent process ends. */
+	public static void run(Store store) {
+		run(StoreWorkloads.of(store), Map.of("fail-over", (request) -> FailOver.run(store, request), "settle",
+				(request) -> FailOver.putUntilAcknowledged(store)));
 	}
 
 	/**
-	 * Answers requests until the parent ends.
-	 * @param target the system
+	 * Answers requests until the parent process ends.
+	 * @param more further commands
 	 */
-	public static void run(Target target) {
-		CommandLoop.run(Map.of("fill", (request) -> fill(target, request), "load", load(target), "watch",
-				(request) -> WatchLatency.run(target, request), "fail-over", (request) -> FailOver.run(target, request),
-				"light", (request) -> LightLoad.run(target, request)));
+	public static void run(Map<String, Workload> workloads, Map<String, Command> more) {
+		ClientProgram program = new ClientProgram(workloads);
+		Map<String, Command> commands = new HashMap<>(Map.of("prepare", reporting(program::prepare), "run",
+				reporting(program::slice), "end", reporting((request) -> end())));
+		commands.putAll(more);
+		CommandLoop.run(commands);
 	}
 
-	/**
-	 * The command for load, for a server that generates its own load.
-	 * @param target the system
-	 * @return the command
-	 */
-	public static CommandLoop.Command load(Target target) {
-		return (request) -> Load.run(target, request);
+	private Message prepare(Message request) throws Exception {
+		Trial trial = Trial.begin(request);
+		String name = request.text("workload");
+		this.operation = Objects.requireNonNull(this.workloads.get(name), "No workload named " + name).prepare(trial);
+		return Message.of("done").with("port", Trial.port());
 	}
 
-	private static Message fill(Target target, Message request) throws Exception {
-		byte[] value = new byte[(int) request.number("bytes")];
-		List<CompletableFuture<?>> puts = new ArrayList<>();
-		for (int i = 0; i < Load.KEYS; i++) {
-			puts.add(target.put(Load.key(i), value));
-			if (puts.size() == 50 || i == Load.KEYS - 1) {
-				CompletableFuture.allOf(puts.toArray(new CompletableFuture<?>[0])).get(60, TimeUnit.SECONDS);
-				puts.clear();
-			}
-		}
+	private Message slice(Message request) throws Exception {
+		return Slice.run(this.operation, Trial.current().callers(), Duration.ofMillis(request.number("millis")),
+				Duration.ofMillis(request.number("interval")));
+	}
+
+	private static Message end() throws Exception {
+		Trial.current().end();
 		return Message.of("done");
+	}
+
+	private static Command reporting(Command command) {
+		return (request) -> {
+			try {
+				return command.carryOut(request);
+			}
+			catch (Exception ex) {
+				ex.printStackTrace();
+				return Message.of("done").with("error", ex);
+			}
+		};
 	}
 
 }

@@ -1,6 +1,5 @@
 package io.submarine.cluster.benchmark.client;
 
-import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -10,7 +9,7 @@ import io.submarine.cluster.benchmark.Message;
 /** Measures the time from the loss of the leader to the next acknowledged write. */
 final class FailOver {
 
-	private static final String KEY = "bench/fail-over";
+	private static final String KEY = "probe/fail-over";
 
 	private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -24,8 +23,8 @@ final class FailOver {
 	 * @return the time between the two in milliseconds
 	 * @throws Exception if no write is acknowledged within a minute
 	 */
-	static Message run(Target target, Message request) throws Exception {
-		put(target);
+	static Message run(Store target, Message request) throws Exception {
+		putUntilAcknowledged(target);
 		ProcessHandle leader = ProcessHandle.of(request.number("pid")).orElseThrow();
 		long killed = System.nanoTime();
 		leader.destroyForcibly();
@@ -33,12 +32,12 @@ final class FailOver {
 		return Message.of("done").with("millis", (System.nanoTime() - killed) / 1e6);
 	}
 
-	static void putUntilAcknowledged(Target target) throws Exception {
+	static Message putUntilAcknowledged(Store target) throws Exception {
 		long start = System.nanoTime();
 		while (true) {
 			try {
 				put(target);
-				return;
+				return Message.of("done");
 			}
 			catch (ExecutionException | TimeoutException ex) {
 				if (System.nanoTime() - start > LONGEST_NANOS) {
@@ -48,8 +47,8 @@ final class FailOver {
 		}
 	}
 
-	private static void put(Target target) throws InterruptedException, ExecutionException, TimeoutException {
-		target.put(KEY, ByteBuffer.allocate(Long.BYTES).putLong(System.nanoTime()).array()).get(20, TimeUnit.SECONDS);
+	private static void put(Store target) throws InterruptedException, ExecutionException, TimeoutException {
+		target.put(KEY, System.nanoTime()).get(20, TimeUnit.SECONDS);
 	}
 
 }

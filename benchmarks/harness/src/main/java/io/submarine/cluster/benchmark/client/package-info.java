@@ -1,12 +1,8 @@
 /**
- * The client side of a benchmark: load from a closed loop of callers, latency of watches,
- * and duration of fail-overs. A system provides its
- * {@link io.submarine.cluster.benchmark.client.Target} and runs
- * {@link io.submarine.cluster.benchmark.client.ClientProgram}. The loop uses the threads
- * that complete the futures of the target. A failed operation is counted and followed by
- * a short pause.
+ * The side of a benchmark that makes the calls. A system provides a
+ * {@link io.submarine.cluster.benchmark.client.Store} or its own
+ * {@link io.submarine.cluster.benchmark.client.Workload workloads}, and runs
+ * {@link io.submarine.cluster.benchmark.client.ClientProgram}. The first call that fails
+ * or returns a wrong result ends the measurement.
  */
-@NullMarked
 package io.submarine.cluster.benchmark.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A process started by this program. It ends with this program at the latest. */
 final class Child implements AutoCloseable {
 
-	private static final Duration START_LIMIT = Duration.ofSeconds(60);
+	private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
 	private final BlockingQueue<Message> answers = new LinkedBlockingQueue<>();
 

@@ -62,7 +62,7 @@ public final class Database implements AutoCloseable {
 				Database benchmark = new Database(postgres, period)) {
 			allowFiftyInstances(postgres);
 			for (String part : parts) {
-				Benchmark.progress("measuring " + part);
+				System.err.println("measuring " + part);
 				benchmark.measure(part);
 			}
 		}

@@ -88,13 +88,13 @@ public final class Liveness {
 			this.swarms.add(swarm);
 			swarm.ask(Message.of("join").with("members", members), LIMIT);
 			this.killed = members;
-			Benchmark.progress("%s members in %s".formatted(members, name));
+			System.err.println("%s members in %s".formatted(members, name));
 		}
 		say("members registered", "%s in %.1f s", registered(), seconds(start));
 	}
 
 	private void measureMembers(TestCluster cluster) {
-		Benchmark.progress("warming up for " + this.plan.warming());
+		System.err.println("warming up for " + this.plan.warming());
 		TestCluster.sleep(this.plan.warming());
 		Message before = cluster.askLeader(Message.of("heartbeats"));
 		long entriesBefore = cluster.askLeader(Message.of("status")).number("applied");
@@ -109,7 +109,7 @@ public final class Liveness {
 	}
 
 	private void measureIdle(TestCluster cluster, String added) {
-		Benchmark.progress("measuring for " + this.plan.quiet());
+		System.err.println("measuring for " + this.plan.quiet());
 		List<Duration> before = cluster.processorTimes();
 		long start = System.nanoTime();
 		TestCluster.sleep(this.plan.quiet());
@@ -137,7 +137,7 @@ public final class Liveness {
 	}
 
 	private void store(TestCluster cluster, int megabytes) {
-		Benchmark.progress("storing up to %s MB".formatted(megabytes));
+		System.err.println("storing up to %s MB".formatted(megabytes));
 		long lostBefore = cluster.askClient(Message.of("members")).number("lost");
 		List<Duration> before = cluster.processorTimes();
 		long start = System.nanoTime();
@@ -147,7 +147,7 @@ public final class Liveness {
 			Message stored = cluster.askClient(Message.of("store").with("bytes", 10 * MEGABYTE));
 			bytes += stored.number("bytes");
 			refusal = stored.fields().get("refusal");
-			Benchmark.progress(bytes / MEGABYTE + " MB");
+			System.err.println(bytes / MEGABYTE + " MB");
 		}
 		say("stored", "%s MB in %.1f s, with %.1f s of processor on all servers; %s members removed", bytes / MEGABYTE,
 				seconds(start), Arrays.stream(millisSince(before, cluster)).sum() / 1000,
@@ -179,7 +179,7 @@ public final class Liveness {
 		Duration third = this.plan.unquiet().dividedBy(3);
 		for (int i = 1; i <= 2; i++) {
 			TestCluster.sleep(third);
-			Benchmark.progress("kill -9 of the leader, " + i);
+			System.err.println("kill -9 of the leader, " + i);
 			cluster.replaceLeader();
 		}
 		TestCluster.sleep(third);

@@ -5,8 +5,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,38 +16,24 @@ import java.util.stream.Stream;
  * @param serverMain the main class of its servers: arguments self, all, folder
  * @param clientMain the main class of its client: argument all
  * @param options further options of its JVMs
- * @param defaultHeap whether its JVMs choose their own heap size
  */
-record SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options,
-		boolean defaultHeap) {
+record SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options) {
 
 	/** The same for all systems and processes. */
 	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError",
 			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true", "-Dsofa.middleware.log.disable=true");
 
-	private static final Pattern DELAYED = Pattern.compile("([0-9]+)ms(-serial)?");
-
-	SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options) {
-		this(name, module, serverMain, clientMain, options, false);
-	}
-
 	/** A system by its name, or the product of another checkout by its folder. */
 	static SystemUnderTest named(String name, Path benchmarks) {
 		String base = "io.submarine.cluster.benchmark.plain.";
-		Matcher delayed = DELAYED.matcher(name);
-		if (delayed.matches()) {
-			return product(benchmarks, name, "-Dbenchmark.delay=" + delayed.group(1),
-					"-Dbenchmark.serial=" + (delayed.group(2) != null));
-		}
 		return switch (name) {
 			// With values of 16 KiB, a server of plain JRaft has run out of 1 GiB.
-			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
+			case "jraft" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
 					base + "PlainClient", List.of("-Xmx4g"));
-			case "zookeeper" -> new SystemUnderTest(name, benchmarks.resolve("other-locks"),
+			case "zookeeper" -> new SystemUnderTest(name, benchmarks.resolve("etcd-zookeeper"),
 					"io.submarine.cluster.benchmark.other.ZooKeeperServer",
 					"io.submarine.cluster.benchmark.other.ZooKeeperClient", List.of());
 			case "product" -> product(benchmarks, name);
-			case "secret", "mtls" -> product(benchmarks, name, "-Dbenchmark.security=" + name);
 			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
 		};
 	}
@@ -63,10 +47,10 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 		return product(folder.resolve("benchmarks"), folder.getFileName().toString());
 	}
 
-	private static SystemUnderTest product(Path benchmarks, String name, String... options) {
+	private static SystemUnderTest product(Path benchmarks, String name) {
 		String base = "io.submarine.cluster.benchmark.product.";
 		return new SystemUnderTest(name, benchmarks.resolve("product"), base + "ProductServer", base + "ProductClient",
-				List.of(options));
+				List.of());
 	}
 
 	/** The product, with a client that counts changes of members. */
@@ -74,29 +58,6 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 		String base = "io.submarine.cluster.benchmark.product.";
 		return new SystemUnderTest("product", benchmarks.resolve("product"), base + "ProductServer",
 				base + "MemberObserver", List.of());
-	}
-
-	/**
-	 * A system with a client that takes locks; the names of {@link #named}, and two more.
-	 */
-	static SystemUnderTest withLocks(String name, Path benchmarks) {
-		String base = "io.submarine.cluster.benchmark.";
-		Path others = benchmarks.resolve("other-locks");
-		return switch (name) {
-			case "zookeeper" -> new SystemUnderTest(name, others, base + "other.ZooKeeperServer",
-					base + "other.CuratorClient", List.of());
-			case "etcd" ->
-				new SystemUnderTest(name, others, base + "other.EtcdServer", base + "other.JetcdClient", List.of());
-			default -> {
-				SystemUnderTest product = named(name, benchmarks);
-				yield new SystemUnderTest(product.name, product.module, product.serverMain, base + "product.LockClient",
-						product.options);
-			}
-		};
-	}
-
-	SystemUnderTest withDefaultHeap() {
-		return new SystemUnderTest(this.name, this.module, this.serverMain, this.clientMain, this.options, true);
 	}
 
 	List<String> command(String main, List<String> arguments) throws IOException {
@@ -110,7 +71,6 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 					Stream.of("-cp", harness + ":" + this.module.resolve("target/classes") + ":" + dependencies, main),
 					arguments.stream())
 			.flatMap((words) -> words)
-			.filter((word) -> !this.defaultHeap || !word.startsWith("-Xm"))
 			.collect(Collectors.toList());
 	}
 

@@ -89,17 +89,17 @@ public final class Tasks {
 			return;
 		}
 		try (TaskCluster cluster = new TaskCluster()) {
-			Benchmark.progress("starting " + system);
+			System.err.println("starting " + system);
 			cluster.start(system, url, this.folder);
 			TaskScenarios running = new TaskScenarios(cluster, url, this.sizes);
 			for (String name : names) {
 				String result = running.measure(name);
 				this.cells.put(List.of(name, system), result);
-				Benchmark.progress("%s, %s: %s".formatted(system, name, result));
+				System.err.println("%s, %s: %s".formatted(system, name, result));
 			}
 		}
 		catch (IOException | SQLException | RuntimeException ex) {
-			Benchmark.progress("%s has failed: %s".formatted(system, ex));
+			System.err.println("%s has failed: %s".formatted(system, ex));
 			names.forEach((name) -> this.cells.putIfAbsent(List.of(name, system), "failed"));
 		}
 	}

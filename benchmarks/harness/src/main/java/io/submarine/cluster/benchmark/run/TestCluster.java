@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -70,17 +69,6 @@ final class TestCluster implements AutoCloseable {
 		return this.servers.get(leader()).ask(request, LIMIT);
 	}
 
-	String pids() {
-		return this.servers.stream().map((server) -> Long.toString(server.pid())).collect(Collectors.joining(","));
-	}
-
-	/** The bytes that all servers have allocated so far. */
-	long allocated() {
-		return this.servers.stream()
-			.mapToLong((server) -> server.ask(Message.of("allocated"), LIMIT).number("bytes"))
-			.sum();
-	}
-
 	/** Asks each server; the leader's answer is the first. */
 	List<Message> askServers(Message request) {
 		int leader = leader();
@@ -97,10 +85,6 @@ final class TestCluster implements AutoCloseable {
 			.toList();
 	}
 
-	Duration clientProcessorTime() {
-		return Objects.requireNonNull(this.client).processorTime();
-	}
-
 	/** Kills the leader and starts it again. */
 	void replaceLeader() throws IOException {
 		int leader = leader();
@@ -114,14 +98,6 @@ final class TestCluster implements AutoCloseable {
 
 	Path folder() {
 		return this.folder;
-	}
-
-	String leaderAddress() {
-		return this.addresses.get(leader());
-	}
-
-	String followerAddress() {
-		return this.addresses.get((leader() + 1) % SERVERS);
 	}
 
 	/**

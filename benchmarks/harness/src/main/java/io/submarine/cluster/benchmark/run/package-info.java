@@ -1,11 +1,7 @@
 /**
- * The program that measures: starts three servers and a client process of each system,
- * gives them the same load in turn, and reports. Start at
- * {@link io.submarine.cluster.benchmark.run.Benchmark}. One thread, and one for the
- * output of each process; if a process does not answer, the run fails and names its log.
- * All processes end with the run.
+ * The programs that start the processes of a benchmark, request measurements and report
+ * them. Start at {@link io.submarine.cluster.benchmark.run.Features}. One thread, and one
+ * for the output of each process; if a process does not answer, the run fails and names
+ * its log. All processes end with the run.
  */
-@NullMarked
 package io.submarine.cluster.benchmark.run;
-
-import org.jspecify.annotations.NullMarked;

@@ -2,12 +2,10 @@ package io.submarine.cluster.benchmark.server;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import com.sun.management.ThreadMXBean;
 import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
 
@@ -25,7 +23,6 @@ public final class ServerProgram {
 	public static void run(Supplier<Status> status, Map<String, CommandLoop.Command> more) {
 		Map<String, CommandLoop.Command> commands = new HashMap<>(more);
 		commands.put("status", (request) -> status.get().toMessage());
-		commands.put("allocated", (request) -> Message.of("done").with("bytes", allocatedBytes()));
 		commands.put("heap", (request) -> Message.of("done").with("bytes", liveHeap()));
 		CommandLoop.run(commands);
 	}
@@ -34,14 +31,6 @@ public final class ServerProgram {
 		MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
 		memory.gc();
 		return memory.getHeapMemoryUsage().getUsed();
-	}
-
-	/** By the threads that live: those of a server under load do not end. */
-	private static long allocatedBytes() {
-		ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-		return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
-			.filter((bytes) -> bytes > 0)
-			.sum();
 	}
 
 	/**

@@ -20,8 +20,6 @@ final class LeaderClient {
 
 	private static final int CALL_MILLIS = 5_000;
 
-	private static final int AWAIT_MILLIS = 60_000;
-
 	private static final Executor later = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
 	private final RpcClient client = RpcFactoryHelper.rpcFactory().createRpcClient();
@@ -51,7 +49,6 @@ final class LeaderClient {
 	/** Asks one server once. */
 	CompletableFuture<Reply> send(Endpoint server, Request request) {
 		CompletableFuture<Reply> result = new CompletableFuture<>();
-		int millis = (request.kind() == Request.Kind.AWAIT) ? AWAIT_MILLIS : CALL_MILLIS;
 		try {
 			this.client.invokeAsync(server, request, (reply, failure) -> {
 				if (failure != null) {
@@ -60,7 +57,7 @@ final class LeaderClient {
 				else {
 					result.complete((Reply) reply);
 				}
-			}, millis);
+			}, CALL_MILLIS);
 		}
 		catch (RemotingException | InterruptedException ex) {
 			result.completeExceptionally(ex);

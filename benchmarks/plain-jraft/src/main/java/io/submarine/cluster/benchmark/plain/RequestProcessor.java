@@ -35,8 +35,6 @@ final class RequestProcessor implements RpcProcessor<Request> {
 			case PUT -> put(context, request);
 			case READ -> read(context, request);
 			case LOCAL_READ -> context.sendResponse(Reply.ok(this.map.get(request.key())));
-			case AWAIT ->
-				this.map.await(request.key(), request.value(), (value) -> context.sendResponse(Reply.ok(value)));
 		}
 	}
 

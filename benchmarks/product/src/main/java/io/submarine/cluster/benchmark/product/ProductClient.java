@@ -7,7 +7,10 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 
 /** The client process. */
 public final class ProductClient {
@@ -22,12 +25,14 @@ public final class ProductClient {
 	 * @param arguments the addresses of all servers
 	 */
 	public static void main(String[] arguments) {
-		ClientProgram.run(new ProductTarget(start("client", addresses(arguments[0]))));
+		AsyncClusterMetadataOperations metadata = MetadataTemplates.of(start("client", addresses(arguments[0])))
+			.async();
+		ClientProgram.run(metadata::put);
 	}
 
 	static RoutedClusterClient start(String name, List<ServerAddress> servers) {
 		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, servers),
-				new GrpcConnector(CLUSTER, name, Secured.transport()), null);
+				new GrpcConnector(CLUSTER, name, TransportSettings.DEFAULT), null);
 		client.start();
 		return client;
 	}

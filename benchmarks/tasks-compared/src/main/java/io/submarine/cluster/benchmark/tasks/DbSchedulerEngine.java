@@ -22,7 +22,7 @@ import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.Schedules;
 
 /** db-scheduler, with the polling strategy that it recommends for a high throughput. */
-final class DbSchedulerEngine implements Engine {
+public final class DbSchedulerEngine implements Engine {
 
 	/** The index for priorities is omitted, because it would only slow the writes. */
 	private static final String SCHEMA = """
@@ -41,17 +41,25 @@ final class DbSchedulerEngine implements Engine {
 
 	private Scheduler scheduler;
 
-	DbSchedulerEngine(DataSource dataSource) throws SQLException {
+	DbSchedulerEngine(DataSource dataSource) {
 		this.dataSource = dataSource;
-		try (Connection connection = dataSource.getConnection(); Statement statement = connection.createStatement()) {
-			statement.execute(SCHEMA);
-		}
 		this.scheduler = builder().build();
 		this.scheduler.start();
 	}
 
 	private SchedulerBuilder builder() {
-		return Scheduler.create(this.dataSource, this.task)
+		return builder(this.dataSource, this.task);
+	}
+
+	/** Creates the table if it is missing, and configures a scheduler for one task. */
+	public static SchedulerBuilder builder(DataSource dataSource, OneTimeTask<?> task) {
+		try (Connection connection = dataSource.getConnection(); Statement statement = connection.createStatement()) {
+			statement.execute(SCHEMA);
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException(ex);
+		}
+		return Scheduler.create(dataSource, task)
 			.schedulerName(new SchedulerName.Fixed("process-" + ProcessHandle.current().pid()))
 			.threads(THREADS)
 			.pollUsingLockAndFetch(1.0, 4.0)

@@ -1,0 +1,232 @@
+package io.submarine.cluster.benchmark.run;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.PostgresServer;
+
+/**
+ * The processes of one system: its servers, a caller, and usually a partner that receives
+ * messages and contends for locks.
+ */
+final class Deployment implements AutoCloseable {
+
+	static final List<String> OURS = List.of("serializer", "server", "client", "database");
+
+	static final List<String> PEERS = List.of("jackson", "jraft", "etcd", "zookeeper", "redis", "sql", "local");
+
+	static final Duration LIMIT = Duration.ofMinutes(10);
+
+	private static final String PACKAGE = "io.submarine.cluster.benchmark.";
+
+	private final List<CompletableFuture<Child>> processes = new ArrayList<>();
+
+	private final Path folder;
+
+	private final UnaryOperator<String> library;
+
+	private final List<String> properties;
+
+	private PostgresServer postgres;
+
+	private ProcessHandle postmaster;
+
+	private CompletableFuture<Child> caller;
+
+	private CompletableFuture<Child> partner;
+
+	/**
+	 * Creates a deployment without processes.
+	 * @param library replaces this checkout's library in a class path
+	 * @param properties further arguments for the Spring Boot applications
+	 */
+	Deployment(Path folder, UnaryOperator<String> library, List<String> properties) throws IOException {
+		this.folder = Files.createDirectories(folder);
+		this.library = library;
+		this.properties = properties;
+	}
+
+	/** Returns the program that a system needs, if that program is not installed. */
+	static Optional<String> missingProgram(String system) {
+		return switch (system) {
+			case "database", "sql" -> Optional.of("PostgreSQL").filter((name) -> !PostgresServer.isInstalled());
+			case "etcd",
+					"redis" ->
+				Optional.of(system.equals("redis") ? "redis-server" : "etcd")
+					.filter((name) -> Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+						.noneMatch((directory) -> Files.isExecutable(Path.of(directory, name))));
+			default -> Optional.empty();
+		};
+	}
+
+	void start(String system) throws IOException, SQLException {
+		// ZooKeeper and etcd also use the ports that follow their own.
+		List<String> servers = Stream.generate(() -> "127.0.0.1:" + FreePorts.nextConsecutive(3)).limit(3).toList();
+		switch (system) {
+			case "serializer", "jackson" ->
+				this.caller = launch("application", "application.Serialization", List.of(system));
+			case "server", "client" -> startServerList(system, servers);
+			case "database" -> startApplications(system, startPostgres(), "--submarine.server.addr=database:benchmark");
+			case "sql" -> startApplications(system, startPostgres());
+			case "redis" -> startApplications(system, startRedis());
+			case "local" -> this.caller = application(system, "caller");
+			default -> startCoordinator(system, servers);
+		}
+		for (CompletableFuture<Child> process : this.processes) {
+			process.join();
+		}
+		for (CompletableFuture<Child> process : this.processes) {
+			process.join().ask(Message.of("settle").with("leader", servers.get(2)), LIMIT);
+		}
+	}
+
+	/** The last server becomes the Raft leader, so that all runs call the same way. */
+	private void startServerList(String system, List<String> servers) throws IOException {
+		String list = "--submarine.server.addr=" + String.join(",", servers);
+		List<String> roles = system.equals("server") ? List.of("caller", "partner", "server")
+				: List.of("server", "server", "server");
+		for (int i = 0; i < servers.size(); i++) {
+			var unused = application(system, roles.get(i), list, "--submarine.cluster.self=" + servers.get(i));
+		}
+		if (system.equals("server")) {
+			this.caller = this.processes.get(0);
+			this.partner = this.processes.get(1);
+		}
+		else {
+			startApplications(system, list, "--submarine.cluster.role=client");
+		}
+	}
+
+	private void startApplications(String system, String... arguments) throws IOException {
+		this.caller = application(system, "caller", arguments);
+		this.partner = application(system, "partner", arguments);
+	}
+
+	private CompletableFuture<Child> application(String system, String role, String... arguments) throws IOException {
+		List<String> all = new ArrayList<>(List.of("--spring.profiles.active=" + system + "," + role + "-role",
+				"--submarine.cluster.data-dir=" + data()));
+		all.addAll(List.of(arguments));
+		all.addAll(this.properties);
+		return launch("application", "application.FeatureApplication", all);
+	}
+
+	private void startCoordinator(String system, List<String> servers) throws IOException {
+		String all = String.join(",", servers);
+		String module = system.equals("jraft") ? "plain-jraft" : "etcd-zookeeper";
+		String prefix = Map.of("jraft", "plain.Plain", "zookeeper", "other.ZooKeeper", "etcd", "other.Etcd")
+			.get(system);
+		for (String self : servers) {
+			var unused = system.equals("etcd") ? launch("harness", "server.NativeServer", etcd(self, servers))
+					: launch(module, prefix + "Server", List.of(self, all, data()));
+		}
+		this.caller = launch(module, prefix + "Client", List.of(all));
+		this.partner = system.equals("jraft") ? null : launch(module, prefix + "Client", List.of(all));
+	}
+
+	private List<String> etcd(String self, List<String> servers) {
+		UnaryOperator<String> peer = (address) -> "http://127.0.0.1:" + (URI.create("//" + address).getPort() + 1);
+		return List.of("etcd", "--name=" + self, "--data-dir=" + data(), "--quota-backend-bytes=8000000000",
+				"--initial-cluster=" + servers.stream()
+					.map((each) -> each + "=" + peer.apply(each))
+					.collect(Collectors.joining(",")),
+				"--listen-client-urls=http://" + self, "--advertise-client-urls=http://" + self,
+				"--listen-peer-urls=" + peer.apply(self), "--initial-advertise-peer-urls=" + peer.apply(self));
+	}
+
+	private String startRedis() throws IOException {
+		String port = Integer.toString(FreePorts.next());
+		String data = Files.createDirectories(Path.of(data())).toString();
+		launch("harness", "server.NativeServer", List.of("redis-server", "--bind", "127.0.0.1", "--port", port, "--dir",
+				data, "--save", "", "--appendonly", "yes", "--appendfsync", "always"))
+			.join();
+		return "--spring.data.redis.port=" + port;
+	}
+
+	private String startPostgres() throws SQLException {
+		this.postgres = PostgresServer.start(true);
+		String url = this.postgres.createDatabase();
+		try (Connection connection = DriverManager.getConnection(url);
+				Statement statement = connection.createStatement();
+				ResultSet backend = statement.executeQuery("SELECT pg_backend_pid()")) {
+			backend.next();
+			this.postmaster = ProcessHandle.of(backend.getLong(1)).flatMap(ProcessHandle::parent).orElseThrow();
+		}
+		return "--spring.datasource.url=" + url;
+	}
+
+	/** Returns the data directory for the process that is launched next. */
+	private String data() {
+		return this.folder.resolve("data/" + this.processes.size()).toString();
+	}
+
+	private CompletableFuture<Child> launch(String module, String main, List<String> arguments) throws IOException {
+		// A compiler thread that ends would take its CPU time into the process's total.
+		List<String> command = new SystemUnderTest(module, Path.of("benchmarks", module), main, main,
+				List.of("-XX:-UseDynamicNumberOfCompilerThreads", module.equals("plain-jraft") ? "-Xmx4g" : "-Xmx1g"))
+			.command(PACKAGE + main, arguments);
+		int classPath = command.indexOf("-cp") + 1;
+		command.set(classPath, this.library.apply(command.get(classPath)));
+		Path log = this.folder.resolve(this.processes.size() + ".log");
+		CompletableFuture<Child> process = CompletableFuture.supplyAsync(() -> Child.start(command, log),
+				(task) -> new Thread(task).start());
+		this.processes.add(process);
+		return process;
+	}
+
+	Child caller() {
+		return this.caller.join();
+	}
+
+	Optional<Child> partner() {
+		return Optional.ofNullable(this.partner).map(CompletableFuture::join);
+	}
+
+	Path folder() {
+		return this.folder;
+	}
+
+	Usage usage() throws IOException {
+		List<Child> all = this.processes.stream().map(CompletableFuture::join).toList();
+		long allocated = all.stream()
+			.mapToLong((each) -> each.ask(Message.of("allocated"), LIMIT).number("bytes"))
+			.sum();
+		return Usage.of(
+				Stream
+					.concat(all.stream().map((each) -> ProcessHandle.of(each.pid()).orElseThrow()),
+							Stream.ofNullable(this.postmaster))
+					.toList(),
+				allocated, this.folder);
+	}
+
+	@Override
+	public void close() {
+		for (CompletableFuture<Child> process : this.processes) {
+			// A process that has failed to start has already been killed.
+			process.thenAccept(Child::close).exceptionally((failure) -> null).join();
+		}
+		if (this.postgres != null) {
+			this.postgres.close();
+		}
+		TestCluster.removeData(this.folder.resolve("data"));
+	}
+
+}
