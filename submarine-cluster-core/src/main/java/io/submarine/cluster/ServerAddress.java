@@ -78,7 +78,7 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	 */
 	public static ServerAddress parse(String text) {
 		String trimmed = text.strip();
-		// Neither message repeats the text, which may be huge or contain a password.
+		// These messages do not repeat the text, which may be huge or contain a password.
 		if (trimmed.length() > MAX_LENGTH) {
 			throw new IllegalArgumentException(
 					"An address has %s characters, but the limit is %s.".formatted(trimmed.length(), MAX_LENGTH));
@@ -87,6 +87,10 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 			throw new IllegalArgumentException(
 					"An address starts with '%s://', but a scheme is not allowed. Specify only the host and the cluster port."
 						.formatted(trimmed.substring(0, trimmed.indexOf("://"))));
+		}
+		if (trimmed.contains("@")) {
+			throw new IllegalArgumentException(
+					"An address contains '@', but a user or password is not allowed. Specify only the host and the cluster port.");
 		}
 		try {
 			if (trimmed.startsWith("[")) {

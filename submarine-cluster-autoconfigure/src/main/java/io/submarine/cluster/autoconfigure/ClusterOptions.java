@@ -26,7 +26,7 @@ public final class ClusterOptions {
 
 	boolean registered = true;
 
-	int watchThreads = 3;
+	int watchThreads = 64;
 
 	BackOff listenerBackOff = defaultBackOff();
 
@@ -67,7 +67,7 @@ public final class ClusterOptions {
 	/**
 	 * Sets the number of threads that call watch listeners, which limits how many of
 	 * those listeners can run concurrently.
-	 * @param threads the number of threads (the default is 3)
+	 * @param threads the maximum number of threads (the default is 64)
 	 */
 	public void setWatchThreads(int threads) {
 		this.watchThreads = threads;

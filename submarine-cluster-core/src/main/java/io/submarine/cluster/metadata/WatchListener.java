@@ -15,8 +15,8 @@ import org.slf4j.Logger;
  * <p>
  * A listener is allowed to block and to call the cluster. The watch does not fetch
  * further items until the listener returns. By default, however, all watches share a
- * small thread pool. If listeners block all of its threads, no other watch that uses the
- * pool receives items, and a warning is logged after 5 seconds. To avoid this, give a
+ * limited thread pool. If listeners block all of its threads, no other watch that uses
+ * the pool receives items, and a warning is logged after 5 seconds. To avoid this, give a
  * listener that blocks a {@linkplain WatchOptions#executor dedicated executor}.
  *
  * @param <E> the item type, which is either a change or an event

@@ -138,8 +138,9 @@ class ValueRoundTripTests {
 	@ParameterizedTest
 	@CsvSource({ "1.9, java.lang.Long", "4294967296, java.lang.Integer", "200, java.lang.Byte",
 			"40000, java.lang.Short", "1e300, java.lang.Float", "1e999, java.lang.Double", "2, java.lang.Boolean",
-			"2, java.time.DayOfWeek" })
-	void readFailsWhenTheStoredNumberDoesNotFitTheRequestedType(String json, Class<?> type) {
+			"2, java.time.DayOfWeek", "1767225600000, java.time.Instant", "5000, java.time.Duration",
+			"\"2026-01-02T03:04:05\", java.time.LocalDate" })
+	void readFailsWhenTheStoredValueDoesNotFitTheRequestedType(String json, Class<?> type) {
 		this.metadata.put("a", json.getBytes(StandardCharsets.UTF_8));
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.get("a", type));
 	}

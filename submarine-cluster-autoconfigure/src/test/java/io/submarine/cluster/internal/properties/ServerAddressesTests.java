@@ -105,6 +105,7 @@ class ServerAddressesTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			a, http://b:6060                    | starts with 'http://', but a scheme is not allowed
 			jdbc:postgresql://db?password=hush  | starts with 'jdbc:postgresql://', but a scheme is not allowed
+			ann:hush@a:6060                     | a user or password is not allowed
 			a 6060                              | is invalid: '6060' is not a host
 			a:6060,6061                         | is invalid: '6061' is not a host
 			a: 6060                             | The port must be a number

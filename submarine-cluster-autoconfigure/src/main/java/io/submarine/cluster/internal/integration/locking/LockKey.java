@@ -102,6 +102,9 @@ final class LockKey {
 		if (key instanceof Enum<?> constant) {
 			return constant.name();
 		}
+		if ((key instanceof Double || key instanceof Float) && Double.isFinite(((Number) key).doubleValue())) {
+			key = new BigDecimal(key.toString());
+		}
 		if (key instanceof BigDecimal decimal && Math.abs((long) decimal.scale()) <= MAX_PLAIN_SCALE) {
 			// A database returns the ID 7 as 7.00 if its column has a scale.
 			return decimal.stripTrailingZeros().toPlainString();

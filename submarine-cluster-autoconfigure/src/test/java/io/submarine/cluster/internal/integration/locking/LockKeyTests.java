@@ -21,4 +21,13 @@ class LockKeyTests {
 		assertThat(key.evaluate(null, new Object[] { id })).isEqualTo(expected);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "7.0, 7", "1e10, 10000000000", "0.5, 0.5", "NaN, NaN" })
+	void doubleProducesTheSameLockKeyAsAnEqualNumberOfAnotherType(double id, String expected)
+			throws NoSuchMethodException {
+		LockKey key = new LockKey("#p0", Consumer.class.getMethod("accept", Object.class),
+				new DefaultListableBeanFactory());
+		assertThat(key.evaluate(null, new Object[] { id })).isEqualTo(expected);
+	}
+
 }

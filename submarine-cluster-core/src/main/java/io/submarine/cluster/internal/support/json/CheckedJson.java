@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -216,6 +219,10 @@ public final class CheckedJson {
 		if (value instanceof Number && json[0] == '"' && !value.toString().equals(read(json, String.class))) {
 			throw new IllegalArgumentException("The JSON is a string that would change if it were read as a number");
 		}
+		if ((value instanceof Temporal || value instanceof Duration) && isAnotherKindOfTime(json, value)) {
+			throw new IllegalArgumentException("The JSON is a number whose unit is unknown, or has more fields than a "
+					+ value.getClass().getSimpleName());
+		}
 		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
 				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
 			throw new IllegalArgumentException(
@@ -223,6 +230,13 @@ public final class CheckedJson {
 						.formatted(value.getClass().getName()));
 		}
 		return value;
+	}
+
+	/** Jackson reads a number as seconds, and a date with a time as that date. */
+	private boolean isAnotherKindOfTime(byte[] json, Object time) {
+		JsonNode stored = tree(json);
+		JsonNode written = tree(this.mapper.writeValueAsBytes(time));
+		return stored.isNumber() ? !written.isNumber() : time instanceof LocalDate && !stored.equals(written);
 	}
 
 	private boolean isUnrelated(byte[] json, Type type, Class<?> actual) {
