@@ -43,8 +43,8 @@ final class LogFile implements Closeable {
 	private static final int FRAMES_WITHOUT_PREALLOCATION = 16;
 
 	/**
-	 * One page. Linux caches a larger write as one unit, which each small append would
-	 * then send to the disk in full.
+	 * One page. Linux caches a larger write as one unit, and charges the process for the
+	 * whole unit at each small append.
 	 */
 	private static final byte[] ZEROS = new byte[4 << 10];
 
