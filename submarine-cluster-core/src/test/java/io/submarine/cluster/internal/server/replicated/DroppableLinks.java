@@ -26,9 +26,11 @@ import io.grpc.Status;
 
 import io.submarine.cluster.ServerAddress;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Simulates network partitions by dropping all messages between servers in both
- * directions.
+ * directions. It can also break the connections to a server, which its callers notice.
  */
 public final class DroppableLinks {
 
@@ -38,6 +40,10 @@ public final class DroppableLinks {
 
 	/** Maps each open stream of Raft log entries to its sender and receiver. */
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
+
+	private final Set<String> broken = ConcurrentHashMap.newKeySet();
+
+	private final Set<DroppableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
 
@@ -93,7 +99,21 @@ public final class DroppableLinks {
 				&& condition.getAsBoolean();
 	}
 
+	/** Cancels all open calls to a server, and makes new calls fail. */
+	public void breakCallsTo(ServerAddress server) {
+		this.broken.add(server.toString());
+		this.open.stream()
+			.filter((call) -> call.to.equals(server.toString()))
+			.forEach((call) -> call.cancel("the link is cut", null));
+	}
+
+	/** Undoes {@link #breakCallsTo}. */
+	public void allowCallsTo(ServerAddress server) {
+		this.broken.remove(server.toString());
+	}
+
 	public void heal() {
+		this.broken.clear();
 		this.separated = (sender, receiver) -> false;
 		this.unreachable = (receiver) -> false;
 		this.mute.clear();
@@ -119,6 +139,9 @@ public final class DroppableLinks {
 			@Override
 			public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
 					Channel next) {
+				if (DroppableLinks.this.broken.contains(next.authority())) {
+					return new DeadCall<>();
+				}
 				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), method, from,
 						next.authority());
 				if (method.getFullMethodName().equals("submarine.cluster.v1.Raft/STREAM")) {
@@ -157,6 +180,7 @@ public final class DroppableLinks {
 
 		@Override
 		public void start(Listener<A> listener, Metadata headers) {
+			DroppableLinks.this.open.add(this);
 			super.start(new SimpleForwardingClientCallListener<>(listener) {
 
 				@Override
@@ -170,6 +194,7 @@ public final class DroppableLinks {
 
 				@Override
 				public void onClose(Status status, Metadata trailers) {
+					DroppableLinks.this.open.remove(DroppableCall.this);
 					DroppableLinks.this.raft.remove(DroppableCall.this);
 					super.onClose(status, trailers);
 				}
@@ -185,6 +210,31 @@ public final class DroppableLinks {
 			if (!isCut(this.from, this.to)) {
 				super.sendMessage(message);
 			}
+		}
+
+	}
+
+	private static final class DeadCall<Q, R> extends ClientCall<Q, R> {
+
+		@Override
+		public void start(Listener<R> listener, Metadata headers) {
+			listener.onClose(Status.UNAVAILABLE.withDescription("the link is cut"), new Metadata());
+		}
+
+		@Override
+		public void request(int count) {
+		}
+
+		@Override
+		public void cancel(@Nullable String message, @Nullable Throwable cause) {
+		}
+
+		@Override
+		public void halfClose() {
+		}
+
+		@Override
+		public void sendMessage(Q message) {
 		}
 
 	}

@@ -1,25 +1,22 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import io.submarine.cluster.testing.TraceFiles;
+
 import static io.submarine.cluster.internal.server.voters.ServerListCluster.addresses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Plays the traces under {@code traces/} on a {@link ServerListCluster} without chance.
  * Lines with {@code >} are commands, and those with {@code <} what the servers do. A
- * server is a letter, followed by its id where that matters. After a change that is
- * meant, {@code -Dtraces.rewrite=true} writes the traces anew: the difference is the
- * review.
+ * server is a letter, followed by its id where that matters. {@link TraceFiles} explains
+ * how to regenerate them.
  * <ul>
  * <li>{@code start ab abc}: starts or restarts a and b with the server list a, b, c</li>
  * <li>{@code stop ab}, {@code wipe ab}: stops them; {@code wipe} also empties their
@@ -31,23 +28,20 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class VoterTraceTests {
 
-	private static final Path FOLDER = Path.of("src/test/resources/io/submarine/cluster/internal/server/voters/traces");
+	private static final TraceFiles TRACES = TraceFiles.of(VoterTraceTests.class);
 
 	private static final int ROUNDS_PER_SECOND = 4;
 
 	private final ServerListCluster cluster = new ServerListCluster(0);
 
 	static List<String> names() throws IOException {
-		try (Stream<Path> files = Files.list(FOLDER)) {
-			return files.map((file) -> file.getFileName().toString()).sorted().toList();
-		}
+		return TRACES.names();
 	}
 
 	@ParameterizedTest
 	@MethodSource("names")
 	void simulatedServersProduceTheEventsRecordedInTheTraceFile(String name) throws IOException {
-		Path file = FOLDER.resolve(name);
-		List<String> lines = Files.readAllLines(file);
+		List<String> lines = TRACES.read(name);
 		List<String> played = new ArrayList<>();
 		for (String line : lines) {
 			if (!line.startsWith("<")) {
@@ -59,12 +53,7 @@ class VoterTraceTests {
 				this.cluster.events.clear();
 			}
 		}
-		if (Boolean.getBoolean("traces.rewrite")) {
-			Files.write(file, played);
-		}
-		else {
-			assertThat(String.join("\n", played)).isEqualTo(String.join("\n", lines));
-		}
+		TRACES.verify(name, played);
 	}
 
 	private void play(String[] words) {

@@ -100,15 +100,15 @@ final class RaftGroup implements AutoCloseable {
 
 	void cut(RaftMember one) {
 		others(one).forEach((other) -> {
-			one.links.cut(other.address());
-			other.links.cut(one.address());
+			one.links.breakCallsTo(other.address());
+			other.links.breakCallsTo(one.address());
 		});
 	}
 
 	void restore(RaftMember one) {
 		others(one).forEach((other) -> {
-			one.links.restore(other.address());
-			other.links.restore(one.address());
+			one.links.allowCallsTo(other.address());
+			other.links.allowCallsTo(one.address());
 		});
 	}
 

@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.replicated.DroppableLinks;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -62,7 +63,7 @@ final class RaftMember implements AutoCloseable {
 	ServerAddress bind() {
 		this.executor = Executors.newFixedThreadPool(4);
 		this.inOrder = Executors.newSingleThreadExecutor();
-		this.port = new ClusterPort(GROUP, this.address, Loopback.settings(this.links));
+		this.port = new ClusterPort(GROUP, this.address, Loopback.settings(this.links.of(this.address)));
 		this.raft = new RaftTransport(this.port, new TimeoutExtension(Clock.SYSTEM));
 		RaftEnvironment.registerProcessors(this.raft.server(), this.executor, this.inOrder);
 		this.address = this.port.start();
