@@ -222,8 +222,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		Path data = processRole.server() ? setup.dataDirectory(processRole, this.application, this.closer) : null;
 		String clientName = clientName();
 		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName),
-				settings.mode(data, clientName), new SpringBeans(name, setup, properties, settings, data, clientName),
-				this.closer::add);
+				settings.mode(data, clientName), new SpringBeans(this, settings, data, clientName), this.closer::add);
 		instance.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, instance.events());
@@ -252,7 +251,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	private void exitIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
 			ClusterInstance instance) {
-		LocalAddresses local = LocalAddresses.ofThisMachine();
+		LocalAddresses local = new LocalAddresses();
 		this.closer.add(new OwnNameCheck(Scheduler.SYSTEM, () -> local.soleLocal(processRole.servers()),
 				OwnNameCheck.INTERVAL, (self) -> {
 					ClusterView view = instance.view();
@@ -273,8 +272,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	private ProcessShutdown shutdown() {
-		return this.context.getBeanProvider(ProcessShutdown.class)
-			.getIfAvailable(() -> new ProcessShutdown(this.context, TestHooks.of(this.context)::exit));
+		return new ProcessShutdown(this.context, TestHooks.of(this.context)::exit);
 	}
 
 	private ClusterOptions options(ClusterName name) {
@@ -313,63 +311,42 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	 * Adapts the Spring application context to the callbacks that the
 	 * {@link ClusterInstance} of one cluster needs.
 	 */
-	private final class SpringBeans implements ClusterInstance.Application {
-
-		private final ClusterName name;
-
-		private final ModeSetup setup;
-
-		private final ClusterProperties properties;
-
-		private final EngineSettings settings;
-
-		private final @Nullable Path data;
-
-		private final String clientName;
-
-		SpringBeans(ClusterName name, ModeSetup setup, ClusterProperties properties, EngineSettings settings,
-				@Nullable Path data, String clientName) {
-			this.name = name;
-			this.setup = setup;
-			this.properties = properties;
-			this.settings = settings;
-			this.data = data;
-			this.clientName = clientName;
-		}
+	private record SpringBeans(ClusterFactory factory, EngineSettings settings, @Nullable Path data,
+			String clientName) implements ClusterInstance.Application {
 
 		@Override
 		public String name() {
-			return ClusterFactory.this.application;
+			return this.factory.application;
 		}
 
 		@Override
 		public LocalMember member(@Nullable ClusterServer server) {
-			return new LocalMember(this.name, this.setup, this.properties.member(), server,
-					ClusterFactory.this.application, this.clientName, ClusterFactory.this.environment,
-					new WebPaths(ClusterFactory.this.context),
-					ClusterFactory.this.context.getBeanProvider(ClusterMemberCustomizer.class));
+			return new LocalMember(this.settings.name(), this.settings.setup(), this.settings.properties().member(),
+					server, this.factory.application, this.clientName, this.factory.environment,
+					new WebPaths(this.factory.context),
+					this.factory.context.getBeanProvider(ClusterMemberCustomizer.class));
 		}
 
 		@Override
 		public ClusterMetadataTemplate metadata(ClusterClient client) {
-			return MetadataTemplates.of(client, ClusterFactory.this.serializer, this.properties.operationTimeout(),
-					ClusterFactory.this.observations);
+			return MetadataTemplates.of(client, this.factory.serializer, this.settings.properties().operationTimeout(),
+					this.factory.observations);
 		}
 
 		@Override
 		public TaskTemplate tasks(TaskEngine engine, Supplier<@Nullable Outbox> outbox) {
-			return new TaskTemplate(engine, ClusterFactory.this.serializer, ClusterFactory.this.observations, outbox);
+			return new TaskTemplate(engine, this.factory.serializer, this.factory.observations, outbox);
 		}
 
 		@Override
 		public ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId) {
 			try {
-				return new ClusterEventTemplate(client, ClusterFactory.this.eventTypes, ClusterFactory.this.mapper,
-						memberId, this.setup.role().server() ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
+				return new ClusterEventTemplate(client, this.factory.eventTypes, this.factory.mapper, memberId,
+						this.settings.setup().role().server() ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
 						(this.data != null) ? this.data.resolve("listeners") : null,
-						this.settings.listeners(Threading.VIRTUAL.isActive(ClusterFactory.this.environment),
-								ClusterFactory.this.observations))
-					.limitDeferredEvents(this.properties.metadata().maxValueSize().toBytes());
+						this.settings.listeners(Threading.VIRTUAL.isActive(this.factory.environment),
+								this.factory.observations))
+					.limitDeferredEvents(this.settings.properties().metadata().maxValueSize().toBytes());
 			}
 			catch (IllegalArgumentException ex) {
 				throw new ClusterStartException(
@@ -380,28 +357,28 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 		@Override
 		public Topics topics(ClusterClient client) {
-			return new Topics(this.properties.topics().bufferSize().toBytes(), ClusterFactory.this.serializer,
+			return new Topics(this.settings.properties().topics().bufferSize().toBytes(), this.factory.serializer,
 					client.scheduler(), client.watchers());
 		}
 
 		@Override
 		public CompletableFuture<Void> listenersPositioned() {
-			return ClusterFactory.this.listeners.positioned(this.name.cluster());
+			return this.factory.listeners.positioned(this.settings.name().cluster());
 		}
 
 		@Override
 		public void viewChanged(ClusterView before, ClusterView now) {
-			ClusterFactory.this.applicationEvents.changed(before, now);
+			this.factory.applicationEvents.changed(before, now);
 		}
 
 		@Override
 		public void memberChanged(MemberEvent event) {
-			ClusterFactory.this.applicationEvents.publish(event);
+			this.factory.applicationEvents.publish(event);
 		}
 
 		@Override
 		public void leadershipChanged(LeadershipEvent event) {
-			ClusterFactory.this.context.publishEvent(event);
+			this.factory.context.publishEvent(event);
 		}
 
 		/**
@@ -410,7 +387,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		 */
 		@Override
 		public void orphaned() {
-			DaemonThreads.startNonDaemon("cluster-orphaned-process", ClusterFactory.this.context::close);
+			DaemonThreads.startNonDaemon("cluster-orphaned-process", this.factory.context::close);
 		}
 
 	}

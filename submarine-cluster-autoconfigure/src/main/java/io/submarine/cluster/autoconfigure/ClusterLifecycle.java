@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.submarine.cluster.internal.event.PhasedLifecycle;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -18,7 +19,7 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * A {@link SmartLifecycle} that runs one startup step and one shutdown step for every
  * cluster of this instance, in a given phase.
  */
-final class ClusterLifecycle implements SmartLifecycle {
+final class ClusterLifecycle extends PhasedLifecycle {
 
 	/**
 	 * Phase that starts before all application components and stops after them.
@@ -38,19 +39,15 @@ final class ClusterLifecycle implements SmartLifecycle {
 	 */
 	static final int SCHEDULERS = ExecutorConfigurationSupport.DEFAULT_PHASE;
 
-	private final int phase;
-
 	private final ListableBeanFactory beans;
 
 	private final Consumer<ClusterInstance> start;
 
 	private final Function<ClusterInstance, CompletableFuture<?>> stop;
 
-	private volatile boolean running;
-
 	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<ClusterInstance> start,
 			Function<ClusterInstance, CompletableFuture<?>> stop) {
-		this.phase = phase;
+		super(phase);
 		this.beans = beans;
 		this.start = start;
 		this.stop = stop;
@@ -58,7 +55,7 @@ final class ClusterLifecycle implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		this.running = true;
+		super.start();
 		clusters().forEach(this.start);
 	}
 
@@ -75,7 +72,7 @@ final class ClusterLifecycle implements SmartLifecycle {
 	 */
 	@Override
 	public void stop(Runnable stopped) {
-		this.running = false;
+		super.stop();
 		List<ClusterInstance> reversed = new ArrayList<>(clusters());
 		Collections.reverse(reversed);
 		var unused = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
@@ -88,25 +85,6 @@ final class ClusterLifecycle implements SmartLifecycle {
 	 */
 	private Collection<ClusterInstance> clusters() {
 		return this.beans.getBeansOfType(ClusterInstance.class).values();
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/**
-	 * Returns {@code false} so that the cluster keeps running when Spring pauses an idle
-	 * test context. Other instances may still depend on this instance during the pause.
-	 */
-	@Override
-	public boolean isPauseable() {
-		return false;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
 	}
 
 }

@@ -34,8 +34,6 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
 import io.submarine.cluster.internal.setup.ClusterSecurity;
 import io.submarine.cluster.internal.setup.ModeSetup;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.internal.transport.LinkSettings;
@@ -52,7 +50,8 @@ import org.springframework.util.unit.DataSize;
  * settings objects of the core module. An invalid value is reported as a
  * {@link ClusterStartException}.
  */
-final class EngineSettings {
+record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
+		ModeSetup setup, ConfigurableApplicationContext context) {
 
 	private static final DataSize MAX_VALUE_SIZE = DataSize.ofMegabytes(1);
 
@@ -62,48 +61,21 @@ final class EngineSettings {
 
 	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
 
-	private final ClusterName name;
-
-	private final ProcessRole role;
-
-	private final ClusterProperties properties;
-
-	private final ClusterOptions options;
-
-	private final ModeSetup setup;
-
-	private final ConfigurableApplicationContext context;
-
-	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
-			ModeSetup setup, ConfigurableApplicationContext context) {
-		this.name = name;
-		this.role = role;
-		this.properties = properties;
-		this.options = options;
-		this.setup = setup;
-		this.context = context;
-	}
-
 	/**
 	 * Creates the mode. The {@code directory} is the server's data directory, or
 	 * {@code null} if this instance has none.
 	 */
 	InstanceMode mode(@Nullable Path directory, String clientName) {
-		return this.setup.createMode(new ModeSetup.Engine() {
+		return this.setup.createMode(() -> withServerList(directory),
+				(store, earlier) -> new DatabaseInstanceMode(log(clientName),
+						TestHooks.of(this.context).decorate(store), earlier),
+				new ApplicationDatabase(this.name, this.context.getBeanFactory(), this.context.getEnvironment(),
+						ClusterDataSource.class));
+	}
 
-			@Override
-			public InstanceMode withServerList() {
-				TransportSettings transport = transport();
-				return new ServerListInstanceMode((directory != null) ? server(directory) : null, transport);
-			}
-
-			@Override
-			public InstanceMode withDatabase(LogStore store, EarlierTables earlier) {
-				return new DatabaseInstanceMode(log(clientName),
-						TestHooks.of(EngineSettings.this.context).decorate(store), earlier);
-			}
-
-		}, new ApplicationDatabase(this.name, this.context, ClusterDataSource.class));
+	private InstanceMode withServerList(@Nullable Path directory) {
+		TransportSettings transport = transport();
+		return new ServerListInstanceMode((directory != null) ? server(directory) : null, transport);
 	}
 
 	private LogSettings log(String clientName) {

@@ -15,18 +15,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 /**
  * Closes the application context and then exits the JVM with the application's exit code.
  */
-final class ProcessShutdown {
+record ProcessShutdown(ConfigurableApplicationContext context, IntConsumer exit) {
 
 	private static final Logger logger = Loggers.get(ProcessShutdown.class);
-
-	private final ConfigurableApplicationContext context;
-
-	private final IntConsumer exit;
-
-	ProcessShutdown(ConfigurableApplicationContext context, IntConsumer exit) {
-		this.context = context;
-		this.exit = exit;
-	}
 
 	void shutDown(ClusterEvent<ShutdownRequest> request) {
 		logger.info("This instance is shutting down at the request of member '{}'. Reason: {}", request.origin(),

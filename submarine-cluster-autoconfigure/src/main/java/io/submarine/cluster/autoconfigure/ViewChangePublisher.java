@@ -16,6 +16,8 @@ import org.slf4j.event.Level;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Publishes leader changes, status changes and member events as Spring application
  * events. A cluster starts while the context is still creating beans. Events from that
@@ -29,8 +31,9 @@ final class ViewChangePublisher {
 
 	/**
 	 * Events that occurred before all singleton beans were created, or {@code null} once
-	 * they have been published. Guarded by {@code this}.
+	 * they have been published.
 	 */
+	@GuardedBy("this")
 	private @Nullable Queue<Object> early = new ArrayDeque<>();
 
 	private final AtomicBoolean released = new AtomicBoolean();

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.ShutdownRequest;
@@ -62,9 +63,16 @@ class ShutdownTests {
 		static final List<String> ended = new CopyOnWriteArrayList<>();
 
 		@Bean
-		ProcessShutdown processShutdown(ConfigurableApplicationContext context) {
+		TestHooks testHooks(ConfigurableApplicationContext context) {
 			String member = context.getEnvironment().getRequiredProperty("submarine.interpreter.group-id");
-			return new ProcessShutdown(context, (code) -> ended.add(member + " " + code));
+			return new TestHooks() {
+
+				@Override
+				public void exit(int code) {
+					ended.add(member + " " + code);
+				}
+
+			};
 		}
 
 	}

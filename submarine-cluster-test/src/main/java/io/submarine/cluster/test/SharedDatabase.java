@@ -81,7 +81,9 @@ final class SharedDatabase {
 	 * pool is closed before the rows can be deleted.
 	 */
 	void remember(ConfigurableApplicationContext instance) {
-		DataSource own = new ApplicationDatabase(ClusterName.SUBMARINE, instance, ClusterDataSource.class).dataSource();
+		DataSource own = new ApplicationDatabase(ClusterName.SUBMARINE, instance.getBeanFactory(),
+				instance.getEnvironment(), ClusterDataSource.class)
+			.dataSource();
 		requireShared(own);
 		if (this.database == null) {
 			this.database = isPresent("org.springframework.boot.jdbc.DataSourceBuilder") ? Copy.of(own) : own;

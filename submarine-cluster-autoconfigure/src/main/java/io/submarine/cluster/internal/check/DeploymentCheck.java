@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -18,23 +19,11 @@ import org.springframework.core.env.Environment;
  * observe. A mistake is only logged, because the cluster still works, and a failed
  * startup would block the rollout.
  */
-public final class DeploymentCheck {
+public record DeploymentCheck(Environment environment, Container container) {
 
 	private static final Logger log = Loggers.get(DeploymentCheck.class);
 
 	private static final String INDICATOR = "submarineCluster";
-
-	private final Environment environment;
-
-	private final Platform platform;
-
-	private final Container container;
-
-	public DeploymentCheck(Environment environment, Container container) {
-		this.environment = environment;
-		this.platform = new Platform(environment);
-		this.container = container;
-	}
 
 	public void checkSignal() {
 		String shell = this.container.shellThatIgnoresSigterm();
@@ -81,7 +70,7 @@ public final class DeploymentCheck {
 							+ "management.endpoint.health.group.liveness.include to a list without that indicator.",
 					INDICATOR);
 		}
-		if (this.platform.isKubernetes() && includesCluster("readiness")) {
+		if (CloudPlatform.KUBERNETES.isActive(this.environment) && includesCluster("readiness")) {
 			log.warn("The health group 'readiness' includes the indicator '{}'. If the cluster loses its quorum, all "
 					+ "pods become unready, and the whole application stops receiving requests. Set "
 					+ "management.endpoint.health.group.readiness.include to a list without that indicator. The "

@@ -1,14 +1,14 @@
 package io.submarine.cluster.internal.check;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
  * Checks that the tested version of JRaft is on the class path, because an application's
@@ -51,16 +51,14 @@ public final class JRaftVersion {
 	}
 
 	private static String read(ClassLoader loader) {
-		Properties description = new Properties();
-		try (InputStream in = loader.getResourceAsStream(DESCRIPTION)) {
-			if (in != null) {
-				description.load(in);
-			}
+		try {
+			return PropertiesLoaderUtils.loadProperties(new ClassPathResource(DESCRIPTION, loader))
+				.getProperty("version", UNKNOWN);
 		}
 		catch (IOException ex) {
 			log.debug("Cannot read the JRaft version from {}", DESCRIPTION, ex);
+			return UNKNOWN;
 		}
-		return description.getProperty("version", UNKNOWN);
 	}
 
 }

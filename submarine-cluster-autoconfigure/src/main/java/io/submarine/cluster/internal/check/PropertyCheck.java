@@ -50,7 +50,7 @@ import org.springframework.util.StringUtils;
  * placeholder is bound as literal text, and a misspelled or unknown property name leaves
  * the default value in effect.
  */
-public final class PropertyCheck {
+public record PropertyCheck(Environment environment) {
 
 	private static final Logger log = Loggers.get(PropertyCheck.class);
 
@@ -111,12 +111,6 @@ public final class PropertyCheck {
 		.compile("add?r.*|servers?|peers|nodes|hosts|members|seeds");
 
 	private static final Pattern WORD_SEPARATOR = Pattern.compile("[.-]");
-
-	private final Environment environment;
-
-	public PropertyCheck(Environment environment) {
-		this.environment = environment;
-	}
 
 	private static Stream<String> names(String prefix, Class<?> properties) {
 		return Stream.of(properties.getRecordComponents()).flatMap((component) -> {

@@ -1,10 +1,9 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.io.IOException;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,11 @@ import com.google.protobuf.ByteString;
  * and no earlier release can parse a row whose {@code released_at} is not a position.
  * That column then records where the data comes from, so that a concurrent or repeated
  * import chooses the same source.
+ *
+ * @param name the value of the column {@code name} in all rows of the cluster
+ * @param cluster the name of the cluster in its backups
  */
-public final class JdbcEarlierTables implements EarlierTables {
+public record JdbcEarlierTables(JdbcLogStore store, String name, String cluster, Clock clock) implements EarlierTables {
 
 	private static final Logger logger = Loggers.get(JdbcEarlierTables.class);
 
@@ -54,28 +56,6 @@ public final class JdbcEarlierTables implements EarlierTables {
 	/** A log has existed, so the backups are outdated even if that log is dropped. */
 	private static final String IMPORTED = "imported";
 
-	private static final int TIMEOUT_SECONDS = 30;
-
-	private final JdbcLogStore store;
-
-	private final String name;
-
-	private final String cluster;
-
-	private final Clock clock;
-
-	/**
-	 * Creates an importer that uses the connection of a prepared store.
-	 * @param name the value of the column {@code name} in all rows of the cluster
-	 * @param cluster the name of the cluster in its backups
-	 */
-	public JdbcEarlierTables(JdbcLogStore store, String name, String cluster, Clock clock) {
-		this.store = store;
-		this.name = name;
-		this.cluster = cluster;
-		this.clock = clock;
-	}
-
 	@Override
 	public @Nullable ClusterState takeOver(@Nullable ClusterState supplied) {
 		for (boolean changed = false;; changed = true) {
@@ -84,7 +64,7 @@ public final class JdbcEarlierTables implements EarlierTables {
 				return null;
 			}
 			// A stopping server stores its backup first, so the row must be read first.
-			Backup backup = newestBackup();
+			String backup = newestBackup();
 			String source = row.source(backup);
 			if (source.equals(FROM_FILE) && (supplied == null || (changed && !row.fenced()))) {
 				throw notStopped();
@@ -154,10 +134,9 @@ public final class JdbcEarlierTables implements EarlierTables {
 	}
 
 	private boolean fence(Row row, String mark) {
-		return execute(
-				"UPDATE submarine_cluster SET data_set = ?, version = ?, released_at = ? WHERE name = ? AND version = ?",
-				PreparedStatement::executeUpdate, FENCED, Scheduler.SYSTEM.newRandom().nextLong(), mark, this.name,
-				row.version()) > 0;
+		String update = "UPDATE submarine_cluster SET data_set = ?, version = ?, released_at = ? WHERE name = ? AND version = ?";
+		return this.store.maintain(true, (statements, sql) -> statements.update(update, FENCED,
+				Scheduler.SYSTEM.newRandom().nextLong(), mark, this.name, row.version())) > 0;
 	}
 
 	private ClusterState imported(ClusterState data, Row row, String source, boolean supplied) {
@@ -190,14 +169,15 @@ public final class JdbcEarlierTables implements EarlierTables {
 				row.getLong(3), row.getLong(4), row.getLong(5), row.getString(6), row.getLong(7)), this.name);
 	}
 
-	private @Nullable Backup newestBackup() {
+	/** Returns the position of the newest complete backup. */
+	private @Nullable String newestBackup() {
 		return !exists("submarine_backup") ? null : first("""
 				SELECT log_position FROM submarine_backup WHERE name = ? GROUP BY log_position
 				HAVING COUNT(*) = MAX(chunk) + 1 AND MAX(CASE WHEN last_chunk THEN 1 ELSE 0 END) = 1
-				ORDER BY log_position DESC""", (row) -> new Backup(row.getString(1)), this.name);
+				ORDER BY log_position DESC""", (row) -> row.getString(1), this.name);
 	}
 
-	private ClusterState load(Backup backup) {
+	private ClusterState load(String backup) {
 		try {
 			return SnapshotReader.read(Chunks.stream((chunk) -> readChunk(backup, chunk)), this.cluster,
 					FormatLevel.NEWEST);
@@ -215,9 +195,9 @@ public final class JdbcEarlierTables implements EarlierTables {
 	}
 
 	/** A deleted chunk ends the stream early, which the snapshot's checksums reveal. */
-	private @Nullable ByteString readChunk(Backup backup, int chunk) {
+	private @Nullable ByteString readChunk(String backup, int chunk) {
 		return first("SELECT content FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?",
-				(row) -> ByteString.copyFrom(row.getBytes(1)), this.name, backup.position(), chunk);
+				(row) -> ByteString.copyFrom(row.getBytes(1)), this.name, backup, chunk);
 	}
 
 	/**
@@ -225,31 +205,15 @@ public final class JdbcEarlierTables implements EarlierTables {
 	 * log of the database or of its driver at every startup.
 	 */
 	private boolean exists(String table) {
-		String product = this.store.maintain((connection) -> connection.getMetaData().getDatabaseProductName());
-		String sql = product.equals("PostgreSQL") ? "SELECT 1 WHERE to_regclass(?) IS NOT NULL"
+		String sql = this.store.maintain(false, (statements, dialect) -> dialect.schema.isPostgres())
+				? "SELECT 1 WHERE to_regclass(?) IS NOT NULL"
 				: "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = SCHEMA() AND LOWER(TABLE_NAME) = ?";
 		return first(sql, ResultSet::getRow, table) != null;
 	}
 
 	private <T> @Nullable T first(String sql, Statements.Work<ResultSet, T> mapper, Object... parameters) {
-		Optional<T> found = execute(sql, (statement) -> {
-			try (ResultSet rows = statement.executeQuery()) {
-				return rows.next() ? Optional.of(mapper.apply(rows)) : Optional.<T>empty();
-			}
-		}, parameters);
-		return found.orElse(null);
-	}
-
-	private <T> T execute(String sql, Statements.Work<PreparedStatement, T> work, Object... parameters) {
-		return this.store.maintain((connection) -> {
-			try (PreparedStatement statement = connection.prepareStatement(sql)) {
-				statement.setQueryTimeout(TIMEOUT_SECONDS);
-				for (int i = 0; i < parameters.length; i++) {
-					statement.setObject(i + 1, parameters[i]);
-				}
-				return work.apply(statement);
-			}
-		});
+		List<T> rows = this.store.maintain(false, (statements, dialect) -> statements.query(sql, mapper, parameters));
+		return rows.isEmpty() ? null : rows.get(0);
 	}
 
 	private String displayName() {
@@ -264,19 +228,16 @@ public final class JdbcEarlierTables implements EarlierTables {
 		}
 
 		/** Positions have a fixed number of digits, so they compare as text. */
-		String source(@Nullable Backup newest) {
+		String source(@Nullable String newest) {
 			if (fenced()) {
 				return Objects.requireNonNullElse(this.releasedAt, FROM_FILE);
 			}
-			if (this.releasedAt != null && newest != null && newest.position().compareTo(this.releasedAt) >= 0) {
+			if (this.releasedAt != null && newest != null && newest.compareTo(this.releasedAt) >= 0) {
 				return FROM_FINAL_BACKUP;
 			}
 			return (this.dataSet == 0) ? FROM_ANY_BACKUP : FROM_FILE;
 		}
 
-	}
-
-	private record Backup(String position) {
 	}
 
 }

@@ -244,8 +244,7 @@ public final class JdbcLogStore implements LogStore {
 
 	@Override
 	public long firstIndex() {
-		Statements statements = connections().maintenance;
-		return call(statements, false, (sql) -> firstIndex(statements, "submarine_log"));
+		return maintain(false, (statements, sql) -> firstIndex(statements, "submarine_log"));
 	}
 
 	private long firstIndex(Statements statements, String table) throws SQLException {
@@ -254,28 +253,25 @@ public final class JdbcLogStore implements LogStore {
 
 	@Override
 	public List<Seal> seals() {
-		Statements statements = connections().maintenance;
-		return call(statements, false, (sql) -> statements.query(LogSql.SEALS,
+		return maintain(false, (statements, sql) -> statements.query(LogSql.SEALS,
 				(row) -> new Seal(new RowId(row.getLong(1), row.getLong(2)), row.getLong(3)), this.name));
 	}
 
 	@Override
 	public void writeChunk(RowId row, int chunk, ByteString content) {
-		Statements statements = connections().maintenance;
-		call(statements, true, (sql) -> statements.insert(sql.insertChunk, this.name, row.index(), row.tag(), chunk,
+		maintain(true, (statements, sql) -> statements.insert(sql.insertChunk, this.name, row.index(), row.tag(), chunk,
 				content.toByteArray()));
 	}
 
 	@Override
 	public boolean seal(RowId row, int chunks) {
-		Statements statements = connections().maintenance;
-		return call(statements, true, (sql) -> statements.insert(sql.seal, this.name, row.index(), row.tag(), chunks));
+		return maintain(true,
+				(statements, sql) -> statements.insert(sql.seal, this.name, row.index(), row.tag(), chunks));
 	}
 
 	@Override
 	public boolean create(long tag, long writer) {
-		Statements statements = connections().maintenance;
-		return call(statements, true, (sql) -> statements.insert(sql.create, writer, this.name, tag, this.name));
+		return maintain(true, (statements, sql) -> statements.insert(sql.create, writer, this.name, tag, this.name));
 	}
 
 	/**
@@ -284,8 +280,7 @@ public final class JdbcLogStore implements LogStore {
 	 */
 	@Override
 	public void deleteBelow(RowId sealed) {
-		Statements statements = connections().maintenance;
-		call(statements, true, (sql) -> deleteBelow(statements, "submarine_log", DELETED_ROWS_PER_STEP, sealed)
+		maintain(true, (statements, sql) -> deleteBelow(statements, "submarine_log", DELETED_ROWS_PER_STEP, sealed)
 				&& deleteBelow(statements, "submarine_snapshot", 1, sealed));
 	}
 
@@ -335,13 +330,9 @@ public final class JdbcLogStore implements LogStore {
 	 * Runs work on the connection for snapshots.
 	 * @throws LogStoreException if the work throws an {@link SQLException}
 	 */
-	<T extends @Nullable Object> T maintain(SqlWork<T> work) {
-		try {
-			return connections().maintenance.withConnection(work);
-		}
-		catch (SQLException ex) {
-			throw translate(ex, true);
-		}
+	<T> T maintain(boolean writes, Maintenance<T> work) {
+		Statements statements = connections().maintenance;
+		return call(statements, writes, (sql) -> work.apply(statements, sql));
 	}
 
 	private <T> T call(Statements statements, boolean writes, Statements.Work<LogSql, T> work) {
@@ -400,6 +391,13 @@ public final class JdbcLogStore implements LogStore {
 		if (opened != null) {
 			opened.close();
 		}
+	}
+
+	/** Work with the statements of one connection, and the SQL for its database. */
+	interface Maintenance<T> {
+
+		T apply(Statements statements, LogSql sql) throws SQLException;
+
 	}
 
 }

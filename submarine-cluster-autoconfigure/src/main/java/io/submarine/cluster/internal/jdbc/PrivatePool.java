@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
@@ -57,11 +58,12 @@ final class PrivatePool implements ConnectionSource {
 	private static final Object LOGIN_TIMEOUT_LOCK = new Object();
 
 	/**
-	 * The number of pools that are connecting. Guarded by {@link #LOGIN_TIMEOUT_LOCK}, as
-	 * is the next field.
+	 * The number of pools that are connecting.
 	 */
+	@GuardedBy("LOGIN_TIMEOUT_LOCK")
 	private static int connecting;
 
+	@GuardedBy("LOGIN_TIMEOUT_LOCK")
 	private static int applicationLoginTimeout;
 
 	private final DataSource application;

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.jdbc;
 
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -7,6 +8,7 @@ import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -128,26 +130,23 @@ final class Statements {
 	 * Returns whether a row was inserted, which is not the case if its key exists.
 	 */
 	boolean insert(String statement, Object... parameters) throws SQLException {
-		try {
-			return update(statement, parameters) > 0;
-		}
-		catch (SQLException ex) {
-			if (SqlFailure.of(ex) == SqlFailure.DUPLICATE_KEY) {
-				return false;
-			}
-			throw ex;
-		}
+		return insertUnless(Set.of(SqlFailure.DUPLICATE_KEY), statement, MAX_ATTEMPTS, parameters);
 	}
 
 	/**
 	 * Sends an insert once, and returns {@code false} if it has lost a race.
 	 */
 	boolean tryInsert(String statement, Object... parameters) throws SQLException {
+		return insertUnless(Set.of(SqlFailure.DUPLICATE_KEY, SqlFailure.ROLLED_BACK), statement, 1, parameters);
+	}
+
+	private boolean insertUnless(Set<SqlFailure> lostRace, String statement, int attempts, Object[] parameters)
+			throws SQLException {
 		try {
-			return write(statement, 1, parameters) > 0;
+			return write(statement, attempts, parameters) > 0;
 		}
 		catch (SQLException ex) {
-			if (SqlFailure.of(ex) == SqlFailure.DUPLICATE_KEY || SqlFailure.of(ex) == SqlFailure.ROLLED_BACK) {
+			if (lostRace.contains(SqlFailure.of(ex))) {
 				return false;
 			}
 			throw ex;
@@ -227,7 +226,8 @@ final class Statements {
 		}
 	}
 
-	<T extends @Nullable Object> T withConnection(SqlWork<T> work) throws SQLException {
+	/** Runs work on the connection, which that work must not close or keep. */
+	<T extends @Nullable Object> T withConnection(Work<Connection, T> work) throws SQLException {
 		return withSession((current) -> work.apply(current.connection));
 	}
 

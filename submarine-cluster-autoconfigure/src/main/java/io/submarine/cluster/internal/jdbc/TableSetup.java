@@ -14,18 +14,9 @@ import org.slf4j.Logger;
  * replaces them, because that could break the restore or the migration that has removed
  * them.
  */
-final class TableSetup {
+record TableSetup(String name, boolean createSchema) {
 
 	private static final Logger logger = Loggers.get(TableSetup.class);
-
-	private final String name;
-
-	private final boolean createSchema;
-
-	TableSetup(String name, boolean createSchema) {
-		this.name = name;
-		this.createSchema = createSchema;
-	}
 
 	void atStartup(Statements statements, LogSql sql) throws SQLException {
 		Schema schema = sql.schema;

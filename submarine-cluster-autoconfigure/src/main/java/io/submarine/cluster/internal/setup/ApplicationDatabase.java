@@ -11,7 +11,6 @@ import javax.sql.DataSource;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -22,7 +21,6 @@ import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -33,8 +31,12 @@ import org.springframework.util.ClassUtils;
  * Finds the application's {@link DataSource} and its database initializers when the
  * cluster starts. The cluster bean cannot depend on them, because a migration may use the
  * cluster.
+ *
+ * @param qualifier the annotation with which the application selects one of several data
+ * sources
  */
-public final class ApplicationDatabase {
+public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFactory beans, Environment environment,
+		Class<? extends Annotation> qualifier) {
 
 	private static final Logger log = Loggers.get(ApplicationDatabase.class);
 
@@ -44,27 +46,6 @@ public final class ApplicationDatabase {
 	 * The bean with which DevTools shuts down an in-memory database.
 	 */
 	private static final String DEVTOOLS_SHUTDOWN = "inMemoryDatabaseShutdownExecutor";
-
-	private final ClusterName name;
-
-	private final ConfigurableListableBeanFactory beans;
-
-	private final Environment environment;
-
-	/** The annotation with which the application selects one of several data sources. */
-	private final Class<? extends Annotation> qualifier;
-
-	public ApplicationDatabase(ClusterName name, ConfigurableApplicationContext context,
-			Class<? extends Annotation> qualifier) {
-		this.name = name;
-		this.beans = context.getBeanFactory();
-		this.environment = context.getEnvironment();
-		this.qualifier = qualifier;
-	}
-
-	@Nullable ClassLoader classLoader() {
-		return this.beans.getBeanClassLoader();
-	}
 
 	public DataSource dataSource() {
 		String bean = beanName();

@@ -28,32 +28,13 @@ import org.springframework.boot.ssl.SslBundles;
  * Determines how the instances of a cluster authenticate each other. Without
  * configuration, they use the {@code GeneratedSecret}. Other machines cannot know that
  * secret, so a server that is reachable from them then fails to start.
+ *
+ * @param bind the address on which the server listens, or {@code null} for a client
  */
-public final class ClusterSecurity {
+public record ClusterSecurity(ClusterName name, String displayName, ClusterProperties.Security properties,
+		@Nullable SslBundles bundles, @Nullable ServerAddress bind) {
 
 	private static final Logger log = Loggers.get(ClusterSecurity.class);
-
-	private final ClusterName name;
-
-	private final String displayName;
-
-	private final ClusterProperties.Security properties;
-
-	private final @Nullable SslBundles bundles;
-
-	/**
-	 * The address on which the server listens, or {@code null} for a client.
-	 */
-	private final @Nullable ServerAddress bind;
-
-	public ClusterSecurity(ClusterName name, String displayName, ClusterProperties.Security properties,
-			@Nullable SslBundles bundles, @Nullable ServerAddress bind) {
-		this.bind = bind;
-		this.name = name;
-		this.displayName = displayName;
-		this.properties = properties;
-		this.bundles = bundles;
-	}
 
 	public ConnectionSecurity forServerList(List<ServerAddress> servers) {
 		if (!usesCertificates()) {

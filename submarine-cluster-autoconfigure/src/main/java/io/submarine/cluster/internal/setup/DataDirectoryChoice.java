@@ -38,7 +38,7 @@ import org.slf4j.Logger;
  * The "embedded" directory is locked by the application context that uses it. A second
  * instance of the application fails to start, because it would form a separate cluster.
  */
-public final class DataDirectoryChoice implements AutoCloseable {
+public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implements AutoCloseable {
 
 	/**
 	 * Name of the file that records which application owns an "embedded" directory.
@@ -46,15 +46,6 @@ public final class DataDirectoryChoice implements AutoCloseable {
 	private static final String APPLICATION = "application";
 
 	private static final Logger log = Loggers.get(DataDirectoryChoice.class);
-
-	private final Path path;
-
-	private final @Nullable Closeable claim;
-
-	private DataDirectoryChoice(Path path, @Nullable Closeable claim) {
-		this.path = path;
-		this.claim = claim;
-	}
 
 	/**
 	 * Chooses the directory. The caller must close the result.
@@ -112,7 +103,7 @@ public final class DataDirectoryChoice implements AutoCloseable {
 			String action = ("To keep using that data at the new addresses, set %s on each server to its old data "
 					+ "directory (on this server, %s).")
 				.formatted(name.property("restore-from"), old.directory());
-			if (old.address().port() == self.port() || !LocalAddresses.ofThisMachine().isLocal(old.address().host())) {
+			if (old.address().port() == self.port() || !new LocalAddresses().isLocal(old.address().host())) {
 				throw new ClusterStartException(problem,
 						action + " To start without that data, move the old directory out of %s, or set %s."
 							.formatted(path.getParent(), name.property("data-dir")));
@@ -230,10 +221,6 @@ public final class DataDirectoryChoice implements AutoCloseable {
 		catch (IOException ex) {
 			return "";
 		}
-	}
-
-	public Path path() {
-		return this.path;
 	}
 
 	@Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * configured as a client, the instance is a server. {@link ServerListRoleResolver}
  * handles server lists.
  */
-final class DatabaseRoleResolver {
+record DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
 
 	/**
 	 * Addresses that are reserved for documentation, and are therefore reached through
@@ -32,15 +32,6 @@ final class DatabaseRoleResolver {
 	 * and virtual machines.
 	 */
 	private static final String HOST_ONLY_BRIDGES = "(docker|podman|cni-podman|virbr|lxcbr|lxdbr)\\d+|br-\\p{XDigit}{12}";
-
-	private final ClusterName name;
-
-	private final LocalAddresses local;
-
-	DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
-		this.name = name;
-		this.local = local;
-	}
 
 	/**
 	 * Returns the role. A server listens on no port of its own, so its address is only an

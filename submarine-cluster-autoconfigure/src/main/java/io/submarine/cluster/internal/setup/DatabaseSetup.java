@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,6 +17,8 @@ import io.submarine.cluster.internal.jdbc.JdbcLogStore;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.sqllog.EarlierTables;
+import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +42,10 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	private static final Pattern URL_HOST = Pattern
 		.compile("jdbc[^/]*//(?:[^/?@]*@)?(\\[[^]]+]|[\\w.-]+)(?:[:/,?;]|$)");
 
+	/** Returns the configured name, followed by the environment if one is set. */
 	@Override
 	public String displayName() {
-		return qualifiedName();
+		return this.databaseName + ((this.properties.environment() != null) ? "/" + this.properties.environment() : "");
 	}
 
 	@Override
@@ -67,7 +72,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		return PositionDirectory.claim(
 				(configured != null) ? configured.resolve(this.name.cluster())
 						: DataDirectoryChoice.defaultRoot(this.name.cluster())
-							.resolve("database-" + DataDirectoryChoice.fileName(qualifiedName())),
+							.resolve("database-" + DataDirectoryChoice.fileName(displayName())),
 				configured != null, closer);
 	}
 
@@ -78,13 +83,14 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public InstanceMode createMode(Engine engine, ApplicationDatabase database) {
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database) {
 		boolean createSchema = this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
 				this.properties.startupTimeout(), Clock.SYSTEM);
 		store.checkUrlWith(this::checkEmbedded);
-		return engine.withDatabase(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
+		return withDatabase.apply(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
 	}
 
 	private void checkEmbedded(String url) {
@@ -129,7 +135,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	 * Returns the value that identifies the rows of this cluster in all tables.
 	 */
 	private String rowKey() {
-		String key = this.name.cluster() + "/" + qualifiedName();
+		String key = this.name.cluster() + "/" + displayName();
 		if (key.length() > JdbcLogStore.MAX_NAME_LENGTH) {
 			throw new ClusterStartException(
 					"The name '%s' of the cluster's rows is longer than %s characters."
@@ -141,7 +147,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	private DatabaseRoleResolver resolver() {
-		return new DatabaseRoleResolver(this.name, LocalAddresses.ofThisMachine());
+		return new DatabaseRoleResolver(this.name, new LocalAddresses());
 	}
 
 	/**
@@ -155,13 +161,6 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			.orElseGet(() -> binder.bind("spring.datasource.url", String.class).orElse(""));
 		Matcher host = URL_HOST.matcher(String.valueOf(url));
 		return host.lookingAt() ? host.group(1) : null;
-	}
-
-	/**
-	 * Returns the configured name, followed by the environment if one is set.
-	 */
-	private String qualifiedName() {
-		return this.databaseName + ((this.properties.environment() != null) ? "/" + this.properties.environment() : "");
 	}
 
 }

@@ -19,6 +19,8 @@ import io.submarine.cluster.internal.support.concurrent.LogQueue;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
  * as gRPC, Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries
@@ -39,10 +41,10 @@ public final class DependencyLogFilter extends TurboFilter implements LoggerCont
 
 	private final LoggerContext logback;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private Loop.Task check = Loop.Task.DROPPED;
 
+	@GuardedBy("this")
 	private boolean closed;
 
 	DependencyLogFilter(LoggerContext logback) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -20,29 +21,37 @@ import io.submarine.cluster.internal.transport.HostNames;
 /**
  * Resolves host names and determines which addresses belong to this machine.
  */
-public interface LocalAddresses {
+public class LocalAddresses {
 
 	/**
 	 * Returns whether any address of the host belongs to this machine. This may block for
 	 * several seconds while the host name is resolved.
 	 */
-	boolean isLocal(String host);
+	boolean isLocal(String host) {
+		return HostNames.lookUp(host)
+			.stream()
+			.anyMatch((address) -> address.isLoopbackAddress() || !nameOfInterface(address).isEmpty());
+	}
 
 	/**
 	 * Returns whether the host resolves to at least one IP address.
 	 */
-	boolean isKnown(String host);
+	boolean isKnown(String host) {
+		return !HostNames.lookUp(host).isEmpty();
+	}
 
 	/**
 	 * Returns whether binding a port to the host would bind it to the loopback interface.
 	 */
-	boolean isLoopback(String host);
+	boolean isLoopback(String host) {
+		return HostNames.lookUp(host).stream().limit(1).anyMatch(InetAddress::isLoopbackAddress);
+	}
 
 	/**
 	 * Returns the addresses of a host name that resolves both to this machine and to
 	 * other machines. Returns an empty list for any other host.
 	 */
-	default List<String> sharedAddresses(String host) {
+	List<String> sharedAddresses(String host) {
 		// Check IPv4 and IPv6 separately. A single machine may not have its IPv6 address
 		// configured, or its IPv4 address may belong to a NAT router.
 		return Stream.of(true, false)
@@ -57,7 +66,7 @@ public interface LocalAddresses {
 	 * empty unless there is exactly one such server and its host name does not also
 	 * resolve to other machines.
 	 */
-	default Optional<ServerAddress> soleLocal(List<ServerAddress> servers) {
+	public Optional<ServerAddress> soleLocal(List<ServerAddress> servers) {
 		List<ServerAddress> own = servers.stream().filter((server) -> isLocal(server.host())).toList();
 		return (own.size() == 1 && sharedAddresses(own.get(0).host()).isEmpty()) ? Optional.of(own.get(0))
 				: Optional.empty();
@@ -66,97 +75,44 @@ public interface LocalAddresses {
 	/**
 	 * Returns the IP addresses to which the host resolves.
 	 */
-	List<String> addresses(String host);
+	List<String> addresses(String host) {
+		return HostNames.lookUp(host).stream().map(InetAddress::getHostAddress).distinct().toList();
+	}
 
 	/**
 	 * Returns the addresses of all network interfaces of this machine, with loopback
 	 * addresses last. The list is mainly used in messages.
 	 */
-	List<String> describe();
+	List<String> describe() {
+		List<String> reachable = new ArrayList<>();
+		List<String> loopback = new ArrayList<>();
+		try {
+			for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+				for (InetAddress address : Collections.list(network.getInetAddresses())) {
+					(address.isLoopbackAddress() ? loopback : reachable)
+						.add(new ServerAddress(address.getHostAddress(), 0).host());
+				}
+			}
+		}
+		catch (SocketException ex) {
+			loopback.add("unknown (%s)".formatted(ex.getMessage()));
+		}
+		reachable.addAll(loopback);
+		return reachable;
+	}
 
 	/**
 	 * Returns the name of the network interface that has the given IP address, or an
 	 * empty string if that is unknown.
 	 */
-	default String interfaceName(String address) {
-		return "";
-	}
-
-	static LocalAddresses ofThisMachine() {
-		return new LocalAddresses() {
-
-			@Override
-			public boolean isLocal(String host) {
-				try {
-					for (InetAddress address : HostNames.lookUp(host)) {
-						if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
-							return true;
-						}
-					}
-					return false;
-				}
-				catch (SocketException ex) {
-					return false;
-				}
-			}
-
-			@Override
-			public String interfaceName(String address) {
-				try {
-					for (InetAddress own : HostNames.lookUp(address)) {
-						NetworkInterface network = NetworkInterface.getByInetAddress(own);
-						if (network != null) {
-							return network.getName();
-						}
-					}
-					return "";
-				}
-				catch (SocketException ex) {
-					return "";
-				}
-			}
-
-			@Override
-			public boolean isKnown(String host) {
-				return !HostNames.lookUp(host).isEmpty();
-			}
-
-			@Override
-			public boolean isLoopback(String host) {
-				return HostNames.lookUp(host).stream().limit(1).anyMatch(InetAddress::isLoopbackAddress);
-			}
-
-			@Override
-			public List<String> addresses(String host) {
-				return HostNames.lookUp(host).stream().map(InetAddress::getHostAddress).distinct().toList();
-			}
-
-			@Override
-			public List<String> describe() {
-				List<String> reachable = new ArrayList<>();
-				List<String> loopback = new ArrayList<>();
-				try {
-					for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-						for (InetAddress address : Collections.list(network.getInetAddresses())) {
-							(address.isLoopbackAddress() ? loopback : reachable)
-								.add(new ServerAddress(address.getHostAddress(), 0).host());
-						}
-					}
-				}
-				catch (SocketException ex) {
-					loopback.add("unknown (%s)".formatted(ex.getMessage()));
-				}
-				reachable.addAll(loopback);
-				return reachable;
-			}
-
-		};
+	String interfaceName(String address) {
+		return HostNames.lookUp(address).stream().map(LocalAddresses::nameOfInterface).collect(Collectors.joining());
 	}
 
 	/**
 	 * Returns the result of {@link #towards} for the given IP addresses.
 	 */
-	default String sourceAddress(List<String> addresses, int port) {
+	String sourceAddress(List<String> addresses, int port) {
 		return towards(addresses.stream().map((address) -> new ServerAddress(address, port)).toList());
 	}
 
@@ -183,6 +139,16 @@ public interface LocalAddresses {
 			}
 		}
 		return InetAddress.getLoopbackAddress().getHostAddress();
+	}
+
+	private static String nameOfInterface(InetAddress address) {
+		try {
+			NetworkInterface network = NetworkInterface.getByInetAddress(address);
+			return (network != null) ? network.getName() : "";
+		}
+		catch (SocketException ex) {
+			return "";
+		}
 	}
 
 }

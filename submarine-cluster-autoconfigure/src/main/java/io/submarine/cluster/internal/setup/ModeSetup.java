@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
@@ -103,21 +105,13 @@ public interface ModeSetup {
 	/**
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
-	InstanceMode createMode(Engine engine, ApplicationDatabase database);
+	InstanceMode createMode(Supplier<InstanceMode> withServerList,
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
 	 * is {@code null} if this instance has none.
 	 */
 	void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment);
-
-	/** Creates the core's part of each mode from the properties that both modes share. */
-	interface Engine {
-
-		InstanceMode withServerList();
-
-		InstanceMode withDatabase(LogStore store, EarlierTables earlier);
-
-	}
 
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
@@ -21,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.util.StringUtils;
 
 /**
  * Determines whether this instance is a server or a client and, for a server, which
@@ -368,7 +368,7 @@ final class ServerListRoleResolver {
 	}
 
 	private static String join(List<?> items) {
-		return items.stream().map(Object::toString).collect(Collectors.joining(", "));
+		return StringUtils.collectionToDelimitedString(items, ", ");
 	}
 
 }

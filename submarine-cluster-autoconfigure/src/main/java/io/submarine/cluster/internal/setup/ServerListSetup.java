@@ -3,16 +3,19 @@ package io.submarine.cluster.internal.setup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
-import io.submarine.cluster.internal.check.Platform;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.sqllog.EarlierTables;
+import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +41,7 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	@Override
 	public ProcessRole role() {
 		return ResolvedRoles.get(this.name, this.environment, this.properties,
-				() -> new ServerListRoleResolver(this.name, LocalAddresses.ofThisMachine(), this.properties.dataDir(),
+				() -> new ServerListRoleResolver(this.name, new LocalAddresses(), this.properties.dataDir(),
 						this.properties.bindAddress(), NAME_TIMEOUT)
 					.resolve(this.servers, this.properties.role(), this.properties.self()));
 	}
@@ -76,8 +79,9 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public InstanceMode createMode(Engine engine, ApplicationDatabase database) {
-		return engine.withServerList();
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database) {
+		return withServerList.get();
 	}
 
 	@Override
@@ -90,7 +94,7 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 			log.warn("Ignoring {} because {} is a server list. That property only applies to database mode, which you "
 					+ "enable with a value such as 'database:shop'.", schema, this.name.addressProperty());
 		}
-		if (data != null && new Platform(this.environment).isKubernetes()) {
+		if (data != null && CloudPlatform.KUBERNETES.isActive(this.environment)) {
 			deployment.checkSignal();
 			deployment.checkVolume(this.name, data);
 		}

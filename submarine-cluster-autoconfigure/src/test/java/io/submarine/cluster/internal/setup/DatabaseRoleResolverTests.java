@@ -70,7 +70,16 @@ class DatabaseRoleResolverTests {
 				self, null, "shop", 8080);
 	}
 
-	private record Machine(List<String> named, List<String> local) implements LocalAddresses {
+	private static final class Machine extends LocalAddresses {
+
+		private final List<String> named;
+
+		private final List<String> local;
+
+		Machine(List<String> named, List<String> local) {
+			this.named = named;
+			this.local = local;
+		}
 
 		@Override
 		public boolean isLocal(String host) {

@@ -313,7 +313,7 @@ class ServerListRoleResolverTests {
 
 	@Test
 	void onlyInterfaceAndLoopbackAddressesAreDetectedAsLocal() {
-		LocalAddresses local = LocalAddresses.ofThisMachine();
+		LocalAddresses local = new LocalAddresses();
 		assertThat(local.describe()).contains("127.0.0.1").allMatch(local::isLocal);
 		assertThat(local.isLocal("localhost")).isTrue();
 		assertThat(local.isLocal("127.0.0.7")).isTrue();
@@ -341,7 +341,13 @@ class ServerListRoleResolverTests {
 		return Stream.of(servers.split(",")).filter((server) -> !server.isEmpty()).map(ServerAddress::parse).toList();
 	}
 
-	private record FixedLocalAddresses(List<String> addresses) implements LocalAddresses {
+	private static final class FixedLocalAddresses extends LocalAddresses {
+
+		private final List<String> addresses;
+
+		FixedLocalAddresses(List<String> addresses) {
+			this.addresses = addresses;
+		}
 
 		@Override
 		public boolean isLocal(String host) {

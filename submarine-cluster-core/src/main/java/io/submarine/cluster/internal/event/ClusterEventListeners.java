@@ -37,7 +37,6 @@ import org.springframework.beans.factory.support.ScopeNotActiveException;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.Lifecycle;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
@@ -47,12 +46,10 @@ import org.springframework.util.ClassUtils;
  * application context. Startup fails if a listener method could never be called.
  * Thread-safe.
  */
-public final class ClusterEventListeners implements ClusterEventListenerRegistry, BeanPostProcessor, BeanFactoryAware,
-		ApplicationEventPublisherAware, SmartInitializingSingleton, SmartLifecycle {
+public final class ClusterEventListeners extends PhasedLifecycle implements ClusterEventListenerRegistry,
+		BeanPostProcessor, BeanFactoryAware, ApplicationEventPublisherAware, SmartInitializingSingleton {
 
 	private static final Logger logger = Loggers.get(ClusterEventListener.class);
-
-	private final int phase;
 
 	/**
 	 * A post-processor is created before the application's beans. Those can load state
@@ -75,15 +72,13 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 
 	private ObserverFactory observers = (cluster, listener, lag) -> ListenerObserver.NONE;
 
-	private volatile boolean running;
-
 	/**
 	 * Creates an empty registry.
 	 * @param phase the lifecycle phase in which the listeners start, which must be later
 	 * than the phase of the cluster client
 	 */
 	public ClusterEventListeners(int phase) {
-		this.phase = phase;
+		super(phase);
 	}
 
 	/**
@@ -242,7 +237,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 						.formatted(listener.id));
 		}
 		observe(listener);
-		if (this.running && listener.autoStartup) {
+		if (isRunning() && listener.autoStartup) {
 			listener.start();
 		}
 	}
@@ -317,7 +312,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 
 	@Override
 	public synchronized void start() {
-		this.running = true;
+		super.start();
 		this.listeners.values().stream().filter((listener) -> listener.autoStartup).forEach(ListenerContainer::start);
 	}
 
@@ -327,28 +322,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	 */
 	@Override
 	public void stop() {
-		this.running = false;
+		super.stop();
 		this.listeners.values().stream().map(ListenerContainer::beginStop).toList().forEach(Runnable::run);
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/**
-	 * Returns {@code false} so that the listeners keep running when Spring pauses an idle
-	 * test context. The instance must remain an active member of the cluster during the
-	 * pause.
-	 */
-	@Override
-	public boolean isPauseable() {
-		return false;
-	}
-
-	@Override
-	public int getPhase() {
-		return this.phase;
 	}
 
 	/**

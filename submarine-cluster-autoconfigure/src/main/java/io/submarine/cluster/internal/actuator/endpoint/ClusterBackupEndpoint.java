@@ -48,14 +48,14 @@ public class ClusterBackupEndpoint {
 	public WebEndpointResponse<Object> backup(@Nullable Principal user, @Selector String cluster,
 			@Nullable String consistency) {
 		return ClusterEndpointWebExtension.respond(this.loginRequired, user, () -> {
-			ClusterEndpoint.checkLengths(consistency);
+			Requests.checkLengths(consistency);
 			boolean local = "local".equalsIgnoreCase(consistency);
 			if (!local && consistency != null && !"linearizable".equalsIgnoreCase(consistency)) {
 				throw new EndpointProblemException(400,
 						"The parameter 'consistency' is '%s', but must be 'linearizable' or 'local'."
 							.formatted(consistency));
 			}
-			MonitoredServer server = ClusterEndpoint.server(ClusterEndpoint.cluster(this.clusters, cluster));
+			MonitoredServer server = Requests.server(Requests.cluster(this.clusters, cluster));
 			return new InputStreamResource(server.openBackup(local));
 		});
 	}

@@ -22,7 +22,7 @@ import org.springframework.util.MimeTypeUtils;
  * endpoint's access rules also apply to them. The JavaScript modules lie below that path,
  * at {@code console/<name>.js}, because a relative import cannot consist of a query.
  */
-final class Console {
+record Console(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken) {
 
 	static final String PAGE = "console.html";
 
@@ -30,18 +30,6 @@ final class Console {
 			"console.css", "text/css", "icon.svg", "image/svg+xml");
 
 	private static final Pattern MODULE = Pattern.compile("[a-z-]{1,64}\\.js");
-
-	private final ClusterEndpoint endpoint;
-
-	private final boolean writable;
-
-	private final Supplier<Object> csrfToken;
-
-	Console(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken) {
-		this.endpoint = endpoint;
-		this.writable = writable;
-		this.csrfToken = csrfToken;
-	}
 
 	WebEndpointResponse<Object> get(String name) {
 		return switch (name) {

@@ -1,9 +1,7 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.micrometer.core.instrument.Counter;
@@ -24,7 +22,7 @@ final class ListenerMeters implements ListenerObserver {
 
 	private final Counter gaps;
 
-	private final Map<SkipReason, Counter> skipped = new EnumMap<>(SkipReason.class);
+	private final Function<SkipReason, Counter> skipped;
 
 	ListenerMeters(Meters meters, LongSupplier lag) {
 		this.delivered = attempts(meters, "DELIVERED");
@@ -37,10 +35,8 @@ final class ListenerMeters implements ListenerObserver {
 		this.gaps = meters.counter("listener.gaps",
 				"Number of times that the event listener missed changes because the change feed no "
 						+ "longer retained them");
-		for (SkipReason reason : SkipReason.values()) {
-			this.skipped.put(reason, meters.with("reason", reason.name())
-				.counter("listener.skipped", "Number of events that the listener skipped, by reason"));
-		}
+		this.skipped = meters.each("reason", SkipReason.values(), (tagged) -> tagged.counter("listener.skipped",
+				"Number of events that the listener skipped, by reason"));
 		meters.gauge("listener.lag", "Number of changes by which the event listener lags behind the cluster",
 				lag::getAsLong);
 	}
@@ -72,7 +68,7 @@ final class ListenerMeters implements ListenerObserver {
 
 	@Override
 	public void skipped(SkipReason reason) {
-		Objects.requireNonNull(this.skipped.get(reason)).increment();
+		this.skipped.apply(reason).increment();
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,8 +10,9 @@ import java.util.concurrent.Executor;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Calls the observers that update meters in order on a dedicated thread. The registry,
@@ -37,11 +37,11 @@ final class MeterUpdates {
 
 	private final LogLimiter overflowWarning = new LogLimiter();
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private List<Update> waiting = new ArrayList<>();
 
 	/** Whether a call of {@link #apply} is pending or running. */
+	@GuardedBy("this")
 	private boolean scheduled = true;
 
 	MeterUpdates(Scheduler scheduler) {
@@ -57,18 +57,12 @@ final class MeterUpdates {
 	 */
 	<T> T defer(Class<T> type, T observer, String... essential) {
 		List<String> kept = List.of(essential);
-		InvocationHandler handler = new InvocationHandler() {
-
-			@Override
-			public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
-					throws ReflectiveOperationException {
-				if (method.getDeclaringClass() == Object.class) {
-					return method.invoke(observer, arguments);
-				}
-				add(() -> method.invoke(observer, arguments), kept.contains(method.getName()));
-				return null;
+		InvocationHandler handler = (proxy, method, arguments) -> {
+			if (method.getDeclaringClass() == Object.class) {
+				return method.invoke(observer, arguments);
 			}
-
+			add(() -> method.invoke(observer, arguments), kept.contains(method.getName()));
+			return null;
 		};
 		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, handler));
 	}
@@ -93,8 +87,7 @@ final class MeterUpdates {
 		schedule();
 	}
 
-	/** The caller must hold the monitor. */
-	private void schedule() {
+	private synchronized void schedule() {
 		if (!this.scheduled && !this.waiting.isEmpty()) {
 			this.scheduler.schedule(this::apply, DELAY, this.thread);
 			this.scheduled = true;

@@ -1,9 +1,14 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -30,6 +35,13 @@ public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 
 	Meters bytes() {
 		return new Meters(this.registry, this.tags, "bytes");
+	}
+
+	/** Registers one meter for each constant of an enum, and returns their lookup. */
+	<E extends Enum<E>, M> Function<E, M> each(String tag, E[] values, Function<Meters, M> meter) {
+		Map<E, M> meters = Stream.of(values)
+			.collect(Collectors.toMap((value) -> value, (value) -> meter.apply(with(tag, value.name()))));
+		return (value) -> Objects.requireNonNull(meters.get(value));
 	}
 
 	void gauge(String name, String description, DoubleSupplier value) {

@@ -2,12 +2,11 @@ package io.submarine.cluster.internal.actuator.metrics;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.micrometer.core.instrument.Counter;
@@ -36,11 +35,11 @@ final class ServerMeters implements ServerObserver {
 
 	private final LongSupplier clock;
 
-	private final Map<ChangeOutcome, Timer> changes = new EnumMap<>(ChangeOutcome.class);
+	private final Function<ChangeOutcome, Timer> changes;
 
-	private final Map<Consistency, Timer> servedReads = new EnumMap<>(Consistency.class);
+	private final Function<Consistency, Timer> servedReads;
 
-	private final Map<Consistency, Timer> rejectedReads = new EnumMap<>(Consistency.class);
+	private final Function<Consistency, Timer> rejectedReads;
 
 	private final DistributionSummary batches;
 
@@ -68,17 +67,12 @@ final class ServerMeters implements ServerObserver {
 	ServerMeters(MonitoredServer server, boolean raft, Meters meters, MeterUpdates updates, LongSupplier clock) {
 		this.server = server;
 		this.clock = clock;
-		for (ChangeOutcome outcome : ChangeOutcome.values()) {
-			this.changes.put(outcome, meters.with("outcome", outcome.name())
-				.histogram("proposals", "Time that this server took to respond to a write, by outcome"));
-		}
-		for (Consistency consistency : Consistency.values()) {
-			Meters reads = meters.with("consistency", consistency.name());
-			this.servedReads.put(consistency, reads.with("outcome", "ANSWERED")
-				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
-			this.rejectedReads.put(consistency, reads.with("outcome", "REFUSED")
-				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
-		}
+		this.changes = meters.each("outcome", ChangeOutcome.values(), (tagged) -> tagged.histogram("proposals",
+				"Time that this server took to respond to a write, by outcome"));
+		Function<Meters, Timer> reads = (tagged) -> tagged.histogram("reads",
+				"Time that this server took to respond to a read, by consistency and outcome");
+		this.servedReads = meters.with("outcome", "ANSWERED").each("consistency", Consistency.values(), reads);
+		this.rejectedReads = meters.with("outcome", "REFUSED").each("consistency", Consistency.values(), reads);
 		this.batches = meters.summary("batch", "Number of writes batched into each log entry that this instance wrote");
 		this.logWrites = raft ? meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries") : null;
 		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
@@ -239,16 +233,12 @@ final class ServerMeters implements ServerObserver {
 
 	@Override
 	public void changed(ChangeOutcome outcome, long nanos) {
-		record(this.changes, outcome, nanos);
+		this.changes.apply(outcome).record(nanos, TimeUnit.NANOSECONDS);
 	}
 
 	@Override
 	public void read(Consistency consistency, boolean answered, long nanos) {
-		record(answered ? this.servedReads : this.rejectedReads, consistency, nanos);
-	}
-
-	private static <K> void record(Map<K, Timer> timers, K key, long nanos) {
-		Objects.requireNonNull(timers.get(key)).record(nanos, TimeUnit.NANOSECONDS);
+		(answered ? this.servedReads : this.rejectedReads).apply(consistency).record(nanos, TimeUnit.NANOSECONDS);
 	}
 
 	@Override

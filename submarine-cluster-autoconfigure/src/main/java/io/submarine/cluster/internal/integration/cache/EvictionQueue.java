@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Passes evictions to a consumer in order, on a dedicated thread, and retries each batch
  * until it succeeds. If too many evictions are pending, they are replaced by evictions
@@ -42,12 +44,13 @@ final class EvictionQueue {
 
 	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private Set<Eviction> waiting = new LinkedHashSet<>();
 
+	@GuardedBy("this")
 	private @Nullable Pool pool;
 
+	@GuardedBy("this")
 	private boolean stopping;
 
 	synchronized void add(Eviction eviction) {

@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.event.PhasedLifecycle;
 import io.submarine.cluster.internal.properties.WebPaths;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.member.ClusterMemberCustomizer;
 import io.submarine.cluster.member.MemberEvent;
 
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 
@@ -21,7 +21,13 @@ import org.springframework.core.env.Environment;
  * configurable delay, so that callers have time to learn that the instance has left the
  * cluster.
  */
-final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecycle {
+final class ServiceRegistration extends PhasedLifecycle implements ClusterMemberCustomizer {
+
+	/**
+	 * Stops this bean after the instance has left the cluster, but before the web server
+	 * starts rejecting requests.
+	 */
+	private static final int PHASE = DEFAULT_PHASE - 1;
 
 	static final String SERVICE = "service";
 
@@ -45,9 +51,8 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 
 	private volatile boolean offered;
 
-	private volatile boolean running;
-
 	ServiceRegistration(Cluster cluster, Environment environment, WebPaths paths, Duration shutdownDelay) {
+		super(PHASE);
 		this.cluster = cluster;
 		this.environment = environment;
 		this.paths = paths;
@@ -98,16 +103,6 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 	}
 
 	@Override
-	public void start() {
-		this.running = true;
-	}
-
-	@Override
-	public void stop() {
-		this.running = false;
-	}
-
-	@Override
 	public void stop(Runnable stopped) {
 		stop();
 		// Skip the delay if this instance was never advertised or is the only member, as
@@ -118,29 +113,6 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 		else {
 			stopped.run();
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.running;
-	}
-
-	/**
-	 * Returns {@code false} so that the instance stays registered when Spring pauses an
-	 * idle test context.
-	 */
-	@Override
-	public boolean isPauseable() {
-		return false;
-	}
-
-	/**
-	 * Returns a phase that stops this bean after the instance has left the cluster, but
-	 * before the web server starts rejecting requests.
-	 */
-	@Override
-	public int getPhase() {
-		return SmartLifecycle.DEFAULT_PHASE - 1;
 	}
 
 }

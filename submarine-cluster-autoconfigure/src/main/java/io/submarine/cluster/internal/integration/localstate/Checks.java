@@ -123,8 +123,8 @@ final class Checks {
 						+ " full rate.",
 				"Replace the rate limiter with a Bucket4j bucket from the ClusterProxyManager bean."));
 		checks.add(new Check("session-registry",
-				when((components) -> components.has(SECURITY + "core.session.SessionRegistryImpl",
-						SECURITY + "core.session.InMemoryReactiveSessionRegistry")),
+				whenPresent(SECURITY + "core.session.SessionRegistryImpl",
+						SECURITY + "core.session.InMemoryReactiveSessionRegistry"),
 				"Spring Security's session registry knows only the logins on one instance, so maximumSessions"
 						+ " is not enforced across instances.",
 				"Store the sessions with Spring Session JDBC or in the cluster, and remove your own session registry, so that the auto-configured registry is used."));
@@ -133,13 +133,13 @@ final class Checks {
 				"Store the sessions with Spring Session JDBC or in the cluster, remove your own authorized client service and repository, and do not inject that service. "
 						+ "Alternatively, define an authorized client service that uses a database."));
 		checks.add(new Check("one-time-tokens",
-				when((components) -> components.has(SECURITY + "authentication.ott.InMemoryOneTimeTokenService",
-						SECURITY + "authentication.ott.reactive.InMemoryReactiveOneTimeTokenService")),
+				whenPresent(SECURITY + "authentication.ott.InMemoryOneTimeTokenService",
+						SECURITY + "authentication.ott.reactive.InMemoryReactiveOneTimeTokenService"),
 				"A one-time login token is valid only on the instance that generated it.",
 				"Define a token service that uses a database, such as JdbcOneTimeTokenService."));
 		checks.add(new Check("oidc-logout",
-				when((components) -> components.has(SECURITY + "oauth2.client.oidc.session.InMemoryOidcSessionRegistry",
-						SECURITY + "oauth2.client.oidc.server.session.InMemoryReactiveOidcSessionRegistry")),
+				whenPresent(SECURITY + "oauth2.client.oidc.session.InMemoryOidcSessionRegistry",
+						SECURITY + "oauth2.client.oidc.server.session.InMemoryReactiveOidcSessionRegistry"),
 				"An OIDC back-channel logout ends only the sessions that were created on the instance that "
 						+ "receives it.",
 				"Store the sessions with Spring Session JDBC or in the cluster, and define an OidcSessionRegistry or ReactiveOidcSessionRegistry bean that uses a database."));
@@ -148,14 +148,13 @@ final class Checks {
 				"Set server.servlet.session.cookie.name to the name that the OidcBackChannelLogoutHandler uses (JSESSIONID by default), "
 						+ "and define a DefaultCookieSerializerCustomizer bean that calls setUseBase64Encoding(false)."));
 		checks.add(new Check("authorization-server",
-				when((components) -> components.has(
-						SECURITY + "oauth2.server.authorization.InMemoryOAuth2AuthorizationService",
-						SECURITY + "oauth2.server.authorization.InMemoryOAuth2AuthorizationConsentService")),
+				whenPresent(SECURITY + "oauth2.server.authorization.InMemoryOAuth2AuthorizationService",
+						SECURITY + "oauth2.server.authorization.InMemoryOAuth2AuthorizationConsentService"),
 				"The authorization server keeps codes, tokens or consents in memory, so other instances do "
 						+ "not recognize them.",
 				"Define JdbcOAuth2AuthorizationService and JdbcOAuth2AuthorizationConsentService beans."));
-		checks.add(new Check("remember-me-tokens", when(
-				(components) -> components.has(SECURITY + "web.authentication.rememberme.InMemoryTokenRepositoryImpl")),
+		checks.add(new Check("remember-me-tokens",
+				whenPresent(SECURITY + "web.authentication.rememberme.InMemoryTokenRepositoryImpl"),
 				"A remember-me token is valid only on the instance that issued it.",
 				"Use a PersistentTokenRepository that stores the tokens in a database."));
 		checks.add(new Check("remember-me-key",
@@ -186,6 +185,10 @@ final class Checks {
 
 	private static Function<Components, Stream<String>> when(Predicate<Components> condition) {
 		return (components) -> condition.test(components) ? Stream.of("") : Stream.empty();
+	}
+
+	private static Function<Components, Stream<String>> whenPresent(String... types) {
+		return when((components) -> components.has(types));
 	}
 
 	private static boolean hasLocalSessions(Components components) {

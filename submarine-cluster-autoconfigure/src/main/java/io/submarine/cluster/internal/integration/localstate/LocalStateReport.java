@@ -21,6 +21,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Reports the state that is local to each instance, once the member directory contains
  * two instances of this application. The checks run only once, and never run on a single
@@ -41,14 +43,16 @@ public final class LocalStateReport {
 	private final Set<String> ignored;
 
 	/**
-	 * The member IDs of this application's instances. Guarded by {@code this}.
+	 * The member IDs of this application's instances.
 	 */
+	@GuardedBy("this")
 	private final Set<String> instances = new HashSet<>();
 
 	/**
 	 * Whether the context has been refreshed. Spring calls a {@code SchedulingConfigurer}
-	 * only then, which can be after the first member events. Guarded by {@code this}.
+	 * only then, which can be after the first member events.
 	 */
+	@GuardedBy("this")
 	private boolean refreshed;
 
 	private volatile @Nullable List<Finding> findings;

@@ -36,6 +36,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodClassKey;
@@ -94,7 +95,8 @@ final class LockInterceptor implements MethodInterceptor {
 				(absent) -> LockedMethod.of(LockedMethod.targetMethod(called, type), type, this.beans));
 		String name = method.lockName(target, invocation.getArguments());
 		if (method.reactive) {
-			return LockedMono.of(this.locks.get(), name, method, invocation, this.nestedCalls);
+			return new LockedMono(this.locks.get(), name, method, (ProxyMethodInvocation) invocation, this.nestedCalls)
+				.toMono();
 		}
 		Hold hold = enter(name, method);
 		// The lock of the enclosing job or method still protects this call's

@@ -11,53 +11,30 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
-import org.aopalliance.intercept.MethodInvocation;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
-import org.springframework.transaction.reactive.TransactionContext;
 
 /**
  * Applies the lock to a method that returns a {@code Mono} or is a Kotlin suspending
  * function. Requires Reactor on the classpath.
  */
-final class LockedMono {
+record LockedMono(ClusterLocks locks, String name, LockedMethod method, ProxyMethodInvocation invocation,
+		Executor executor) {
 
 	private static final boolean TRANSACTIONS = AcquiredLocks
 		.isPresent("org.springframework.transaction.reactive.TransactionContext");
-
-	private final ClusterLocks locks;
-
-	private final String name;
-
-	private final LockedMethod method;
-
-	private final ProxyMethodInvocation invocation;
-
-	private final Executor executor;
-
-	private LockedMono(ClusterLocks locks, String name, LockedMethod method, MethodInvocation invocation,
-			Executor executor) {
-		this.locks = locks;
-		this.name = name;
-		this.method = method;
-		this.invocation = (ProxyMethodInvocation) invocation;
-		this.executor = executor;
-	}
 
 	/**
 	 * Returns a {@code Mono} that acquires the lock and then invokes the method, once for
 	 * each subscription. The invocation itself happens under the lock, because the method
 	 * may perform work before it returns its {@code Mono}. A call that reenters the lock
-	 * is invoked on the given executor.
+	 * is invoked on the executor.
 	 */
-	static Object of(ClusterLocks locks, String name, LockedMethod method, MethodInvocation invocation,
-			Executor executor) {
-		LockedMono call = new LockedMono(locks, name, method, invocation, executor);
-		return Mono.deferContextual(call::withTransactionScope)
-			.flatMap((context) -> Mono.fromFuture(call.start(context)));
+	Object toMono() {
+		return Mono.deferContextual(this::withTransactionScope).flatMap((context) -> Mono.fromFuture(start(context)));
 	}
 
 	private Mono<ContextView> withTransactionScope(ContextView context) {

@@ -25,17 +25,11 @@ import org.springframework.transaction.TransactionExecutionListener;
  * not be enough, because Spring Boot applies those only to the transaction managers that
  * it auto-configures.
  */
-final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
+record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
 	private static final TransactionExecutionListener REACTIVE = new ReactiveListener();
-
-	private final BeanFactory beans;
-
-	TransactionManagerPostProcessor(BeanFactory beans) {
-		this.beans = beans;
-	}
 
 	@Override
 	public Object postProcessBeforeInitialization(Object bean, String beanName) {

@@ -27,6 +27,8 @@ import org.slf4j.Logger;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * The outbox for the transactions of one transaction manager and one cluster.
  * Thread-safe.
@@ -62,7 +64,7 @@ final class JdbcOutbox implements Outbox {
 
 	private volatile boolean running;
 
-	/** Guarded by "this". */
+	@GuardedBy("this")
 	private Loop.Task timer = Loop.Task.DROPPED;
 
 	JdbcOutbox(OpenTransaction.Manager manager, ClusterEventTemplate events, String name, Scheduler scheduler) {

@@ -100,7 +100,7 @@ record OutboxTable(String table, String database, String name) {
 			if (dirtyReads) {
 				connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
 			}
-			return relay.relay(new JdbcRows(connection, kind));
+			return relay.relay(new JdbcRows(this, connection, kind));
 		}
 		finally {
 			if (dirtyReads) {
@@ -128,22 +128,13 @@ record OutboxTable(String table, String database, String name) {
 		return statement;
 	}
 
-	private final class JdbcRows implements OutboxRelay.Rows {
-
-		private final Connection connection;
-
-		private final Kind kind;
-
-		JdbcRows(Connection connection, Kind kind) {
-			this.connection = connection;
-			this.kind = kind;
-		}
+	private record JdbcRows(OutboxTable outbox, Connection connection, Kind kind) implements OutboxRelay.Rows {
 
 		@Override
 		public List<Long> existing(List<Long> ids) throws SQLException {
 			String condition = ids.stream().map(String::valueOf).collect(Collectors.joining(",", "AND id IN (", ")"));
 			List<Long> existing = new ArrayList<>();
-			try (PreparedStatement query = select(this.connection, "id", this.kind, condition);
+			try (PreparedStatement query = this.outbox.select(this.connection, "id", this.kind, condition);
 					ResultSet row = query.executeQuery()) {
 				while (row.next()) {
 					existing.add(row.getLong(1));
@@ -156,7 +147,7 @@ record OutboxTable(String table, String database, String name) {
 		public Page oldest(int limit) throws SQLException {
 			List<Row> rows = new ArrayList<>();
 			long bytes = 0;
-			try (PreparedStatement query = select(this.connection, "id, content", this.kind,
+			try (PreparedStatement query = this.outbox.select(this.connection, "id, content", this.kind,
 					"ORDER BY seq LIMIT " + limit); ResultSet row = query.executeQuery()) {
 				while (bytes < MAX_BYTES && row.next()) {
 					ByteString content = ByteString.copyFrom(row.getBytes(2));
@@ -175,7 +166,8 @@ record OutboxTable(String table, String database, String name) {
 		@Override
 		public void delete(List<Long> ids) throws SQLException {
 			this.connection.setAutoCommit(false);
-			try (PreparedStatement delete = prepare(this.connection, "DELETE FROM " + table() + " WHERE id = ?")) {
+			try (PreparedStatement delete = prepare(this.connection,
+					"DELETE FROM " + this.outbox.table() + " WHERE id = ?")) {
 				for (long id : ids.stream().sorted().toList()) {
 					delete.setLong(1, id);
 					delete.addBatch();

@@ -27,6 +27,8 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Creates a {@link JdbcOutbox} for each combination of a cluster and a transaction
  * manager that has a {@link DataSource}. It only observes the beans that the application
@@ -42,14 +44,16 @@ final class Outboxes
 
 	private final Function<Services, String> clusterNames;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final List<Services> clusters = new ArrayList<>();
 
+	@GuardedBy("this")
 	private final List<OpenTransaction.Manager> managers = new ArrayList<>();
 
+	@GuardedBy("this")
 	private final List<JdbcOutbox> outboxes = new ArrayList<>();
 
+	@GuardedBy("this")
 	private boolean running;
 
 	Outboxes(Function<Services, String> clusterNames) {
@@ -97,7 +101,7 @@ final class Outboxes
 		this.clusters.forEach((cluster) -> connect(cluster, manager));
 	}
 
-	private void connect(Services cluster, OpenTransaction.Manager manager) {
+	private synchronized void connect(Services cluster, OpenTransaction.Manager manager) {
 		// Two managers may or may not share a database. With a name for each, a receipt
 		// always covers exactly the rows that its relay can see.
 		String name = String.join(":", this.clusterNames.apply(cluster), cluster.applicationName(), manager.beanName());

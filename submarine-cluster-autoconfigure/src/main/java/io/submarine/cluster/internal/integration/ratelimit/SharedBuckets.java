@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
@@ -74,11 +74,12 @@ final class SharedBuckets {
 
 	/**
 	 * The unfinished calls by key hash, in arrival order. A key is present while a round
-	 * for it is running or scheduled. Guarded by {@code this}, like the random number
-	 * generator.
+	 * for it is running or scheduled.
 	 */
+	@GuardedBy("this")
 	private final Map<String, List<Call<?>>> waiting = new HashMap<>();
 
+	@GuardedBy("this")
 	private final RandomGenerator random;
 
 	SharedBuckets(TransientEntries entries, String namespace, Duration timeout, ClientSideConfig config) {
@@ -137,8 +138,7 @@ final class SharedBuckets {
 			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
 			.thenComposeAsync((found) -> update(key, found, calls), this.entries.steps())
 			.whenCompleteAsync(Callbacks.logged((applied, failure) -> {
-				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
-				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), cause));
+				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), failure));
 				if (!unfinished(hash).isEmpty()) {
 					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
 				}
@@ -203,11 +203,10 @@ final class SharedBuckets {
 		return this.entries.commit(WHAT, Quota.RATE_LIMITS, write, this.timeout)
 			.thenApply(TransactionResult::getSucceeded)
 			.whenComplete((applied, failure) -> {
-				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
-				if (cause != null && TransientEntries.isOverBudget(cause)) {
+				if (failure != null && TransientEntries.isOverBudget(Callbacks.unwrap(failure))) {
 					this.budgetLog
 						.warn("A rate limit is denying requests although their buckets have tokens. Limit the "
-								+ "requests at your proxy. Cause: " + cause.getMessage());
+								+ "requests at your proxy. Cause: " + Callbacks.unwrap(failure).getMessage());
 					calls.forEach((call) -> call.deny(bucket));
 				}
 			});
@@ -260,7 +259,7 @@ final class SharedBuckets {
 
 		private synchronized void endRound(boolean applied, @Nullable Throwable failure) {
 			if (failure != null) {
-				this.result.completeExceptionally(failure);
+				this.result.completeExceptionally(Callbacks.unwrap(failure));
 			}
 			else if (applied && this.tentative != null) {
 				this.result.complete(this.tentative);

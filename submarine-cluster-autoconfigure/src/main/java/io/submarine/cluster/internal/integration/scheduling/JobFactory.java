@@ -23,6 +23,8 @@ import org.slf4j.Logger;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.support.TaskUtils;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Creates jobs that run on the application's task scheduler. Thread-safe.
  */
@@ -49,9 +51,7 @@ final class JobFactory {
 
 	private final TaskScheduler target;
 
-	/**
-	 * Guarded by "this".
-	 */
+	@GuardedBy("this")
 	private @Nullable Future<?> keepAlive;
 
 	JobFactory(TaskScheduler target) {

@@ -26,8 +26,6 @@ import io.submarine.cluster.job.JobSchedule;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -40,14 +38,15 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.TaskSchedulerRouter;
 import org.springframework.scheduling.support.CronTrigger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Implements {@link ClusterScheduler}. The jobs are active from the refresh of the
  * application context until that context is paused or closed. Thread-safe. To avoid
  * deadlocks, this class never looks up beans or calls {@link ScheduledJobs} while holding
  * its own monitor.
  */
-final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
-		ApplicationListener<ApplicationContextEvent>, DisposableBean {
+final class RegisteredJobs implements ClusterScheduler, ApplicationListener<ApplicationContextEvent>, DisposableBean {
 
 	/**
 	 * Finds a task scheduler, or creates a thread, if scheduling is not enabled.
@@ -56,7 +55,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 
 	private final CallSiteWarning transactionWarning = new CallSiteWarning(ClusterScheduler.class);
 
-	private @Nullable ApplicationContext applicationContext;
+	private final ConfigurableApplicationContext context;
 
 	/**
 	 * Whether the application context has been refreshed and is neither paused nor
@@ -64,28 +63,23 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 	 */
 	private volatile boolean running;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final Map<String, Registration> registrations = new TreeMap<>();
 
 	/**
 	 * Null until the first job is activated, so that an application without such jobs
 	 * looks up nothing.
 	 */
+	@GuardedBy("this")
 	private @Nullable Runner runner;
 
-	@Override
-	public void setApplicationContext(ApplicationContext applicationContext) {
-		this.applicationContext = applicationContext;
-		this.defaultScheduler.setBeanFactory(applicationContext.getAutowireCapableBeanFactory());
-	}
-
-	private ApplicationContext context() {
-		return Objects.requireNonNull(this.applicationContext);
+	RegisteredJobs(ConfigurableApplicationContext context) {
+		this.context = context;
+		this.defaultScheduler.setBeanFactory(context.getBeanFactory());
 	}
 
 	private ScheduledJobs annotated() {
-		return context().getBean(ScheduledJobsRegistrar.JOBS, ScheduledJobs.class);
+		return this.context.getBean(ScheduledJobsRegistrar.JOBS, ScheduledJobs.class);
 	}
 
 	@Override
@@ -162,7 +156,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 			registration.schedule = next;
 			registration.job = null;
 		}
-		if (this.runner != null && isOpen()) {
+		if (this.runner != null && !this.context.isClosed()) {
 			this.runner.reschedule(registration, changed, schedule.specifiesRepetition());
 		}
 	}
@@ -176,14 +170,10 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		warnIfInTransaction(name);
 		registration.stop();
 		// An instance that cleans up during its shutdown must not stop the other ones.
-		if (this.runner != null && isOpen()) {
+		if (this.runner != null && !this.context.isClosed()) {
 			this.runner.removed(registration);
 		}
 		return true;
-	}
-
-	private boolean isOpen() {
-		return !((ConfigurableApplicationContext) context()).isClosed();
 	}
 
 	@Override
@@ -199,7 +189,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 
 	@Override
 	public void onApplicationEvent(ApplicationContextEvent event) {
-		if (!event.getApplicationContext().equals(context())) {
+		if (!event.getApplicationContext().equals(this.context)) {
 			return;
 		}
 		if (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent) {
@@ -228,10 +218,12 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		Runner current = runner(names.iterator().next());
 		current.prepare();
 		synchronized (this) {
-			names.stream()
-				.map(this.registrations::get)
-				.filter((registration) -> this.running && registration != null && !registration.isActive())
-				.forEach(current::start);
+			for (String name : names) {
+				Registration registration = this.registrations.get(name);
+				if (this.running && registration != null && !registration.isActive()) {
+					current.start(registration);
+				}
+			}
 		}
 	}
 
@@ -251,7 +243,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationContextAware,
 		TaskScheduler target = Objects.requireNonNullElse(annotated.taskScheduler(), this.defaultScheduler);
 		Runner created = (services == null) ? new LocalRunner(annotated.fallback("'" + example + "'"))
 				: new ClusterRunner(services, new JobFactory(target), annotated.zoneOf(target),
-						context().getBeanProvider(ObservationRegistry.class)
+						this.context.getBeanProvider(ObservationRegistry.class)
 							.getIfUnique(() -> ObservationRegistry.NOOP));
 		synchronized (this) {
 			this.runner = Objects.requireNonNullElse(this.runner, created);

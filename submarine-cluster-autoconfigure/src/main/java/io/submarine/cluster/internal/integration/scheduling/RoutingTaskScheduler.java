@@ -35,6 +35,8 @@ import org.slf4j.Logger;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * A {@link TaskScheduler} decorator that turns tasks with the qualifier
  * {@code clusterScheduler} into cluster jobs, and passes all other tasks to the
@@ -58,22 +60,24 @@ final class RoutingTaskScheduler implements TaskScheduler {
 
 	private final ScheduledJobs application;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final Set<ClusterTask> tasks = new LinkedHashSet<>();
 
 	/**
 	 * The active tasks of each job. A job has several if its bean has several objects,
 	 * and the engine runs the last one.
 	 */
+	@GuardedBy("this")
 	private final Map<String, Deque<Handler>> active = new HashMap<>();
 
 	/** The actions that withdraw the disabled jobs, by name. */
+	@GuardedBy("this")
 	private final Map<String, Runnable> disabled = new HashMap<>();
 
 	/**
 	 * The scheduled warnings about canceled jobs, by job name.
 	 */
+	@GuardedBy("this")
 	private final Map<String, Loop.Task> pendingWarnings = new HashMap<>();
 
 	RoutingTaskScheduler(TaskScheduler target, ScheduledJobs application) {
@@ -213,8 +217,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		}
 	}
 
-	/** The caller must hold the monitor. */
-	private void withdrawDisabled(Set<String> kept) {
+	private synchronized void withdrawDisabled(Set<String> kept) {
 		this.disabled.forEach((name, withdrawal) -> {
 			if (!kept.contains(name)) {
 				withdrawal.run();
@@ -263,8 +266,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 		this.tasks.forEach(this::withdraw);
 	}
 
-	/** The caller must hold the monitor. */
-	private void withdraw(ClusterTask task) {
+	private synchronized void withdraw(ClusterTask task) {
 		Handler job = task.job;
 		if (job == null || task.services == null) {
 			return;

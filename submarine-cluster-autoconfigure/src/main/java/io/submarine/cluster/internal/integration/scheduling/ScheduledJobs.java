@@ -60,6 +60,8 @@ import org.springframework.scheduling.config.TaskSchedulerRouter;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Finds and names the jobs of an application context, and wraps the application's task
  * scheduler in a {@link RoutingTaskScheduler}. The {@code RoutingTaskScheduler} is not a
@@ -86,37 +88,43 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	private @Nullable ConfigurableApplicationContext applicationContext;
 
-	// The fields below are guarded by "this".
-
 	/**
 	 * The job of each task.
 	 */
+	@GuardedBy("this")
 	private final Map<Runnable, JobMethod> names = new HashMap<>();
 
 	/**
 	 * The names of beans with jobs that are still being initialized. Spring may already
 	 * have scheduled their tasks, but the tasks have not been named yet.
 	 */
+	@GuardedBy("this")
 	private final Set<String> initializing = new HashSet<>();
 
 	/**
 	 * The names of the jobs whose cron expression is {@code -}.
 	 */
+	@GuardedBy("this")
 	private final Set<String> disabled = new HashSet<>();
 
 	/** The bean and method that each job name belongs to. */
+	@GuardedBy("this")
 	private final Map<String, String> owners = new TreeMap<>();
 
 	/** The tasks that have reached the scheduler with their qualifier. */
+	@GuardedBy("this")
 	private final Set<Runnable> routed = Collections.newSetFromMap(new WeakHashMap<>());
 
+	@GuardedBy("this")
 	private @Nullable ScheduledTaskRegistrar registrar;
 
+	@GuardedBy("this")
 	private @Nullable RoutingTaskScheduler scheduler;
 
 	/**
 	 * Whether the application context has been refreshed and is not paused.
 	 */
+	@GuardedBy("this")
 	private boolean running;
 
 	@Override
@@ -247,9 +255,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			.toList();
 		this.names.keySet().retainAll(Set.copyOf(tasks));
 		jobs.forEach((method, ofMethod) -> {
+			Set<Runnable> named = this.names.keySet();
 			Iterator<Runnable> unnamed = tasks.stream()
-				.filter((task) -> !this.names.containsKey(task) && task.toString().endsWith("." + method)
-						&& isJob(task))
+				.filter((task) -> !named.contains(task) && task.toString().endsWith("." + method) && isJob(task))
 				.iterator();
 			for (JobMethod job : ofMethod) {
 				reserve(job.name(), bean + "." + method);
@@ -271,8 +279,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		}
 	}
 
-	/** The caller must hold the monitor. */
-	private void reserve(String job, String owner) {
+	private synchronized void reserve(String job, String owner) {
 		String other = this.owners.computeIfAbsent(job, (absent) -> owner);
 		if (!other.equals(owner)) {
 			throw new ClusterStartException(
@@ -402,8 +409,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		}
 	}
 
-	/** The caller must hold the monitor. */
-	private void activate() {
+	private synchronized void activate() {
 		Services services = (this.names.isEmpty() && this.disabled.isEmpty()) ? null : services();
 		if (services != null && this.scheduler != null) {
 			this.scheduler.declareDisabled(services, this.disabled);

@@ -15,20 +15,12 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Adapts the beans that configure the format of Spring Session's JDBC and Redis stores.
  */
-final class ApplicationFormat implements AttributeFormat {
+record ApplicationFormat(Function<Object, @Nullable Object> writer,
+		Function<Object, @Nullable Object> reader) implements AttributeFormat {
 
 	static final String CONVERSION_SERVICE = "springSessionConversionService";
 
 	static final String REDIS_SERIALIZER = "springSessionDefaultRedisSerializer";
-
-	private final Function<Object, @Nullable Object> writer;
-
-	private final Function<Object, @Nullable Object> reader;
-
-	private ApplicationFormat(Function<Object, @Nullable Object> writer, Function<Object, @Nullable Object> reader) {
-		this.writer = writer;
-		this.reader = reader;
-	}
 
 	static AttributeFormat of(ConversionService service) {
 		TypeDescriptor object = TypeDescriptor.valueOf(Object.class);

@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
 import jakarta.servlet.ServletContext;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -199,33 +200,35 @@ final class ClusterSessionAutoConfiguration {
 
 		@Bean("submarine.sessionFilter")
 		FilterRegistrationBean<ClusterSessionFilter> sessionFilter(SessionProperties properties) {
-			FilterRegistrationBean<ClusterSessionFilter> registration = new FilterRegistrationBean<>(
-					new ClusterSessionFilter());
-			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
-			registration
-				.setOrder(Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1);
-			return registration;
+			return register(new ClusterSessionFilter(),
+					Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1,
+					DispatcherType.ASYNC, DispatcherType.ERROR);
 		}
 
 		@Bean("submarine.saveBeforeCommitFilter")
 		FilterRegistrationBean<SaveBeforeCommitFilter> saveBeforeCommitFilter(SessionProperties properties) {
-			FilterRegistrationBean<SaveBeforeCommitFilter> registration = new FilterRegistrationBean<>(
-					new SaveBeforeCommitFilter());
-			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
-			registration
-				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
-			return registration;
+			return register(new SaveBeforeCommitFilter(), afterSpringSession(properties), DispatcherType.ASYNC,
+					DispatcherType.ERROR);
 		}
 
 		@Bean("submarine.mockSessionFilter")
 		@ConditionalOnClass(name = "org.springframework.test.web.servlet.MockMvc")
 		FilterRegistrationBean<MockSessionFilter> mockSessionFilter(SessionProperties properties,
 				ClusterSessionRepository repository, BeanFactory beans) {
-			FilterRegistrationBean<MockSessionFilter> registration = new FilterRegistrationBean<>(
-					new MockSessionFilter(repository, beans));
-			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
-			registration
-				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
+			return register(new MockSessionFilter(repository, beans), afterSpringSession(properties),
+					DispatcherType.ASYNC);
+		}
+
+		private static int afterSpringSession(SessionProperties properties) {
+			return Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1;
+		}
+
+		/** Registers a filter for requests, and for the given further dispatches. */
+		private static <F extends Filter> FilterRegistrationBean<F> register(F filter, int order,
+				DispatcherType... dispatches) {
+			FilterRegistrationBean<F> registration = new FilterRegistrationBean<>(filter);
+			registration.setDispatcherTypes(DispatcherType.REQUEST, dispatches);
+			registration.setOrder(order);
 			return registration;
 		}
 

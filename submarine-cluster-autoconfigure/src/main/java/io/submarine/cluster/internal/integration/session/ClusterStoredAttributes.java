@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.session;
 
+import java.security.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,6 @@ import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
-import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
@@ -20,19 +20,7 @@ import org.springframework.session.Session;
  * thread-safe and never blocks, and its updates are atomic. If the cluster fails, the
  * futures fail with a {@code SessionUnavailableException}.
  */
-final class ClusterStoredAttributes implements StoredAttributes {
-
-	private final SessionStore store;
-
-	private final TransientEntries entries;
-
-	private final Services services;
-
-	ClusterStoredAttributes(SessionStore store, Services services) {
-		this.store = store;
-		this.entries = services.transientEntries();
-		this.services = services;
-	}
+record ClusterStoredAttributes(SessionStore store, Services services) implements StoredAttributes {
 
 	@Override
 	public @Nullable Object read(Key key, Supplier<@Nullable Object> requestCopy) {
@@ -61,10 +49,10 @@ final class ClusterStoredAttributes implements StoredAttributes {
 				return result;
 			}
 			session.setAttribute(key.name(), after.orElse(null));
-			return this.store.saveIfLatest(session)
-				.thenComposeAsync((saved) -> saved ? result : retry(key, change, start),
-						this.entries.sessionCallbacks());
-		}, this.entries.sessionCallbacks());
+			return this.store.commit(session.stored(), session.changes())
+				.thenComposeAsync((saved) -> saved.isPresent() ? result : retry(key, change, start),
+						this.store.entries.sessionCallbacks());
+		}, this.store.entries.sessionCallbacks());
 	}
 
 	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {

@@ -25,7 +25,7 @@ import org.springframework.core.ConfigurableObjectInputStream;
  * support without configuration. Deserialization is restricted by fixed limits, by the
  * application's filter and by the JVM-wide filter.
  */
-final class JavaFormat implements AttributeFormat {
+record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter filter) implements AttributeFormat {
 
 	/** Rejects an object graph before it overflows a stack of the default size. */
 	static final int MAX_DEPTH = 400;
@@ -43,15 +43,6 @@ final class JavaFormat implements AttributeFormat {
 
 	/** A nested object consists of at least a type code and a reference to its class. */
 	private static final int MIN_BYTES_PER_LEVEL = 6;
-
-	private final @Nullable ClassLoader classLoader;
-
-	private final @Nullable ObjectInputFilter filter;
-
-	JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter filter) {
-		this.classLoader = classLoader;
-		this.filter = filter;
-	}
 
 	@Override
 	public byte[] write(Object value) throws IOException, ClassNotFoundException {

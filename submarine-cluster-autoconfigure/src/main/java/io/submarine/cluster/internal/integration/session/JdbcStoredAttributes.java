@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.session;
 
+import java.security.Key;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.session.SessionUnavailableException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,18 +29,10 @@ import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
  * An update is not atomic. Refreshes of tokens exclude each other with the lock, and an
  * update cannot restore an attribute or a session that has just been removed, because its
  * SQL then matches no row.
+ *
+ * @param beans beans are looked up late, so that they cannot form a circular dependency
  */
-final class JdbcStoredAttributes implements StoredAttributes {
-
-	/** Beans are looked up late, so that they cannot form a circular dependency. */
-	private final BeanFactory beans;
-
-	private final SaveMode saveMode;
-
-	JdbcStoredAttributes(BeanFactory beans, SaveMode saveMode) {
-		this.beans = beans;
-		this.saveMode = saveMode;
-	}
+record JdbcStoredAttributes(BeanFactory beans, SaveMode saveMode) implements StoredAttributes {
 
 	@Override
 	public @Nullable Object read(Key key, Supplier<@Nullable Object> requestCopy) {
@@ -86,7 +80,7 @@ final class JdbcStoredAttributes implements StoredAttributes {
 		return ClusterParts
 			.findServices(this.beans.getBean(Cluster.class), this.beans.getBeanProvider(ClusterInstance.class))
 			.map((services) -> key.lock(services, wait).exceptionally((failure) -> {
-				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+				Throwable cause = Callbacks.unwrap(failure);
 				throw (cause instanceof ClusterException outage)
 						? new SessionUnavailableException(UnavailableResponse.TEXT, outage)
 						: new CompletionException(cause);

@@ -41,8 +41,8 @@ final class ServletContextSettings implements SmartInitializingSingleton {
 	/** Must run before the initializers of the application. */
 	void rememberDefaults(ServletContext context) {
 		if (!this.hasSpringSessionTimeout) {
-			follow(context::getSessionTimeout, (minutes) -> this.store
-				.setDefaultTimeout((minutes > 0) ? Duration.ofMinutes(minutes) : SessionRecord.NO_TIMEOUT));
+			follow(context::getSessionTimeout, (minutes) -> this.store.defaultTimeout = (minutes > 0)
+					? Duration.ofMinutes(minutes) : SessionRecord.NO_TIMEOUT);
 		}
 		SessionCookieConfig cookie = context.getSessionCookieConfig();
 		followCookie(cookie::getName, DefaultCookieSerializer::setCookieName);

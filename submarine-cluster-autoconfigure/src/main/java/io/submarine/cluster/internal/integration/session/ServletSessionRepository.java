@@ -21,8 +21,11 @@ class ServletSessionRepository implements ClusterSessionRepository {
 
 	private final SessionStore store;
 
+	private final SessionSaver saver;
+
 	ServletSessionRepository(SessionStore store) {
 		this.store = store;
+		this.saver = new SessionSaver(store);
 	}
 
 	@Override
@@ -33,7 +36,7 @@ class ServletSessionRepository implements ClusterSessionRepository {
 	@Override
 	public void save(Session session) {
 		try {
-			await(() -> this.store.save(session));
+			await(() -> this.saver.save(session));
 		}
 		catch (RuntimeException ex) {
 			SessionRequest request = SessionRequest.CURRENT.get();

@@ -1,5 +1,10 @@
 package io.submarine.cluster.internal.integration.session;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.support.RateLimitedLog;
@@ -10,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.session.Session;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
@@ -65,9 +69,37 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 			}
 			SessionChanges changes = session.changes();
 			if (!changes.isEmpty()) {
-				this.store.initialize(changes).join();
+				initialize(changes).join();
 			}
 		}
+	}
+
+	/**
+	 * Stores what the listeners have set in a new session. The listeners run on every
+	 * instance and after the request, so their values must never replace those that a
+	 * request has set.
+	 */
+	private CompletableFuture<Boolean> initialize(SessionChanges changes) {
+		return this.store.findLatest(changes.before().id()).thenComposeAsync((found) -> {
+			if (found.isEmpty()) {
+				return CompletableFuture.completedFuture(true);
+			}
+			SessionRecord current = found.get().record();
+			Map<String, ByteString> attributes = new HashMap<>(current.attributes());
+			changes.after().attributes().forEach((name, value) -> {
+				if (!changes.before().attributes().containsKey(name)) {
+					attributes.putIfAbsent(name, value);
+				}
+			});
+			boolean untouched = current.timeout().equals(this.store.defaultTimeout)
+					&& current.timeout().equals(changes.before().timeout());
+			SessionChanges missing = new SessionChanges(current,
+					new SessionRecord(current.id(), current.created(), current.accessed(),
+							(untouched ? changes.after() : current).timeout(), current.principal(), attributes));
+			return missing.isEmpty() ? CompletableFuture.completedFuture(true)
+					: this.store.commit(found.get(), missing).thenApply(Optional::isPresent);
+		}, this.store.entries.steps())
+			.thenCompose((done) -> done ? CompletableFuture.completedFuture(true) : initialize(changes));
 	}
 
 	@Override

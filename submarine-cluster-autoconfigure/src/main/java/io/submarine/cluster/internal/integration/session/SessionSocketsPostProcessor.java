@@ -21,15 +21,9 @@ import org.springframework.web.socket.sockjs.transport.TransportHandlingSockJsSe
  * handlers. The mapping still starts and stops the original request handlers, which have
  * the same handshake handler or SockJS service as their replacements.
  */
-final class SessionSocketsPostProcessor implements BeanPostProcessor {
+record SessionSocketsPostProcessor(ObjectProvider<SessionSockets> sockets) implements BeanPostProcessor {
 
 	private static final Logger logger = Loggers.get(SessionSockets.class);
-
-	private final ObjectProvider<SessionSockets> sockets;
-
-	SessionSocketsPostProcessor(ObjectProvider<SessionSockets> sockets) {
-		this.sockets = sockets;
-	}
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String name) {

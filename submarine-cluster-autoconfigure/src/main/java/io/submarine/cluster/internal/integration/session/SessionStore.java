@@ -9,11 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
@@ -22,12 +19,12 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
-import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.topic.Topics;
@@ -42,9 +39,8 @@ import org.springframework.session.SessionIdGenerator;
 import org.springframework.util.Assert;
 
 /**
- * Reads and writes sessions as transient entries. A session with a principal also has an
- * empty index entry, which is written in the same transaction and has the same time to
- * live.
+ * Finds, commits and deletes sessions, and publishes their events. {@link SessionLayout}
+ * defines the entries, and {@link SessionSaver} resolves conflicts between requests.
  * <p>
  * This class is thread-safe and never blocks. Its futures can complete on engine threads,
  * which must not run application code. Attributes are therefore deserialized only when
@@ -56,9 +52,7 @@ final class SessionStore {
 
 	private static final String READ = "Reading an HTTP session";
 
-	private static final String SAVE = "Saving an HTTP session";
-
-	private static final int MAX_RETRY_DELAY_NANOS = 4_000_000;
+	static final String SAVE = "Saving an HTTP session";
 
 	/**
 	 * The number of requests that one search by user has in flight, so that a user with
@@ -69,11 +63,9 @@ final class SessionStore {
 	/** The number of revoked sessions that are kept for each user. */
 	private static final int MAX_REVOKED = 10;
 
-	private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+	static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
 	private final RateLimitedLog failureLog = new RateLimitedLog(logger);
-
-	private final RateLimitedLog renewalLog = new RateLimitedLog(logger);
 
 	private final RateLimitedLog formatLog = new RateLimitedLog(logger);
 
@@ -81,13 +73,7 @@ final class SessionStore {
 
 	private final LongAdder failures = new LongAdder();
 
-	/** The IDs of the sessions whose renewal is in flight. */
-	private final Set<String> renewing = ConcurrentHashMap.newKeySet();
-
-	/** For each session ID, the last of the saves that are waiting after a conflict. */
-	private final Map<String, CompletableFuture<?>> retries = new ConcurrentHashMap<>();
-
-	private final TransientEntries entries;
+	final TransientEntries entries;
 
 	private final OutageWait wait;
 
@@ -95,13 +81,11 @@ final class SessionStore {
 
 	private final Settings settings;
 
-	private volatile Duration defaultTimeout;
+	volatile Duration defaultTimeout;
 
-	private final Clock clock;
+	final Clock clock;
 
-	private final String sessionPrefix;
-
-	private final String indexPrefix;
+	private final SessionLayout layout;
 
 	SessionStore(TransientEntries entries, Topics topics, Settings settings, Clock clock) {
 		this.entries = entries;
@@ -110,13 +94,7 @@ final class SessionStore {
 		this.settings = settings;
 		this.defaultTimeout = settings.timeout();
 		this.clock = clock;
-		String namespace = TransientEntries.segment(settings.namespace());
-		this.sessionPrefix = Keys.HTTP_SESSIONS + namespace + "/";
-		this.indexPrefix = Keys.PRINCIPALS + namespace + "/";
-	}
-
-	void setDefaultTimeout(Duration timeout) {
-		this.defaultTimeout = timeout;
+		this.layout = new SessionLayout(TransientEntries.segment(settings.namespace()));
 	}
 
 	ClusterSession create() {
@@ -152,10 +130,10 @@ final class SessionStore {
 		if (id == null) {
 			return CompletableFuture.completedFuture(Optional.empty());
 		}
-		String key = key(id);
+		String key = this.layout.key(id);
 		// The local copy would be too old after a long wait.
-		return this.settings.maxStaleness().isZero() ? read(key)
-				: read(key, timeout()).exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
+		return this.settings.maxStaleness().isZero() ? read(key) : read(key, this.entries.operationTimeout())
+			.exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
 	}
 
 	private CompletableFuture<Optional<StoredSession>> read(String key) {
@@ -172,7 +150,7 @@ final class SessionStore {
 	 * Likewise, a user may have logged in to a session that is anonymous in the copy.
 	 */
 	private CompletableFuture<Optional<StoredSession>> readLocally(String key, RuntimeException failure) {
-		return this.entries.getLocal(READ, key, timeout()).handle((reply, localFailure) -> {
+		return this.entries.getLocal(READ, key, this.entries.operationTimeout()).handle((reply, localFailure) -> {
 			if (localFailure != null || !reply.getGet().hasEntry()
 					|| reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
 				throw failure;
@@ -203,11 +181,11 @@ final class SessionStore {
 		if (index == null || principal == null || !SessionChanges.PRINCIPAL_INDEXES.contains(index)) {
 			return CompletableFuture.completedFuture(List.of());
 		}
-		String prefix = indexPrefix(principal);
+		String prefix = this.layout.indexPrefix(principal);
 		return this.wait.call((limit) -> this.entries.list("Listing the HTTP sessions of a user", prefix, limit))
 			.thenCompose((listed) -> {
 				List<String> keys = listed.stream()
-					.map((entry) -> this.sessionPrefix + entry.getKey().substring(prefix.length()))
+					.map((entry) -> this.layout.prefix() + entry.getKey().substring(prefix.length()))
 					.toList();
 				return readAll(keys);
 			})
@@ -246,142 +224,35 @@ final class SessionStore {
 		return CompletableFuture
 			.allOf(excess.stream()
 				.map((stored) -> remove(stored.record(),
-						TransientEntries.versionIs(key(stored.record().id()), stored.version()),
+						TransientEntries.versionIs(this.layout.key(stored.record().id()), stored.version()),
 						HttpSessionEvent.EXPIRED))
 				.toArray(CompletableFuture<?>[]::new))
 			.thenApply((done) -> sessions.stream().filter((stored) -> !excess.contains(stored)).toList());
-	}
-
-	CompletableFuture<?> save(Session session) {
-		if (!(session instanceof ClusterSession own)) {
-			throw new IllegalArgumentException(
-					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
-						.formatted(session.getClass().getName()));
-		}
-		return own.enqueue(() -> saveChanges(own), this.entries.sessionCallbacks());
-	}
-
-	private CompletableFuture<?> saveChanges(ClusterSession session) {
-		StoredSession stored = session.stored();
-		SessionChanges changes = session.changes();
-		if (stored.isNew() || !changes.isEmpty() || changes.isBackdatedToExpire(this.clock.instant())) {
-			return write(stored, changes)
-				.exceptionallyCompose((failure) -> revokeIfFull(stored, changes, unwrap(failure)))
-				.thenAccept((result) -> session.markSaved(changes, result));
-		}
-		if (changes.isRenewalDue() && !stored.stale()) {
-			session.markSaved(changes, stored);
-			renew(stored, changes);
-		}
-		return DONE;
-	}
-
-	/**
-	 * Deletes a revoked session if it or its quota has no room for the attribute that
-	 * marks the revocation.
-	 */
-	private CompletableFuture<StoredSession> revokeIfFull(StoredSession stored, SessionChanges changes,
-			RuntimeException failure) {
-		boolean full = failure instanceof IllegalArgumentException || (failure instanceof NotAppliedException rejection
-				&& rejection.reason() == NotAppliedException.Reason.STORE_FULL);
-		if (!full || !changes.isRevocation()) {
-			throw failure;
-		}
-		return delete(stored.record()).thenApply((done) -> stored);
-	}
-
-	private void renew(StoredSession stored, SessionChanges changes) {
-		String id = stored.record().id();
-		if (this.renewing.add(id)) {
-			var unused = DONE.thenCompose((done) -> write(stored, changes)).whenComplete((result, failure) -> {
-				this.renewing.remove(id);
-				if (failure != null) {
-					this.renewalLog.warn(
-							"Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: "
-									+ unwrap(failure).getMessage());
-				}
-			});
-		}
-	}
-
-	private CompletableFuture<StoredSession> write(StoredSession stored, SessionChanges changes) {
-		long deadline = this.clock.nanoTime() + waitLimit().toNanos();
-		return commit(stored, changes).thenCompose((result) -> result.map(CompletableFuture::completedFuture)
-			.orElseGet(() -> retryInTurn(stored, changes, deadline)));
-	}
-
-	/**
-	 * Lets this instance's retries for one session take turns. Otherwise, all but one of
-	 * them would fail again in every round.
-	 */
-	private CompletableFuture<StoredSession> retryInTurn(StoredSession stored, SessionChanges changes, long deadline) {
-		String id = stored.record().id();
-		CompletableFuture<Boolean> finished = new CompletableFuture<>();
-		CompletableFuture<?> previous = this.retries.put(id, finished);
-		return ((previous != null) ? previous : DONE).thenCompose((done) -> retry(stored, changes, deadline))
-			.whenComplete((result, failure) -> {
-				this.retries.remove(id, finished);
-				finished.complete(true);
-			});
-	}
-
-	private CompletableFuture<StoredSession> retry(StoredSession stored, SessionChanges changes, long deadline) {
-		// The random delay prevents the instance closest to the leader from always
-		// winning.
-		CompletableFuture<Boolean> delay = new CompletableFuture<>();
-		this.entries.scheduler()
-			.schedule(() -> delay.complete(true),
-					Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)), this.entries.steps());
-		return delay.thenCompose((done) -> {
-			if (this.clock.nanoTime() - deadline > 0) {
-				throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
-						"%s failed because other requests kept changing the session for %s ms.".formatted(SAVE,
-								waitLimit().toMillis()),
-						null);
-			}
-			return read(key(stored.record().id()));
-		}).thenCompose((current) -> {
-			if (current.isPresent()) {
-				return changes.belongsToEndedLogin(current.get().record())
-						? CompletableFuture.completedFuture(Optional.of(stored)) : commit(current.get(), changes);
-			}
-			if (changes.isLogout() || changes.isRevocation()) {
-				return deleteRenamed(stored.record()).thenApply((done) -> Optional.of(stored));
-			}
-			// A login does not depend on the anonymous session in which it started. That
-			// session may have been evicted, or replaced by a double click on the login
-			// button.
-			return changes.isLogin(stored.record())
-					? commit(new StoredSession(changes.before().recreated(this.clock.instant()), 0, false), changes)
-					: CompletableFuture.completedFuture(Optional.of(stored));
-		})
-			.thenCompose((result) -> result.map(CompletableFuture::completedFuture)
-				.orElseGet(() -> retry(stored, changes, deadline)));
 	}
 
 	/**
 	 * Applies changes to one version of a session. The result is empty if the session has
 	 * been changed or deleted since that version.
 	 */
-	private CompletableFuture<Optional<StoredSession>> commit(StoredSession current, SessionChanges changes) {
+	CompletableFuture<Optional<StoredSession>> commit(StoredSession current, SessionChanges changes) {
 		SessionRecord before = current.record();
 		SessionRecord after = changes.applyTo(before);
 		Instant now = this.clock.instant();
 		if (after.isExpired(now) || changes.isBackdatedToExpire(now)) {
 			return current.isNew() ? CompletableFuture.completedFuture(Optional.of(current))
-					: remove(before, TransientEntries.versionIs(key(before.id()), current.version()),
+					: remove(before, TransientEntries.versionIs(this.layout.key(before.id()), current.version()),
 							HttpSessionEvent.EXPIRED)
 						.thenApply((removed) -> removed ? Optional.of(current) : Optional.empty());
 		}
 		// A logout that keeps the session must not wait behind a flood of anonymous
 		// writes.
-		Quota window = (before.principal() != null) ? Quota.SESSIONS : quota(after);
+		Quota window = (before.principal() != null) ? Quota.SESSIONS : SessionLayout.quota(after);
 		ByteString value = after.encode();
 		if (value.size() > RequestLimits.VALUE_BYTES) {
 			return CompletableFuture.failedFuture(tooLarge(after,
 					"It has %s bytes, and the limit is %s bytes.".formatted(value.size(), RequestLimits.VALUE_BYTES)));
 		}
-		Transaction transaction = replacement(current, after, value, after.timeToLive(now));
+		Transaction transaction = this.layout.replacement(current, after, value, now);
 		return this.wait.call((limit) -> this.entries.commit(SAVE, window, transaction, limit))
 			.handle((result, failure) -> {
 				if (failure != null) {
@@ -400,32 +271,6 @@ final class SessionStore {
 						? Optional.of(new StoredSession(after, result.getResults(0).getPut().getVersion(), false))
 						: Optional.empty();
 			});
-	}
-
-	private Transaction replacement(StoredSession current, SessionRecord after, ByteString value, Duration timeToLive) {
-		SessionRecord before = current.record();
-		String key = key(after.id());
-		String index = indexKey(after);
-		String owner = owner(after, value.size(), current.isNew());
-		Duration idle = Duration.between(after.accessed(), this.clock.instant());
-		boolean moves = !current.isNew() && !before.id().equals(after.id());
-		Transaction.Builder transaction = Transaction.newBuilder()
-			.addCompare(TransientEntries.versionIs(key, moves ? 0 : current.version()))
-			.addSuccess(TransientEntries.charge(TransientEntries.put(key, value, quota(after), timeToLive), owner, idle,
-					0));
-		if (index != null) {
-			transaction.addSuccess(TransientEntries
-				.charge(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive), owner, idle, 0));
-		}
-		if (moves) {
-			transaction.addCompare(TransientEntries.versionIs(key(before.id()), current.version()))
-				.addSuccess(TransientEntries.delete(key(before.id())));
-		}
-		String previousIndex = indexKey(before);
-		if (previousIndex != null && !previousIndex.equals(index)) {
-			transaction.addSuccess(TransientEntries.delete(previousIndex));
-		}
-		return transaction.build();
 	}
 
 	/**
@@ -453,7 +298,7 @@ final class SessionStore {
 		if (id == null) {
 			return CompletableFuture.completedFuture(false);
 		}
-		String key = key(id);
+		String key = this.layout.key(id);
 		Compare exists = TransientEntries.versionIs(key, 0).toBuilder().setRelation(Compare.Relation.NOT_EQUAL).build();
 		return this.wait.call((limit) -> this.entries.get(READ, key, limit)).thenCompose((found) -> {
 			if (found.isEmpty()) {
@@ -473,7 +318,7 @@ final class SessionStore {
 	}
 
 	/** Recognizes a session under another ID by its user and its creation time. */
-	private CompletableFuture<?> deleteRenamed(SessionRecord session) {
+	CompletableFuture<?> deleteRenamed(SessionRecord session) {
 		return findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), session.principal())
 			.thenCompose((found) -> CompletableFuture.allOf(found.stream()
 				.map(StoredSession::record)
@@ -483,15 +328,10 @@ final class SessionStore {
 	}
 
 	private CompletableFuture<Boolean> remove(SessionRecord session, Compare condition, HttpSessionEvent event) {
-		Transaction.Builder transaction = Transaction.newBuilder()
-			.addCompare(condition)
-			.addSuccess(TransientEntries.delete(key(session.id())));
-		String index = indexKey(session);
-		if (index != null) {
-			transaction.addSuccess(TransientEntries.delete(index));
-		}
-		return this.wait.call(
-				(limit) -> this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), limit))
+		Transaction transaction = this.layout.removal(session, condition);
+		return this.wait
+			.call((limit) -> this.entries.commit("Deleting an HTTP session", SessionLayout.quota(session), transaction,
+					limit))
 			.thenApply((result) -> {
 				if (result.getSucceeded()) {
 					publish(event, session);
@@ -508,8 +348,10 @@ final class SessionStore {
 			message = kind.message(session.withoutAttributes().encode());
 		}
 		try {
-			this.topics.publishBytes(HttpSessionEvent.topic(this.sessionPrefix),
-					HttpSessionEvent.destination(quota(session), owner(session, message.size(), false)), message);
+			this.topics.publishBytes(
+					HttpSessionEvent.topic(this.layout.prefix()), HttpSessionEvent
+						.destination(SessionLayout.quota(session), SessionLayout.owner(session, message.size(), false)),
+					message);
 		}
 		catch (NotAppliedException ex) {
 			// The change has been applied, so the caller must not see a failure.
@@ -519,44 +361,11 @@ final class SessionStore {
 
 	/** Reads a session without falling back to a copy that may be outdated. */
 	CompletableFuture<Optional<StoredSession>> findLatest(String id) {
-		return read(key(id));
-	}
-
-	/** Saves a session unless another caller has changed it since it was loaded. */
-	CompletableFuture<Boolean> saveIfLatest(ClusterSession session) {
-		return commit(session.stored(), session.changes()).thenApply(Optional::isPresent);
-	}
-
-	/**
-	 * Stores what the listeners have set in a new session. The listeners run on every
-	 * instance and after the request, so their values must never replace those that a
-	 * request has set.
-	 */
-	CompletableFuture<Boolean> initialize(SessionChanges changes) {
-		return findLatest(changes.before().id()).thenComposeAsync((found) -> {
-			if (found.isEmpty()) {
-				return CompletableFuture.completedFuture(true);
-			}
-			SessionRecord current = found.get().record();
-			Map<String, ByteString> attributes = new HashMap<>(current.attributes());
-			changes.after().attributes().forEach((name, value) -> {
-				if (!changes.before().attributes().containsKey(name)) {
-					attributes.putIfAbsent(name, value);
-				}
-			});
-			boolean untouched = current.timeout().equals(this.defaultTimeout)
-					&& current.timeout().equals(changes.before().timeout());
-			SessionChanges missing = new SessionChanges(current,
-					new SessionRecord(current.id(), current.created(), current.accessed(),
-							(untouched ? changes.after() : current).timeout(), current.principal(), attributes));
-			return missing.isEmpty() ? CompletableFuture.completedFuture(true)
-					: commit(found.get(), missing).thenApply(Optional::isPresent);
-		}, this.entries.steps())
-			.thenCompose((done) -> done ? CompletableFuture.completedFuture(true) : initialize(changes));
+		return read(this.layout.key(id));
 	}
 
 	TopicSubscription subscribe(TopicListener<ByteString> listener) {
-		return this.topics.subscribeBytes(HttpSessionEvent.topic(this.sessionPrefix), listener);
+		return this.topics.subscribeBytes(HttpSessionEvent.topic(this.layout.prefix()), listener);
 	}
 
 	/**
@@ -573,8 +382,8 @@ final class SessionStore {
 		return cause;
 	}
 
-	private static RuntimeException unwrap(Throwable failure) {
-		Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+	static RuntimeException unwrap(Throwable failure) {
+		Throwable cause = Callbacks.unwrap(failure);
 		return (cause instanceof RuntimeException runtime) ? runtime : new CompletionException(cause);
 	}
 
@@ -588,38 +397,6 @@ final class SessionStore {
 
 	Duration waitLimit() {
 		return this.wait.limit();
-	}
-
-	private Duration timeout() {
-		return this.entries.operationTimeout();
-	}
-
-	private String key(String id) {
-		return this.sessionPrefix + TransientEntries.hash(id);
-	}
-
-	private String indexPrefix(String principal) {
-		return this.indexPrefix + TransientEntries.hash(principal) + "/";
-	}
-
-	private @Nullable String indexKey(SessionRecord session) {
-		String principal = session.principal();
-		return (principal != null) ? indexPrefix(principal) + TransientEntries.hash(session.id()) : null;
-	}
-
-	/**
-	 * Returns the party that is charged for a session. Anonymous visitors cannot be told
-	 * apart, so their sessions are grouped by size, in powers of two, and by whether they
-	 * have been saved again. A flood then displaces only sessions that resemble its own.
-	 */
-	private static String owner(SessionRecord session, int bytes, boolean isNew) {
-		String principal = session.principal();
-		return (principal != null) ? TransientEntries.hash(principal)
-				: (isNew ? "n" : "u") + Integer.highestOneBit(bytes);
-	}
-
-	private static Quota quota(SessionRecord session) {
-		return (session.principal() != null) ? Quota.SESSIONS : Quota.ANONYMOUS_SESSIONS;
 	}
 
 	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,

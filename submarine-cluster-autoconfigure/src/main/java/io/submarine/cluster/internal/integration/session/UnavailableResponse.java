@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.integration.session;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.session.SessionUnavailableException;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +32,12 @@ final class UnavailableResponse {
 
 	/** Searches an exception and its causes. */
 	static @Nullable SessionUnavailableException findCause(Throwable failure) {
-		Throwable cause = failure;
 		// The limit protects against circular causes.
-		for (int depth = 0; cause != null && depth < 32; depth++) {
-			if (cause instanceof SessionUnavailableException unavailable) {
-				return unavailable;
-			}
-			cause = cause.getCause();
-		}
-		return null;
+		return (SessionUnavailableException) Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+			.limit(32)
+			.filter(SessionUnavailableException.class::isInstance)
+			.findFirst()
+			.orElse(null);
 	}
 
 }

@@ -18,8 +18,11 @@ class WebFluxSessionRepository implements ReactiveClusterSessionRepository {
 
 	private final SessionStore store;
 
+	private final SessionSaver saver;
+
 	WebFluxSessionRepository(SessionStore store) {
 		this.store = store;
+		this.saver = new SessionSaver(store);
 	}
 
 	@Override
@@ -30,7 +33,7 @@ class WebFluxSessionRepository implements ReactiveClusterSessionRepository {
 
 	@Override
 	public Mono<Void> save(Session session) {
-		return call(() -> this.store.save(session)).then();
+		return call(() -> this.saver.save(session)).then();
 	}
 
 	@Override

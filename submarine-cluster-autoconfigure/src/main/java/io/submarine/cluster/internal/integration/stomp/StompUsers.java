@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.integration.stomp.UserRegistryPostProcessor.ClusterUserRegistry;
@@ -79,18 +80,22 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 
 	private volatile boolean stopped;
 
-	// The fields below are guarded by "this".
-
+	@GuardedBy("this")
 	private final Map<Long, Sender> senders = new HashMap<>();
 
+	@GuardedBy("this")
 	private @Nullable Started started;
 
+	@GuardedBy("this")
 	private Loop.Task timer = Loop.Task.DROPPED;
 
+	@GuardedBy("this")
 	private boolean changed;
 
+	@GuardedBy("this")
 	private long lists;
 
+	@GuardedBy("this")
 	private long announcedUntil = 1;
 
 	StompUsers(Scheduler scheduler) {
@@ -152,8 +157,7 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 		}
 	}
 
-	/** The caller must hold the monitor. */
-	private void broadcastAfter(Duration delay) {
+	private synchronized void broadcastAfter(Duration delay) {
 		this.timer.cancel();
 		this.timer = this.scheduler.schedule(this::broadcast, delay, this.executor);
 	}

@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.integration.web;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -30,27 +33,21 @@ final class Outages {
 	 * that case.
 	 */
 	boolean report(Throwable failure) {
-		Throwable cause = failure;
-		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-			if (cause instanceof ErrorResponse) {
-				// The application has already chosen a status.
-				return false;
-			}
-			if (cause instanceof ClusterException call) {
-				boolean outage = isOutage(call);
-				if (outage) {
-					// The message of the exception can contain a key from the request.
-					this.log.warn("Requests that need the cluster receive status 503, because the cluster is "
-							+ "unavailable. The health endpoint reports the cause.");
-				}
-				return outage;
-			}
-			cause = cause.getCause();
+		// An ErrorResponse means that the application has already chosen a status.
+		boolean outage = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+			.limit(MAX_CAUSES)
+			.filter((cause) -> cause instanceof ErrorResponse || cause instanceof ClusterException)
+			.limit(1)
+			.anyMatch(Outages::isOutage);
+		if (outage) {
+			// The message of the exception can contain a key from the request.
+			this.log.warn("Requests that need the cluster receive status 503, because the cluster is "
+					+ "unavailable. The health endpoint reports the cause.");
 		}
-		return false;
+		return outage;
 	}
 
-	private static boolean isOutage(ClusterException call) {
+	private static boolean isOutage(Throwable call) {
 		if (call instanceof NotAppliedException write) {
 			return write.reason() == Reason.NO_QUORUM || write.reason() == Reason.SERVER_UNAVAILABLE;
 		}

@@ -124,14 +124,16 @@ class ClusterSessionRepositoryTests {
 	@Test
 	void parallelSavesKeepAllChanges() {
 		Session session = save("removed", 1);
-		List<SessionStore> stores = List.of(store(this.server, "shop"), store(this.client, "shop"));
+		List<SessionSaver> savers = Stream.of(this.server, this.client)
+			.map((instance) -> new SessionSaver(store(instance, "shop")))
+			.toList();
 		List<Session> copies = Stream.generate(() -> load(session)).limit(40).toList();
 		copies.get(3).removeAttribute("removed");
 		copies.get(4).setMaxInactiveInterval(Duration.ofHours(2));
 		copies.get(5).setAttribute(PRINCIPAL, "alice");
 		IntStream.range(0, 40).mapToObj((i) -> {
 			copies.get(i).setAttribute("a" + i, i);
-			return stores.get(i % 2).save(copies.get(i));
+			return savers.get(i % 2).save(copies.get(i));
 		}).toList().forEach(CompletableFuture::join);
 		// A second save must not undo what the first save has merged.
 		copies.get(39).setAttribute("a39", "again");
@@ -434,12 +436,13 @@ class ClusterSessionRepositoryTests {
 	@Test
 	void fullQuotaRejectsNewLoginsAndLogsNobodyOut() {
 		SessionStore store = store(this.client, "shop");
+		SessionSaver saver = new SessionSaver(store);
 		Map<Session, CompletableFuture<?>> saves = new HashMap<>();
 		for (int i = 0; i < 60; i++) {
 			Session session = store.create();
 			session.setAttribute(PRINCIPAL, "user" + i);
 			session.setAttribute("data", new byte[30_000]);
-			saves.put(session, store.save(session));
+			saves.put(session, saver.save(session));
 		}
 		List<Session> accepted = saves.keySet()
 			.stream()
