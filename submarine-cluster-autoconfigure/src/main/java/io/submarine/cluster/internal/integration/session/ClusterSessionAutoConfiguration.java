@@ -89,14 +89,13 @@ final class ClusterSessionAutoConfiguration {
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
-		return new SessionStore(services.transientEntries(), services.topics(),
-				new SessionStore.Settings(
-						context.getBean(WebNamespaceProperties.class).namespaceOr(services.applicationName()),
-						timeout(context, binder, serverTimeoutProperty),
-						context.getBean(HttpSessionProperties.class).maxStaleness(),
-						context.getBeanProvider(SessionIdGenerator.class)
-							.getIfAvailable(UuidSessionIdGenerator::getInstance),
-						new AttributeSerializer(format(context)), options(context, binder)),
+		return new SessionStore(services.transientEntries(), services.topics(), new SessionStore.Settings(
+				context.getBean(WebNamespaceProperties.class).namespaceOr(services.applicationName()),
+				timeout(context, binder, serverTimeoutProperty),
+				context.getBean(HttpSessionProperties.class).maxStaleness(),
+				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
+				new AttributeSerializer(format(context)), options(context, binder), ClassUtils
+					.isPresent("org.springframework.security.core.context.SecurityContext", context.getClassLoader())),
 				Clock.SYSTEM);
 	}
 

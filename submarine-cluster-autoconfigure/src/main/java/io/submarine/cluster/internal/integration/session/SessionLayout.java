@@ -17,8 +17,10 @@ import io.submarine.cluster.internal.store.TransientEntries;
  * entry, which is written in the same transaction and has the same time to live.
  *
  * @param namespace the segment of the keys that separates applications
+ * @param knowsLogins whether every login has a principal. Otherwise, any session that its
+ * visitor has used again may be a login, and must not be evicted
  */
-record SessionLayout(String namespace) {
+record SessionLayout(String namespace, boolean knowsLogins) {
 
 	String prefix() {
 		return Keys.HTTP_SESSIONS + this.namespace + "/";
@@ -45,13 +47,14 @@ record SessionLayout(String namespace) {
 		SessionRecord before = current.record();
 		String key = key(after.id());
 		String index = indexKey(after);
-		String owner = owner(after, value.size(), current.isNew());
+		boolean mayBeLogin = !this.knowsLogins && after.principal() == null && !current.isNew();
+		String owner = mayBeLogin ? TransientEntries.hash(after.id()) : owner(after, value.size(), current.isNew());
+		Quota quota = mayBeLogin ? Quota.SESSIONS : quota(after);
 		Duration idle = Duration.between(after.accessed(), now);
 		boolean moves = !current.isNew() && !before.id().equals(after.id());
 		Transaction.Builder transaction = Transaction.newBuilder()
 			.addCompare(TransientEntries.versionIs(key, moves ? 0 : current.version()))
-			.addSuccess(TransientEntries.charge(TransientEntries.put(key, value, quota(after), timeToLive), owner, idle,
-					0));
+			.addSuccess(TransientEntries.charge(TransientEntries.put(key, value, quota, timeToLive), owner, idle, 0));
 		if (index != null) {
 			transaction.addSuccess(TransientEntries
 				.charge(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive), owner, idle, 0));

@@ -52,7 +52,10 @@ final class SessionSaver {
 				.exceptionallyCompose((failure) -> revokeIfFull(stored, changes, SessionStore.unwrap(failure)))
 				.thenAccept((result) -> session.markSaved(changes, result));
 		}
-		if (changes.isRenewalDue() && !stored.stale()) {
+		// The write moves a possible login out of the quota of anonymous sessions.
+		boolean firstReturn = !this.store.knowsLogins() && stored.version() == 1 && changes.after().principal() == null
+				&& !changes.after().accessed().equals(changes.before().accessed());
+		if ((firstReturn || changes.isRenewalDue()) && !stored.stale()) {
 			session.markSaved(changes, stored);
 			renew(stored, changes);
 		}

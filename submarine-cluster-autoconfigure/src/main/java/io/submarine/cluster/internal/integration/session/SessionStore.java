@@ -94,7 +94,7 @@ final class SessionStore {
 		this.settings = settings;
 		this.defaultTimeout = settings.timeout();
 		this.clock = clock;
-		this.layout = new SessionLayout(TransientEntries.segment(settings.namespace()));
+		this.layout = new SessionLayout(TransientEntries.segment(settings.namespace()), settings.knowsLogins());
 	}
 
 	ClusterSession create() {
@@ -395,12 +395,16 @@ final class SessionStore {
 		return this.failures.sum();
 	}
 
+	boolean knowsLogins() {
+		return this.layout.knowsLogins();
+	}
+
 	Duration waitLimit() {
 		return this.wait.limit();
 	}
 
 	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
-			AttributeSerializer serializer, SessionOptions options) {
+			AttributeSerializer serializer, SessionOptions options, boolean knowsLogins) {
 	}
 
 }

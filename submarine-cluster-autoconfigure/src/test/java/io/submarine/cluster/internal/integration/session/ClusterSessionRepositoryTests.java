@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.session.ReactiveClusterSessionRepository;
@@ -74,6 +75,8 @@ class ClusterSessionRepositoryTests {
 	final Instances instances = new Instances();
 
 	private volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
+
+	private boolean knowsLogins = true;
 
 	private ClusterInstance server;
 
@@ -417,6 +420,19 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void withoutSpringSecurityASessionThatWasReadAgainIsNoLongerAnonymous() {
+		this.knowsLogins = false;
+		this.first = new ServletSessionRepository(store(this.server, "shop"));
+		Session login = save("user", "ann");
+		this.first.save(login);
+		assertThat(entries()).extracting(Entry::getQuota).containsExactly(Quota.ANONYMOUS_SESSIONS);
+		Session again = this.first.findById(login.getId());
+		again.setLastAccessedTime(this.now.plusMillis(5));
+		this.first.save(again);
+		await().untilAsserted(() -> assertThat(entries()).extracting(Entry::getQuota).containsExactly(Quota.SESSIONS));
+	}
+
+	@Test
 	void sessionThatCannotGrowCanStillBeRevoked() {
 		Session revoked = save(PRINCIPAL, "alice");
 		growUntilRejected(revoked, SessionUnavailableException.class);
@@ -678,7 +694,8 @@ class ClusterSessionRepositoryTests {
 	private SessionStore store(ClusterInstance instance, String namespace) {
 		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO,
 				UuidSessionIdGenerator.getInstance(),
-				new AttributeSerializer(new JavaFormat(getClass().getClassLoader(), null)), SessionOptions.DEFAULTS);
+				new AttributeSerializer(new JavaFormat(getClass().getClassLoader(), null)), SessionOptions.DEFAULTS,
+				this.knowsLogins);
 		return new SessionStore(instance.transientEntries(), instance.topics(), settings, new Clock() {
 
 			@Override

@@ -111,8 +111,9 @@ class ClusterSessionTests {
 	}
 
 	private ClusterSession load(SessionRecord record, AttributeSerializer reader) {
-		return new ClusterSession(new StoredSession(record, 1, false), new SessionStore.Settings("shop",
-				record.timeout(), Duration.ZERO, UuidSessionIdGenerator.getInstance(), reader, SessionOptions.DEFAULTS),
+		return new ClusterSession(new StoredSession(record, 1, false),
+				new SessionStore.Settings("shop", record.timeout(), Duration.ZERO, UuidSessionIdGenerator.getInstance(),
+						reader, SessionOptions.DEFAULTS, true),
 				new Clock() {
 
 					@Override
