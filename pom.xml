@@ -69,8 +69,8 @@
 		<error-prone-annotations.version>2.50.0</error-prone-annotations.version>
 		<nullaway.version>0.13.1</nullaway.version>
 		<jacoco.version>0.8.15</jacoco.version>
-		<!-- Every warning but two kinds: nothing here is serialized by Java, and annotations that no processor claims are normal. -->
-		<compiler.lint>all,-processing,-serial</compiler.lint>
+		<!-- Every warning but three kinds: the starter omits the jar of @GuardedBy, unclaimed annotations are normal, and nothing here is serialized by Java. -->
+		<compiler.lint>all,-classfile,-processing,-serial</compiler.lint>
 		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. Only Linux knows huge pages. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
@@ -706,7 +706,7 @@
 				<jdk>[21,)</jdk>
 			</activation>
 			<properties>
-				<compiler.lint>all,-processing,-serial,-this-escape</compiler.lint>
+				<compiler.lint>all,-classfile,-processing,-serial,-this-escape</compiler.lint>
 			</properties>
 		</profile>
 		<profile>
