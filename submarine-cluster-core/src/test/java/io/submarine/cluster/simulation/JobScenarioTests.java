@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.protocol.Registration;
@@ -54,17 +53,6 @@ class JobScenarioTests {
 		start(HOURLY, 0);
 		assertThat(planned()).isEqualTo(Stream.ofNullable(caughtUp).toList());
 		assertThat(job().getRecurrence().getMissed()).isEqualTo(missed);
-	}
-
-	@Test
-	void commandThatReportsARunAlsoClaimsTheNextJobOfABacklog() {
-		this.sim.start(IntStream.range(0, 40)
-			.mapToObj((i) -> TaskSimulation.job(JOB + i, HOURLY, 0))
-			.toArray(Registration.Builder[]::new));
-		at("11:59:50");
-		this.sim.commands.clear();
-		this.sim.await("all runs", 20_000, () -> this.sim.starts.size() == 40);
-		assertThat(this.sim.commands).filteredOn((command) -> command.getWork().getResultsCount() == 0).hasSize(1);
 	}
 
 	@Test

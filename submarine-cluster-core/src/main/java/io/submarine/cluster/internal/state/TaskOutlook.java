@@ -31,8 +31,6 @@ final class TaskOutlook {
 
 	private static final int MAX_OFFERS = 256;
 
-	private static final int MAX_UPCOMING = 20;
-
 	private final Outlook.Builder outlook = Outlook.newBuilder().setNextMillis(TaskKeys.NEVER);
 
 	private final TaskStore store;
@@ -107,11 +105,7 @@ final class TaskOutlook {
 		long offered = 0;
 		for (Due due : this.store.queue(capacity.getQueue()).ready()) {
 			boolean attention = due.atMillis() == TaskQueue.ATTENTION;
-			if (free <= 0 && !attention) {
-				lookAhead(capacity.getQueue());
-				return;
-			}
-			if (examined++ == MAX_EXAMINED) {
+			if ((free <= 0 && !attention) || examined++ == MAX_EXAMINED) {
 				return;
 			}
 			if (due.atMillis() > this.now) {
@@ -135,7 +129,7 @@ final class TaskOutlook {
 				this.outlook.setReady(true);
 				return;
 			}
-			this.outlook.addOffers(offer(task));
+			offer(task);
 			// The rivals take the first tasks too, and this worker should still get some.
 			offered += attention ? 0 : 1;
 			if (examined >= MAX_OFFERS || offered > (long) Math.max(0, free) * (rivals + 1)) {
@@ -144,30 +138,17 @@ final class TaskOutlook {
 		}
 	}
 
-	private void lookAhead(String queue) {
-		Due due = null;
-		for (int i = 0; i < MAX_UPCOMING; i++) {
-			due = this.store.queue(queue).after(due);
-			if (due == null || due.atMillis() > this.now || !TaskTimes.isCron(this.store.get(due.key()))) {
-				return;
-			}
-			if (permission(this.store, this.work, due.key()) != null) {
-				this.outlook.addUpcoming(offer(this.store.get(due.key())));
-			}
-		}
-	}
-
 	private void wakeAt(long millis) {
 		this.outlook.setNextMillis(Math.min(this.outlook.getNextMillis(), millis));
 	}
 
-	private static Plan.Builder offer(StoredTask task) {
+	private void offer(StoredTask task) {
 		Recurrence recurrence = task.getRecurrence();
-		return Plan.newBuilder()
+		this.outlook.addOffers(Plan.newBuilder()
 			.setKey(task.getKey())
 			.setSchedule(recurrence.getSchedule())
 			.setCoveredMillis(recurrence.getCoveredMillis())
-			.setIdleSinceMillis(recurrence.getIdleSinceMillis());
+			.setIdleSinceMillis(recurrence.getIdleSinceMillis()));
 	}
 
 }

@@ -85,10 +85,6 @@ final class Worker {
 	/** Whether something has happened since the last request was sent. */
 	private boolean stale;
 
-	private Outlook outlook = Outlook.getDefaultInstance();
-
-	private long outlookNanos;
-
 	private long pauseMillis = FIRST_PAUSE_MILLIS;
 
 	private Loop.Task timer = Loop.Task.DROPPED;
@@ -131,7 +127,7 @@ final class Worker {
 		boolean watching = running && (this.registrar.isWorking() || !this.runs.all().isEmpty());
 		this.signals.follow(watching);
 		if (running && !(this.runs.results().isEmpty() && this.shuttingDown.isEmpty())) {
-			work(planUpcoming());
+			work(List.of());
 			return;
 		}
 		completeDrains();
@@ -242,8 +238,6 @@ final class Worker {
 	 * repeated at once
 	 */
 	private void follow(Outlook outlook, boolean waited, boolean progress) {
-		this.outlook = outlook;
-		this.outlookNanos = this.calls.nanoTime();
 		outlook.getRevokedList().forEach(this.runs::stop);
 		outlook.getSupersededList().forEach(this.runs::stopLost);
 		boolean wanted = outlook.getReady() || outlook.getOffersCount() > 0;
@@ -257,7 +251,7 @@ final class Worker {
 					: Duration.ofNanos(this.random.nextLong(limit * 1_000_000)), () -> look(true));
 		}
 		else if (wanted || hasResults) {
-			work(hasResults && !wanted ? planUpcoming() : plan(outlook.getOffersList(), outlook.getWallMillis()));
+			work(plan(outlook));
 		}
 		else if (this.stale) {
 			step();
@@ -272,15 +266,10 @@ final class Worker {
 		}
 	}
 
-	/** Lets the command that reports the end of a run also claim the next cron run. */
-	private List<Plan> planUpcoming() {
-		return plan(this.outlook.getUpcomingList(), this.outlook.getWallMillis()
-				+ TimeUnit.NANOSECONDS.toMillis(this.calls.nanoTime() - this.outlookNanos));
-	}
-
-	private List<Plan> plan(List<Plan> offers, long now) {
+	private List<Plan> plan(Outlook outlook) {
 		List<Plan> plans = new ArrayList<>();
-		for (Plan offer : offers) {
+		long now = outlook.getWallMillis();
+		for (Plan offer : outlook.getOffersList()) {
 			long able = TimeUnit.NANOSECONDS
 				.toMillis(this.calls.nanoTime() - this.registrar.ableSinceNanos(offer.getKey()));
 			try {
