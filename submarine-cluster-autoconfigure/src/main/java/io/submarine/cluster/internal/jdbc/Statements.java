@@ -5,17 +5,20 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,6 +199,8 @@ final class Statements {
 				if (SqlFailure.of(ex) != SqlFailure.ROLLED_BACK || attempt == attempts) {
 					throw ex;
 				}
+				// Victims of a deadlock that return together cause the next one.
+				Scheduler.SYSTEM.park(Duration.ofMillis(ThreadLocalRandom.current().nextInt(10 << attempt)));
 			}
 		}
 	}
