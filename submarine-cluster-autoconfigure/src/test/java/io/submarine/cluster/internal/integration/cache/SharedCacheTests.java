@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.lock.ClusterLock;
@@ -58,6 +60,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.BDDMockito.given;
 
 @Tag("server")
@@ -69,11 +72,29 @@ class SharedCacheTests {
 			CacheMetricsAutoConfiguration.class);
 
 	private Instance start(Class<?> beans, String... properties) {
-		return new Instance(this.instances.start(beans,
+		Instance instance = new Instance(this.instances.start(beans,
 				Stream.concat(Stream.of("submarine.cluster.caches[0]=prices", "submarine.cluster.caches[1]=marks",
 						"spring.cache.cache-names=prices,marks,private", "spring.cache.caffeine.spec=recordStats"),
 						Stream.of(properties))
 					.toArray(String[]::new)));
+		awaitSubscription(instance);
+		return instance;
+	}
+
+	/**
+	 * The subscription can begin with a gap, which clears the caches in the background.
+	 */
+	private static void awaitSubscription(Instance instance) {
+		String mark = UUID.randomUUID().toString();
+		instance.prices().find(mark, () -> 1);
+		instance.context()
+			.getBean(ClusterEventPublisher.class)
+			.publish(new Eviction.Batch("test", List.of(Eviction.of("prices", mark))));
+		IntSupplier miss = () -> {
+			throw new NoSuchElementException();
+		};
+		await().untilAsserted(() -> assertThatThrownBy(() -> instance.prices().find(mark, miss))
+			.isInstanceOf(NoSuchElementException.class));
 	}
 
 	/**
