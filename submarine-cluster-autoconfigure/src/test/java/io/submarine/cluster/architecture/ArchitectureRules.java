@@ -109,7 +109,7 @@ final class ArchitectureRules {
 	}
 
 	ArchRule taskClassesHaveNoCycles() {
-		return classesHaveNoCycles(this.layers.in("internal.task")
+		return classesHaveNoCycles(this.layers.in("internal.task", "internal.integration.scheduling")
 			.or(this.layers.in("internal.state")
 				.and(DescribedPredicate.describe("belong to tasks", (type) -> type.getName().contains(".Task")))));
 	}

@@ -79,7 +79,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 	}
 
 	private ScheduledJobs annotated() {
-		return this.context.getBean(ScheduledJobsRegistrar.JOBS, ScheduledJobs.class);
+		return this.context.getBean(ScheduledJobs.BEAN, ScheduledJobs.class);
 	}
 
 	@Override

@@ -40,8 +40,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 /**
  * A {@link TaskScheduler} decorator that turns tasks with the qualifier
  * {@code clusterScheduler} into cluster jobs, and passes all other tasks to the
- * application's scheduler. Thread-safe. To avoid deadlocks, this class never calls
- * {@link ScheduledJobs} while holding its own monitor.
+ * application's scheduler. Thread-safe. To avoid deadlocks, this class never calls its
+ * {@link Application} while holding its own monitor.
  */
 final class RoutingTaskScheduler implements TaskScheduler {
 
@@ -58,7 +58,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 
 	private final JobFactory factory;
 
-	private final ScheduledJobs application;
+	private final Application application;
 
 	@GuardedBy("this")
 	private final Set<ClusterTask> tasks = new LinkedHashSet<>();
@@ -80,7 +80,7 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	@GuardedBy("this")
 	private final Map<String, Loop.Task> pendingWarnings = new HashMap<>();
 
-	RoutingTaskScheduler(TaskScheduler target, ScheduledJobs application) {
+	RoutingTaskScheduler(TaskScheduler target, Application application) {
 		this.target = target;
 		this.factory = new JobFactory(target);
 		this.application = application;
@@ -166,9 +166,9 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	 * Registers as cluster jobs all tasks that are not active yet and have a name in the
 	 * given map.
 	 */
-	synchronized void activate(Map<Runnable, ScheduledJobs.JobMethod> methods, ObservationRegistry observations) {
+	synchronized void activate(Map<Runnable, JobMethod> methods, ObservationRegistry observations) {
 		for (ClusterTask task : this.tasks) {
-			ScheduledJobs.JobMethod method = methods.get(task.work);
+			JobMethod method = methods.get(task.work);
 			if (task.job == null && method != null && task.services != null) {
 				TaskSchedule schedule = task.schedule.schedule();
 				ZoneId zone = method.zone();
@@ -345,6 +345,23 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	}
 
 	private record Timing(TaskSchedule schedule, Duration initialDelay) {
+
+	}
+
+	/** What the scheduler needs to know about its application context. */
+	interface Application {
+
+		boolean isOpen();
+
+		boolean isJob(Runnable task);
+
+		void routed(Runnable task);
+
+		ZoneId zoneOf(TaskScheduler target);
+
+		@Nullable Services services();
+
+		@Nullable TaskScheduler fallback(Object task);
 
 	}
 

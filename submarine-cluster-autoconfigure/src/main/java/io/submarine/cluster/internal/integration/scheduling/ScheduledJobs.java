@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.integration.scheduling;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,9 +73,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * created for a bean. Thread-safe.
  */
 final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, SchedulingConfigurer, ApplicationContextAware,
-		ApplicationListener<ApplicationContextEvent> {
+		ApplicationListener<ApplicationContextEvent>, RoutingTaskScheduler.Application {
 
-	static final String QUALIFIER = "clusterScheduler";
+	static final String BEAN = "submarine.scheduledJobs";
+
+	static final String QUALIFIER = SchedulerNameCheck.NAME;
 
 	private static final Logger logger = Loggers.get(ClusterScheduler.class);
 
@@ -139,7 +140,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	/**
 	 * Returns whether the application context is neither closing nor has failed to start.
 	 */
-	boolean isOpen() {
+	@Override
+	public boolean isOpen() {
 		return context().isActive() && !context().isClosed();
 	}
 
@@ -243,7 +245,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 				? new EmbeddedValueResolver(context().getBeanFactory()).resolveStringValue(text) : text;
 	}
 
-	boolean isJob(Runnable task) {
+	@Override
+	public boolean isJob(Runnable task) {
 		return task instanceof SchedulingAwareRunnable qualified && isQualifier(qualified.getQualifier());
 	}
 
@@ -302,7 +305,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * Records that the scheduler has received the task of a job.
 	 * @throws ClusterStartException if the task will never be assigned a job name
 	 */
-	synchronized void routed(Runnable task) {
+	@Override
+	public synchronized void routed(Runnable task) {
 		this.routed.add(task);
 		if (!this.names.containsKey(task) && this.initializing.isEmpty()) {
 			throw new ClusterStartException(
@@ -339,7 +343,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * Returns the default zone of cron schedules. Spring's router does not expose the
 	 * clock of the scheduler bean that it delegates to.
 	 */
-	ZoneId zoneOf(TaskScheduler target) {
+	@Override
+	public ZoneId zoneOf(TaskScheduler target) {
 		ObjectProvider<TaskScheduler> beans = context().getBeanProvider(TaskScheduler.class);
 		String name = TaskSchedulerRouter.DEFAULT_TASK_SCHEDULER_BEAN_NAME;
 		TaskScheduler actual = !(target instanceof TaskSchedulerRouter) ? target
@@ -353,7 +358,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * Returns the services of the cluster that runs the jobs, or null if there is no
 	 * cluster or the application has replaced it with a mock.
 	 */
-	@Nullable Services services() {
+	@Override
+	public @Nullable Services services() {
 		Cluster cluster = context().getBeanProvider(Cluster.class).getIfUnique();
 		return ClusterParts.findServices(cluster, context().getBeanProvider(ClusterInstance.class)).orElse(null);
 	}
@@ -363,7 +369,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 * application's bean named {@code clusterScheduler}. Returns null if there is no such
 	 * bean, in which case the jobs do not run.
 	 */
-	@Nullable TaskScheduler fallback(Object task) {
+	@Override
+	public @Nullable TaskScheduler fallback(Object task) {
 		if (context().containsBean(QUALIFIER)) {
 			return context().getBean(QUALIFIER, TaskScheduler.class);
 		}
@@ -433,21 +440,6 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		});
 		this.scheduler.activate(this.names,
 				Objects.requireNonNullElse(this.registrar.getObservationRegistry(), ObservationRegistry.NOOP));
-	}
-
-	/**
-	 * The job of one {@code @Scheduled} annotation.
-	 *
-	 * @param name the name of the job without the application name
-	 * @param disabled whether the cron expression is {@code -}
-	 * @param maxAttempts how often one run may start if it is interrupted
-	 * @param zone the zone of the annotation, or null if it has none
-	 * @param timeout the longest duration of a run, or null for no limit
-	 * @param deferred the method if its result must be awaited, because Spring's task
-	 * hides that result
-	 */
-	record JobMethod(String name, boolean disabled, int maxAttempts, @Nullable ZoneId zone, @Nullable Duration timeout,
-			@Nullable AwaitedMethod deferred) {
 	}
 
 }

@@ -24,18 +24,16 @@ public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostP
 	 */
 	public static final String BEAN = "submarine.scheduledJobsRegistrar";
 
-	static final String JOBS = "submarine.scheduledJobs";
-
 	private static final String SCHEDULER = "submarine.clusterScheduler";
 
 	private static final String HANDLERS = "submarine.taskHandlers";
 
 	@Override
 	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-		if (!registry.containsBeanDefinition(JOBS)) {
+		if (!registry.containsBeanDefinition(ScheduledJobs.BEAN)) {
 			RootBeanDefinition definition = new RootBeanDefinition(ScheduledJobs.class);
 			definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-			registry.registerBeanDefinition(JOBS, definition);
+			registry.registerBeanDefinition(ScheduledJobs.BEAN, definition);
 			registry.registerBeanDefinition(HANDLERS, new RootBeanDefinition(TaskHandlers.class));
 		}
 		if (!registry.containsBeanDefinition(SCHEDULER)) {

@@ -32,7 +32,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class SchedulerNameCheck {
 
-	private static final String NAME = ScheduledJobs.QUALIFIER;
+	static final String NAME = "clusterScheduler";
 
 	private static final String ACTION = "To run a task on only one instance, inject "
 			+ ClusterScheduler.class.getName() + " and call schedule(name, schedule, task), or annotate a method "

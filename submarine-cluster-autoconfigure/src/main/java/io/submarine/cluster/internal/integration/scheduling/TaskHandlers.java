@@ -56,7 +56,7 @@ final class TaskHandlers
 		Map<String, HandlerMethod> types = new HashMap<>();
 		for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
 			for (Method method : methods(beans, name)) {
-				this.services = beans.getBean(ScheduledJobsRegistrar.JOBS, ScheduledJobs.class).services();
+				this.services = beans.getBean(ScheduledJobs.BEAN, ScheduledJobs.class).services();
 				if (this.services == null) {
 					return;
 				}
