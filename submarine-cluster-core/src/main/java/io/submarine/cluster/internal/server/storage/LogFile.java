@@ -42,11 +42,7 @@ final class LogFile implements Closeable {
 	 */
 	private static final int FRAMES_WITHOUT_PREALLOCATION = 16;
 
-	/**
-	 * One page. Linux caches a larger write as one unit, and charges the process for the
-	 * whole unit at each small append.
-	 */
-	private static final byte[] ZEROS = new byte[4 << 10];
+	private static final byte[] ZEROS = new byte[16 << 10];
 
 	private static final int READ_AHEAD = 256 << 10;
 
