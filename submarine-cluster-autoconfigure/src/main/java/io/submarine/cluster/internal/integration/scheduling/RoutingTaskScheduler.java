@@ -36,6 +36,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.submarine.cluster.job.JobSchedule;
 
 /**
  * A {@link TaskScheduler} decorator that turns tasks with the qualifier
@@ -98,7 +99,8 @@ final class RoutingTaskScheduler implements TaskScheduler {
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
 		return route(task, (scheduler) -> scheduler.schedule(task, trigger),
-				() -> new Timing(Schedules.cron(trigger.toString(), this.application.zoneOf(this.target)),
+				() -> new Timing(
+						Schedules.of(JobSchedule.cron(trigger.toString()), this.application.zoneOf(this.target)),
 						Duration.ZERO));
 	}
 

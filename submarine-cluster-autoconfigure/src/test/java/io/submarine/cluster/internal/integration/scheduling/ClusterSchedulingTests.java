@@ -500,6 +500,13 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
+	void cronExpressionPastTheLimitFailsTheStartup() {
+		withoutCluster().withUserConfiguration(Nightly.class)
+			.withPropertyValues("cron=" + "0,".repeat(1_000) + "0 0 0 * * *")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("the limit is 1500"));
+	}
+
+	@Test
 	void warningIsLoggedForAnImpossibleCronDate(CapturedOutput output) {
 		this.instances.start(Nightly.class, "cron=0 0 0 30 2 *");
 		assertThat(output).contains("Job 'nightly' will never run");
