@@ -27,7 +27,7 @@ import io.submarine.cluster.internal.actuator.health.ClusterHealthIndicator;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
-import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PgBouncer;
@@ -40,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -173,8 +175,9 @@ class DatabaseModeApplicationTests {
 			});
 	}
 
-	@Test
-	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(CapturedOutput log) {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(boolean reenter, CapturedOutput log) {
 		assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
 		try (PgBouncer bouncer = new PgBouncer(this.url)) {
 			instance()
@@ -183,10 +186,12 @@ class DatabaseModeApplicationTests {
 								"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration",
 								null)))
 				.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
+				.withBean(Locked.class)
 				.run((context) -> {
 					Phaser locked = new Phaser(PgBouncer.POOL_SIZE);
 					List<CompletableFuture<Void>> commits = IntStream.range(0, PgBouncer.POOL_SIZE)
-						.mapToObj((i) -> CompletableFuture.runAsync(() -> commitInDoubt(context, "lock-" + i, locked),
+						.mapToObj((i) -> CompletableFuture.runAsync(
+								() -> commitInDoubt(context, "lock-" + i, locked, reenter),
 								(task) -> new Thread(task).start()))
 						.toList();
 					await().atMost(LIMIT).until(() -> commits.stream().allMatch(CompletableFuture::isDone));
@@ -198,15 +203,20 @@ class DatabaseModeApplicationTests {
 		}
 	}
 
-	private static void commitInDoubt(ApplicationContext context, String name, Phaser locked) {
-		try (ClusterLock lock = context.getBean(ClusterLocks.class).acquire(name)) {
+	private static void commitInDoubt(ApplicationContext context, String name, Phaser locked, boolean reenter) {
+		Locked service = context.getBean(Locked.class);
+		service.run(name, () -> {
+			ClusterLock lock = ClusterLock.current().orElseThrow();
 			locked.arriveAndAwaitAdvance();
 			new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
 				.executeWithoutResult((status) -> {
 					new JdbcTemplate(context.getBean(HikariDataSource.class)).execute("SELECT 1");
 					await().atMost(LIMIT).until(() -> !lock.isHeld());
+					if (reenter) {
+						service.run(name, status::flush);
+					}
 				});
-		}
+		});
 	}
 
 	@Test
@@ -425,6 +435,15 @@ class DatabaseModeApplicationTests {
 			try (ClusterLock lock = this.cluster.locks().acquire("migration")) {
 				this.cluster.metadata().put("written", lock.isHeld());
 			}
+		}
+
+	}
+
+	static class Locked {
+
+		@ClusterLocked(name = "work", key = "#p0")
+		public void run(String name, Runnable work) {
+			work.run();
 		}
 
 	}

@@ -87,11 +87,16 @@ record CommitCheck(PlatformTransactionManager manager) implements TransactionExe
 	}
 
 	private static void check(ClusterLock lock) {
-		if (JDBC && lock instanceof SettlingLock settling) {
-			PooledTransaction.limitDoubt(settling);
-		}
+		limitDoubt(lock);
 		if (!ThreadLocks.awaitSettled(lock)) {
 			throw notCommitted(lock);
+		}
+	}
+
+	/** Must precede every wait of a transaction for the confirmation of a lock. */
+	static void limitDoubt(ClusterLock lock) {
+		if (JDBC && lock instanceof SettlingLock settling) {
+			PooledTransaction.limitDoubt(settling);
 		}
 	}
 
