@@ -10,6 +10,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
@@ -82,10 +83,13 @@ final class ConsoleWindow implements AutoCloseable {
 		find(css).sendKeys(Keys.chord(Keys.CONTROL, "a") + text);
 	}
 
-	/** Sends key presses to the focused element. */
+	/**
+	 * Sends key presses to the page, as a keyboard does. Sending them to the focused
+	 * element would fail if an earlier key has just hidden that element.
+	 */
 	void press(CharSequence... keys) {
 		for (CharSequence key : keys) {
-			this.driver.switchTo().activeElement().sendKeys(key);
+			new Actions(this.driver).sendKeys(key).perform();
 		}
 	}
 
