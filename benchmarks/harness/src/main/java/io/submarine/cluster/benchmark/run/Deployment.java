@@ -46,6 +46,8 @@ final class Deployment implements AutoCloseable {
 
 	private final List<String> properties;
 
+	private final boolean optimizing;
+
 	private PostgresServer postgres;
 
 	private ProcessHandle postmaster;
@@ -58,11 +60,14 @@ final class Deployment implements AutoCloseable {
 	 * Creates a deployment without processes.
 	 * @param library replaces this checkout's library in a class path
 	 * @param properties further arguments for the Spring Boot applications
+	 * @param optimizing whether the JVMs use their optimizing compiler
 	 */
-	Deployment(Path folder, UnaryOperator<String> library, List<String> properties) throws IOException {
+	Deployment(Path folder, UnaryOperator<String> library, List<String> properties, boolean optimizing)
+			throws IOException {
 		this.folder = Files.createDirectories(folder);
 		this.library = library;
 		this.properties = properties;
+		this.optimizing = optimizing;
 	}
 
 	/** Returns the program that a system needs, if that program is not installed. */
@@ -181,7 +186,8 @@ final class Deployment implements AutoCloseable {
 	private CompletableFuture<Child> launch(String module, String main, List<String> arguments) throws IOException {
 		// A compiler thread that ends would take its CPU time into the process's total.
 		List<String> command = new SystemUnderTest(module, Path.of("benchmarks", module), main, main,
-				List.of("-XX:-UseDynamicNumberOfCompilerThreads", module.equals("plain-jraft") ? "-Xmx4g" : "-Xmx1g"))
+				List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-XX:TieredStopAtLevel=" + (this.optimizing ? 4 : 1),
+						module.equals("plain-jraft") ? "-Xmx4g" : "-Xmx1g"))
 			.command(PACKAGE + main, arguments);
 		int classPath = command.indexOf("-cp") + 1;
 		command.set(classPath, this.library.apply(command.get(classPath)));

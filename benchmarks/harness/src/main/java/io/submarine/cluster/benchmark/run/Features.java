@@ -32,7 +32,7 @@ public final class Features {
 
 	private final Map<String, String> options = new HashMap<>(Map.of("only", "", "seed", "1", "seconds", "0.5",
 			"systems", String.join(",", Deployment.OURS) + "," + String.join(",", Deployment.PEERS), "other", "",
-			"folder",
+			"warm-up", "0", "folder",
 			Path.of(System.getProperty("java.io.tmpdir"), "features-" + ProcessHandle.current().pid()).toString()));
 
 	private final List<String> properties = new ArrayList<>();
@@ -44,6 +44,13 @@ public final class Features {
 	private final Path folder;
 
 	private final long millis;
+
+	/**
+	 * The time for which each store runs with the optimizing compiler before it is
+	 * measured. If it is zero, that compiler is off, because it would occupy the cores
+	 * for minutes, and its progress would decide the figures.
+	 */
+	private final long warmUpMillis;
 
 	private int trials;
 
@@ -66,6 +73,7 @@ public final class Features {
 				Rows.all().stream().map((row) -> row.name).toList()));
 		this.folder = Path.of(this.options.get("folder")).toAbsolutePath();
 		this.millis = Math.round(1000 * Double.parseDouble(this.options.get("seconds")));
+		this.warmUpMillis = Math.round(1000 * Double.parseDouble(this.options.get("warm-up")));
 	}
 
 	public static void main(String[] arguments) throws IOException {
@@ -104,7 +112,8 @@ public final class Features {
 				measure(system, true, other);
 			}
 		}
-		System.out.printf(Locale.ROOT, "Seed %s, %s s per line, %s cores, Java %s%n%n%s", seed, this.millis / 1e3,
+		System.out.printf(Locale.ROOT, "Seed %s, %s s per line, %s, %s cores, Java %s%n%n%s", seed, this.millis / 1e3,
+				(this.warmUpMillis > 0) ? this.warmUpMillis / 1e3 + " s of warm-up" : "no optimizing compiler",
 				Runtime.getRuntime().availableProcessors(), Runtime.version(),
 				FeatureTable.format(this.rows, this.results));
 	}
@@ -126,7 +135,7 @@ public final class Features {
 			return;
 		}
 		try (Deployment deployment = new Deployment(this.folder.resolve(other ? "other-" + system : system), library,
-				this.properties)) {
+				this.properties, this.warmUpMillis > 0)) {
 			String problem = Deployment.missingProgram(system)
 				.map("Not measured, because %s is not installed"::formatted)
 				.orElseGet(() -> start(deployment, system));
@@ -158,12 +167,15 @@ public final class Features {
 		}
 	}
 
-	/** Compiles the code for reads and writes, which most rows share. */
+	/**
+	 * Compiles the code for reads and writes, which most rows share. Each of the four
+	 * lines runs for one and a half times the given length.
+	 */
 	private void warmUp(Deployment deployment, String system) {
 		for (Row row : Rows.all()) {
-			if (row.name.matches("(put|get) x16") && !row.apisOf(system).isEmpty()) {
+			if (row.name.matches("(put|get) x(1|16)") && !row.apisOf(system).isEmpty()) {
 				measure(deployment, row, Result.without(row, Rows.LINES, system, Api.BLOCKING, false, ""),
-						5 * this.millis);
+						(this.warmUpMillis > 0) ? this.warmUpMillis / 6 : 1000);
 			}
 		}
 	}
