@@ -8,6 +8,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -76,8 +77,7 @@ final class ElasticPool implements Pool {
 
 	/**
 	 * The threads and the task queue that are in use until the next call of
-	 * {@link ElasticPool#stop}, which replaces them. All mutable state is guarded by this
-	 * object's monitor.
+	 * {@link ElasticPool#stop}, which replaces them.
 	 */
 	private final class Threads {
 
@@ -87,6 +87,7 @@ final class ElasticPool implements Pool {
 
 		private final ThreadStarter starter;
 
+		@GuardedBy("this")
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
 		private final DelayedTasks delayed = new DelayedTasks(ElasticPool.this.timer);
@@ -94,32 +95,38 @@ final class ElasticPool implements Pool {
 		/**
 		 * The number of threads that are running a task or are about to poll the queue.
 		 */
+		@GuardedBy("this")
 		private int active;
 
 		/**
 		 * The number of threads that are running a task.
 		 */
+		@GuardedBy("this")
 		private int busy;
 
 		/**
 		 * The total number of tasks that have been started, which is used to detect a
 		 * lack of progress.
 		 */
+		@GuardedBy("this")
 		private long begun;
 
 		/**
 		 * The thread that most recently started a task. Its stack trace is included in
 		 * the warning about blocked threads.
 		 */
+		@GuardedBy("this")
 		private @Nullable Thread latest;
 
 		/** Whether {@link #checkProgress} is scheduled. */
+		@GuardedBy("this")
 		private boolean checking;
 
 		/**
 		 * Whether the warning about blocked threads has been logged. The flag is reset
 		 * when the queue becomes empty, so that each backlog causes only one warning.
 		 */
+		@GuardedBy("this")
 		private boolean warned;
 
 		Threads(DaemonThreads factory) {
@@ -181,6 +188,7 @@ final class ElasticPool implements Pool {
 			}
 		}
 
+		@GuardedBy("this")
 		private void wake() {
 			this.starter.start();
 			if (this.busy == ElasticPool.this.limit && !this.waiting.isEmpty() && !this.checking && !this.warned) {
@@ -244,7 +252,7 @@ final class ElasticPool implements Pool {
 			}
 		}
 
-		/** Called with this object's monitor held. */
+		@GuardedBy("this")
 		private @Nullable Runnable begin() {
 			Runnable task = this.waiting.poll();
 			if (task == null) {
