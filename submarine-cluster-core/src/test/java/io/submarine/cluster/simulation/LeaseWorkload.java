@@ -114,6 +114,7 @@ final class LeaseWorkload implements Workload {
 	}
 
 	@Override
+	@SuppressWarnings("ReferenceEquality") // Comparing the contents would be slow.
 	public void check() {
 		ClusterState state = this.history.current().state;
 		if (state != this.checked || this.incarnation != this.registration.leaseId()) {

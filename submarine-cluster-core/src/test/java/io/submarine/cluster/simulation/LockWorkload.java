@@ -275,6 +275,7 @@ final class LockWorkload implements Workload {
 					"a fencing token is not the revision of its ticket", key, token);
 		}
 
+		@SuppressWarnings("ReferenceEquality") // Comparing the contents would be slow.
 		void check() {
 			History history = LockWorkload.this.history;
 			// If the ticket was deleted or the cluster's data was replaced, mutual

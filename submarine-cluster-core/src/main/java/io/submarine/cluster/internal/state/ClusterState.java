@@ -30,77 +30,46 @@ import org.pcollections.TreePSet;
  * leases, the sessions, the last reported status of each member, and the retained part of
  * the change feed.
  * <p>
- * This class is immutable and thread-safe. To get values that are consistent with each
+ * This record is immutable and thread-safe. To get values that are consistent with each
  * other, read them all from the same {@code ClusterState} object. Successive states share
  * all unchanged data, and reading a key costs one lookup in a sorted map.
+ *
+ * @param cluster the name of the cluster
+ * @param timeMillis the log time, which is the highest timestamp that a leader has
+ * assigned to an applied batch of commands, or 0 before the first batch
+ * @param wallOffsetMillis how far the leader's system clock was ahead of the log time
+ * when the last batch was proposed, which is negative if it was behind
+ * @param revision the revision of the most recent change, or 0 before the first change
+ * @param formatLevel the format level of the cluster, which is at least 1. A server that
+ * only supports lower levels must not apply any further commands
+ * @param history the ID of the history, within which revisions and lease IDs can be
+ * compared, or 0 until all servers of a new cluster have become voters. A bootstrap or a
+ * {@linkplain #restored restore} starts a history, which gets the ID of the new data set.
+ * If the ID changes, clients treat the data as replaced
+ * @param limits the limits that were most recently configured through the log
+ * @param entries the entries by key, except for the transient ones
+ * @param expiries the expiry times of those entries
+ * @param transients the transient entries
+ * @param tasks the tasks, jobs and workers
+ * @param leases the leases by ID, including sessions
+ * @param nextLeaseId the ID of the next lease
+ * @param sessions the cached results by session ID
+ * @param statuses the last reported status of each member
+ * @param feed the retained part of the change feed
+ * @param incidents the most recent crashes, oldest first. The data of earlier releases
+ * can also contain other kinds of incidents
+ * @param encodedBytes the encoded size of all entries, member statuses and cached results
+ * @param results the number of cached results in all sessions
+ * @param reservedBytes the part of the store size that the entries under
+ * {@code _cluster/} use
+ * @param reservedLeases the number of sessions and other leases that the library uses
+ * internally
  */
-public final class ClusterState {
-
-	private final String cluster;
-
-	private final long timeMillis;
-
-	private final long wallOffsetMillis;
-
-	private final long revision;
-
-	private final int formatLevel;
-
-	private final long history;
-
-	private final Limits limits;
-
-	final TreePMap<String, Entry> entries;
-
-	final TreePSet<Expiry> expiries;
-
-	final TransientStore transients;
-
-	final TaskStore tasks;
-
-	final TreePMap<Long, Lease> leases;
-
-	final long nextLeaseId;
-
-	final TreePMap<Long, Session> sessions;
-
-	final TreePMap<String, MemberStatus> statuses;
-
-	final RetainedFeed feed;
-
-	private final List<Incident> incidents;
-
-	final long encodedBytes;
-
-	final long results;
-
-	final long reservedBytes;
-
-	final int reservedLeases;
-
-	ClusterState(Draft draft) {
-		this.cluster = draft.cluster;
-		this.timeMillis = draft.timeMillis;
-		this.wallOffsetMillis = draft.wallOffsetMillis;
-		this.revision = draft.revision;
-		this.formatLevel = draft.formatLevel;
-		this.history = draft.history;
-		this.limits = draft.limits;
-		this.entries = draft.entries;
-		this.expiries = draft.expiries;
-		this.transients = draft.transients;
-		this.tasks = draft.tasks;
-		this.leases = draft.leases;
-		this.nextLeaseId = draft.nextLeaseId;
-		this.sessions = draft.sessions;
-		this.statuses = draft.statuses;
-		this.feed = draft.feed;
-		this.incidents = draft.incidents;
-		this.encodedBytes = draft.encodedBytes;
-		this.results = draft.results;
-		this.reservedBytes = draft.reservedBytes;
-		this.reservedLeases = draft.reservedLeases;
-	}
+public record ClusterState(String cluster, long timeMillis, long wallOffsetMillis, long revision, int formatLevel,
+		long history, Limits limits, TreePMap<String, Entry> entries, TreePSet<Expiry> expiries,
+		TransientStore transients, TaskStore tasks, TreePMap<Long, Lease> leases, long nextLeaseId,
+		TreePMap<Long, Session> sessions, TreePMap<String, MemberStatus> statuses, RetainedFeed feed,
+		List<Incident> incidents, long encodedBytes, long results, long reservedBytes, int reservedLeases) {
 
 	/**
 	 * Creates the state of a new cluster, at revision 0.
@@ -112,7 +81,7 @@ public final class ClusterState {
 	public static ClusterState empty(String cluster, Limits limits) {
 		Draft draft = new Draft(cluster);
 		draft.limits = limits;
-		return new ClusterState(draft);
+		return draft.current();
 	}
 
 	/**
@@ -159,7 +128,7 @@ public final class ClusterState {
 		}
 		draft.tasks = this.tasks;
 		this.leases.keySet().forEach((lease) -> TaskRuns.endWorker(draft, lease));
-		return new ClusterState(draft);
+		return draft.current();
 	}
 
 	/**
@@ -173,16 +142,7 @@ public final class ClusterState {
 		draft.revision = Math.max(this.revision, minRevision);
 		draft.nextLeaseId = Math.max(this.nextLeaseId, minRevision);
 		draft.feed = RetainedFeed.after(draft.revision);
-		return new ClusterState(draft);
-	}
-
-	/**
-	 * Returns the most recent crashes. The data of earlier releases can also contain
-	 * other kinds of incidents.
-	 * @return the incidents, oldest first
-	 */
-	public List<Incident> incidents() {
-		return this.incidents;
+		return draft.current();
 	}
 
 	/**
@@ -192,7 +152,7 @@ public final class ClusterState {
 	public ClusterState withoutFeed() {
 		Draft draft = new Draft(this);
 		draft.feed = RetainedFeed.after(this.revision);
-		return new ClusterState(draft);
+		return draft.current();
 	}
 
 	/**
@@ -205,7 +165,7 @@ public final class ClusterState {
 		boolean consecutive = this.feed.size() == this.revision - this.feed.trimmedTo();
 		Draft draft = new Draft(consecutive ? this : withoutFeed());
 		draft.transients = TransientStore.EMPTY;
-		return new ClusterState(draft);
+		return draft.current();
 	}
 
 	/**
@@ -254,69 +214,6 @@ public final class ClusterState {
 	 */
 	public long endedSessionCount() {
 		return this.transients.endedSessions();
-	}
-
-	/**
-	 * Returns the name of the cluster.
-	 * @return the name
-	 */
-	public String cluster() {
-		return this.cluster;
-	}
-
-	/**
-	 * Returns the revision of the most recent change.
-	 * @return the revision, or 0 before the first change
-	 */
-	public long revision() {
-		return this.revision;
-	}
-
-	/**
-	 * Returns the log time, which is the highest timestamp that a leader has assigned to
-	 * an applied batch of commands.
-	 * @return the time in milliseconds since the epoch, or 0 before the first batch
-	 */
-	public long timeMillis() {
-		return this.timeMillis;
-	}
-
-	/**
-	 * Returns how far the leader's system clock was ahead of {@link #timeMillis()} when
-	 * the last batch of commands was proposed.
-	 * @return the offset in milliseconds, which is negative if the system clock was
-	 * behind
-	 */
-	public long wallOffsetMillis() {
-		return this.wallOffsetMillis;
-	}
-
-	/**
-	 * Returns the limits that were most recently configured through the Raft log.
-	 * @return the limits
-	 */
-	public Limits limits() {
-		return this.limits;
-	}
-
-	/**
-	 * Returns the format level of the cluster. A server that only supports lower format
-	 * levels must not apply any further commands.
-	 * @return the format level, which is at least 1
-	 */
-	public int formatLevel() {
-		return this.formatLevel;
-	}
-
-	/**
-	 * Returns the ID of the history, within which revisions and lease IDs can be
-	 * compared. A bootstrap or a {@linkplain #restored restore} starts a history, which
-	 * gets the ID of the new data set. If the ID changes, clients treat the data as
-	 * replaced.
-	 * @return the history ID, or 0 until all servers of a new cluster have become voters
-	 */
-	public long history() {
-		return this.history;
 	}
 
 	/**
@@ -633,6 +530,12 @@ public final class ClusterState {
 			.setReadTo(this.revision)
 			.setGap(Gap.newBuilder().setFromRevision(1).setToRevision(this.revision).setReplaced(true))
 			.build();
+	}
+
+	/** Omits the data, which can be huge and contains the secrets of sessions. */
+	@Override
+	public String toString() {
+		return "state of cluster '%s' at revision %s".formatted(this.cluster, this.revision);
 	}
 
 }

@@ -23,8 +23,8 @@ import org.pcollections.TreePSet;
  * The mutable working copy from which the next state is built while a batch of commands
  * is applied. The fields hold persistent (immutable, structurally shared) collections, so
  * neither creating a state nor {@linkplain #rollBack rolling back} a command copies any
- * data. Changes to the change feed and to the session in use are buffered and merged
- * once, at the end of the batch. A draft must only be used by one thread.
+ * data. Changes to the change feed are buffered and merged once, at the end of the batch.
+ * A draft must only be used by one thread.
  */
 final class Draft {
 
@@ -49,17 +49,17 @@ final class Draft {
 
 	long revision;
 
-	int formatLevel;
+	int formatLevel = 1;
 
 	long history;
 
-	Limits limits;
+	Limits limits = DefaultLimits.limits();
 
-	TreePMap<String, Entry> entries;
+	TreePMap<String, Entry> entries = TreePMap.empty();
 
-	TreePSet<Expiry> expiries;
+	TreePSet<Expiry> expiries = TreePSet.empty();
 
-	TransientStore transients;
+	TransientStore transients = TransientStore.EMPTY;
 
 	TaskStore tasks = TaskStore.EMPTY;
 
@@ -74,25 +74,13 @@ final class Draft {
 	 */
 	final List<String> writtenTransients = new ArrayList<>();
 
-	TreePMap<Long, Lease> leases;
+	TreePMap<Long, Lease> leases = TreePMap.empty();
 
-	long nextLeaseId;
+	long nextLeaseId = 1;
 
-	/**
-	 * The sessions by ID. This map is only up to date after {@link #toState}, so commands
-	 * must look up sessions with {@link #session}.
-	 */
-	TreePMap<Long, Session> sessions;
+	TreePMap<Long, Session> sessions = TreePMap.empty();
 
-	private long changedSessionId;
-
-	/**
-	 * The most recently changed session, which is buffered here until it is written to
-	 * {@link #sessions}.
-	 */
-	private @Nullable Session changedSession;
-
-	TreePMap<String, MemberStatus> statuses;
+	TreePMap<String, MemberStatus> statuses = TreePMap.empty();
 
 	RetainedFeed feed;
 
@@ -152,55 +140,23 @@ final class Draft {
 	private FeedItem.@Nullable Builder last;
 
 	/**
-	 * A copy of this draft from before the current command, which is used for rollback.
+	 * The contents of this draft from before the current command, which a rollback
+	 * restores.
 	 */
-	private @Nullable Draft before;
+	private @Nullable ClusterState before;
 
 	/**
 	 * Creates an empty draft with the default limits.
 	 */
 	Draft(String cluster) {
 		this.cluster = cluster;
-		this.formatLevel = 1;
-		this.limits = DefaultLimits.limits();
-		this.entries = TreePMap.empty();
-		this.expiries = TreePSet.empty();
-		this.transients = TransientStore.EMPTY;
-		this.leases = TreePMap.empty();
-		this.nextLeaseId = 1;
-		this.sessions = TreePMap.empty();
-		this.statuses = TreePMap.empty();
 		this.feed = RetainedFeed.after(0);
 	}
 
-	Draft(ClusterState before) {
-		this.cluster = before.cluster();
-		this.timeMillis = before.timeMillis();
-		this.wallOffsetMillis = before.wallOffsetMillis();
-		this.revision = before.revision();
-		this.formatLevel = before.formatLevel();
-		this.history = before.history();
-		this.limits = before.limits();
-		this.entries = before.entries;
-		this.expiries = before.expiries;
-		this.transients = before.transients;
-		this.tasks = before.tasks;
-		this.leases = before.leases;
-		this.nextLeaseId = before.nextLeaseId;
-		this.sessions = before.sessions;
-		this.statuses = before.statuses;
-		this.feed = before.feed;
-		this.incidents = before.incidents();
-		this.encodedBytes = before.encodedBytes;
-		this.results = before.results;
-		this.reservedBytes = before.reservedBytes;
-		this.reservedLeases = before.reservedLeases;
-	}
-
-	private Draft(Draft source) {
-		this.cluster = source.cluster;
-		this.feed = source.feed;
-		copy(source);
+	Draft(ClusterState state) {
+		this.cluster = state.cluster();
+		this.feed = state.feed();
+		load(state);
 	}
 
 	/**
@@ -219,12 +175,11 @@ final class Draft {
 	void begin(long commandOwner) {
 		this.owner = commandOwner;
 		this.itemsBeforeCommand = this.items.size();
-		if (this.before == null) {
-			this.before = new Draft(this);
-		}
-		else {
-			this.before.copy(this);
-		}
+		this.before = current();
+		forgetNeeds();
+	}
+
+	private void forgetNeeds() {
 		this.needsSpace = false;
 		this.needsReserve = false;
 		this.copiedBytes = 0;
@@ -240,7 +195,7 @@ final class Draft {
 	 * Returns the number of bytes that a quota used before the current command.
 	 */
 	long quotaBytesBefore(Quota quota) {
-		return Objects.requireNonNull(this.before).transients.usage(quota).bytes();
+		return Objects.requireNonNull(this.before).transients().usage(quota).bytes();
 	}
 
 	/**
@@ -273,36 +228,34 @@ final class Draft {
 
 	/** Undoes all changes since {@link #begin}. */
 	void rollBack() {
-		copy(Objects.requireNonNull(this.before));
-		this.needsSpace = false;
-		this.needsReserve = false;
-		this.copiedBytes = 0;
-		this.writtenTransients.clear();
+		load(Objects.requireNonNull(this.before));
+		forgetNeeds();
 		this.endedSessions.removeIf((ended) -> ended.number() > this.transients.endedSessions());
 		this.last = null;
 		this.items.subList(this.itemsBeforeCommand, this.items.size()).clear();
 	}
 
-	private void copy(Draft source) {
-		this.revision = source.revision;
-		this.formatLevel = source.formatLevel;
-		this.history = source.history;
-		this.limits = source.limits;
-		this.incidents = source.incidents;
-		this.entries = source.entries;
-		this.expiries = source.expiries;
-		this.transients = source.transients;
-		this.tasks = source.tasks;
-		this.leases = source.leases;
-		this.nextLeaseId = source.nextLeaseId;
-		this.sessions = source.sessions;
-		this.changedSessionId = source.changedSessionId;
-		this.changedSession = source.changedSession;
-		this.statuses = source.statuses;
-		this.encodedBytes = source.encodedBytes;
-		this.results = source.results;
-		this.reservedBytes = source.reservedBytes;
-		this.reservedLeases = source.reservedLeases;
+	/** Leaves out the change feed, which no command modifies directly. */
+	private void load(ClusterState state) {
+		this.timeMillis = state.timeMillis();
+		this.wallOffsetMillis = state.wallOffsetMillis();
+		this.revision = state.revision();
+		this.formatLevel = state.formatLevel();
+		this.history = state.history();
+		this.limits = state.limits();
+		this.entries = state.entries();
+		this.expiries = state.expiries();
+		this.transients = state.transients();
+		this.tasks = state.tasks();
+		this.leases = state.leases();
+		this.nextLeaseId = state.nextLeaseId();
+		this.sessions = state.sessions();
+		this.statuses = state.statuses();
+		this.incidents = state.incidents();
+		this.encodedBytes = state.encodedBytes();
+		this.results = state.results();
+		this.reservedBytes = state.reservedBytes();
+		this.reservedLeases = state.reservedLeases();
 	}
 
 	/**
@@ -404,36 +357,19 @@ final class Draft {
 		this.statuses = (next != null) ? this.statuses.plus(key, next) : this.statuses.minus(key);
 	}
 
-	@Nullable Session session(long id) {
-		return (this.changedSession != null && id == this.changedSessionId) ? this.changedSession
-				: this.sessions.get(id);
-	}
-
 	/**
 	 * Replaces a session with a version that holds different cached results, and updates
 	 * the size accounting.
 	 */
 	void replace(long session, Session present, Session next) {
-		if (session != this.changedSessionId) {
-			updateSessions();
-		}
-		this.changedSessionId = session;
-		this.changedSession = next;
+		this.sessions = this.sessions.plus(session, next);
 		this.encodedBytes += next.bytes() - present.bytes();
 		this.results += next.size() - present.size();
 	}
 
 	void removeSession(long id, Session present) {
 		replace(id, present, Session.NEW);
-		this.changedSession = null;
 		this.sessions = this.sessions.minus(id);
-	}
-
-	private void updateSessions() {
-		if (this.changedSession != null) {
-			this.sessions = this.sessions.plus(this.changedSessionId, this.changedSession);
-			this.changedSession = null;
-		}
 	}
 
 	/**
@@ -463,8 +399,15 @@ final class Draft {
 
 	ClusterState toState() {
 		updateFeed();
-		updateSessions();
-		return new ClusterState(this);
+		return current();
+	}
+
+	/** Returns the contents of this draft without the buffered change feed items. */
+	ClusterState current() {
+		return new ClusterState(this.cluster, this.timeMillis, this.wallOffsetMillis, this.revision, this.formatLevel,
+				this.history, this.limits, this.entries, this.expiries, this.transients, this.tasks, this.leases,
+				this.nextLeaseId, this.sessions, this.statuses, this.feed, this.incidents, this.encodedBytes,
+				this.results, this.reservedBytes, this.reservedLeases);
 	}
 
 }

@@ -208,7 +208,7 @@ final class EvictedBuckets {
 	 */
 	static GetResult get(ClusterState state, String key) {
 		GetResult.Builder result = GetResult.newBuilder();
-		Position found = find(state.transients, key);
+		Position found = find(state.transients(), key);
 		if (found != null) {
 			ByteBuffer records = found.page().getValue().asReadOnlyByteBuffer().slice();
 			long seconds = Integer.toUnsignedLong(records.getInt(found.offset() + SECONDS_OFFSET));
@@ -219,7 +219,7 @@ final class EvictedBuckets {
 					.setTokens(records.getInt(found.offset() + TOKENS_OFFSET)))
 				.build();
 		}
-		for (Entry overflow : under(state.transients, prefix(OVERFLOW, key)).values()) {
+		for (Entry overflow : under(state.transients(), prefix(OVERFLOW, key)).values()) {
 			QuotaUse use = overflow.getUse();
 			for (BucketRecord bound : decode(overflow.getValue())) {
 				long atMillis = Math.min(bound.seconds() * 1000, use.getAtMillis()) + state.wallOffsetMillis();

@@ -67,7 +67,7 @@ final class ExactlyOnce {
 	 * if the command should be applied.
 	 */
 	private static @Nullable Reply lookUp(Draft draft, Command command) {
-		Session session = draft.session(command.getSession());
+		Session session = draft.sessions.get(command.getSession());
 		if (session == null) {
 			return reply(draft,
 					RejectedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession())));
@@ -102,7 +102,7 @@ final class ExactlyOnce {
 	 * checks the store size limit.
 	 */
 	private static Reply finish(Draft draft, long bytesBefore, Command command, Reply reply) {
-		Session session = (command.getSession() != 0) ? draft.session(command.getSession()) : null;
+		Session session = (command.getSession() != 0) ? draft.sessions.get(command.getSession()) : null;
 		if (session != null) {
 			draft.replace(command.getSession(), session,
 					session.acknowledge(command.getAcknowledgedBelow()).remember(command.getNumber(), reply));

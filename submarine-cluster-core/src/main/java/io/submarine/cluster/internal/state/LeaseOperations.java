@@ -90,7 +90,7 @@ final class LeaseOperations {
 			return;
 		}
 		draft.removeLease(id, lease);
-		Session session = draft.session(id);
+		Session session = draft.sessions.get(id);
 		if (session != null) {
 			draft.removeSession(id, session);
 		}

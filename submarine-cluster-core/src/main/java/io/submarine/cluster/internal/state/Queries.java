@@ -38,7 +38,7 @@ final class Queries {
 	static QueryReply answer(ClusterState state, Query query, long nowMillis) {
 		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setHistory(state.history());
 		if (query.hasChangesSinceMillis()) {
-			reply.setTimeMillis(state.timeMillis()).setFirstRevision(state.feed.since(query.getChangesSinceMillis()));
+			reply.setTimeMillis(state.timeMillis()).setFirstRevision(state.feed().since(query.getChangesSinceMillis()));
 		}
 		try {
 			switch (query.getQueryCase()) {
@@ -155,7 +155,7 @@ final class Queries {
 					break;
 				}
 				Member.Builder member = Member.newBuilder().setEntry(entry);
-				MemberStatus status = state.statuses.get(entry.getKey());
+				MemberStatus status = state.statuses().get(entry.getKey());
 				Member next = (status != null) ? member.setStatus(status).build() : member.build();
 				bytes += next.getSerializedSize();
 				if (isFull(page.getMembersCount(), limit, MAX_PAGE_ENTRIES, bytes)) {

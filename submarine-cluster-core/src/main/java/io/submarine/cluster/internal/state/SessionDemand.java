@@ -37,7 +37,7 @@ public record SessionDemand(long growth, long used, long allowed) {
 			added += operation.hasPut() ? TransientStore.cost(put.getKey(), put.getOwner(), put.getValue().size()) : 0;
 		}
 		Put session = save.getSuccess(0).getPut();
-		TransientStore.Usage usage = state.transients.usage(Quota.SESSIONS);
+		TransientStore.Usage usage = state.transients().usage(Quota.SESSIONS);
 		Share application = usage.shares().getOrDefault(TransientStore.application(session.getKey()), Share.EMPTY);
 		Owner account = application.owners().get(session.getOwner());
 		long limit = Quotas.maxBytes(Quota.SESSIONS, state.limits());

@@ -206,7 +206,7 @@ public final class SnapshotReader {
 	private void add(SessionRecord record) throws SnapshotFormatException {
 		check(this.draft.leases.containsKey(record.getId()),
 				"session " + record.getId() + " has no corresponding lease");
-		Session present = Objects.requireNonNullElse(this.draft.session(record.getId()), Session.NEW);
+		Session present = Objects.requireNonNullElse(this.draft.sessions.get(record.getId()), Session.NEW);
 		Session next = present.acknowledge(record.getAcknowledgedBelow());
 		for (CachedReply cached : record.getRepliesList()) {
 			check(next.reply(cached.getNumber()) == null,

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.state;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,15 +8,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.QuotaCounters;
 import io.submarine.cluster.internal.protocol.Quotas;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotEnd;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
@@ -68,8 +70,8 @@ public final class SnapshotWriter {
 
 	private SnapshotWriter(ClusterState state) {
 		this.remaining = records(state).iterator();
-		this.feed = state.feed;
-		this.nextPosition = state.feed.start() + 1;
+		this.feed = state.feed();
+		this.nextPosition = state.feed().start() + 1;
 	}
 
 	/**
@@ -96,28 +98,8 @@ public final class SnapshotWriter {
 	 */
 	public static InputStream stream(ClusterState state) {
 		SnapshotWriter writer = new SnapshotWriter(state);
-		return new InputStream() {
-
-			private InputStream current = new ByteArrayInputStream(header());
-
-			@Override
-			public int read() throws IOException {
-				return unread().read();
-			}
-
-			@Override
-			public int read(byte[] target, int offset, int length) throws IOException {
-				return (length == 0) ? 0 : unread().read(target, offset, length);
-			}
-
-			private InputStream unread() throws IOException {
-				if (this.current.available() == 0 && !writer.ended) {
-					this.current = new ByteArrayInputStream(writer.nextBlock());
-				}
-				return this.current;
-			}
-
-		};
+		return new Chunks((number) -> writer.ended ? null
+				: UnsafeByteOperations.unsafeWrap((number == 0) ? header() : writer.nextBlock()));
 	}
 
 	private static byte[] header() {
@@ -138,15 +120,16 @@ public final class SnapshotWriter {
 				.setRevision(state.revision())
 				.setTimeMillis(state.timeMillis())
 				.setWallOffsetMillis(state.wallOffsetMillis())
-				.setNextLeaseId(state.nextLeaseId)
+				.setNextLeaseId(state.nextLeaseId())
 				.setLimits(state.limits())
 				.setFormatLevel(state.formatLevel())
-				.setFeedTrimmedTo(state.feed.trimmedTo())
+				.setFeedTrimmedTo(state.feed().trimmedTo())
 				.setEndedSessions(state.endedSessionCount())
-				.addAllQuotas(counters(state.transients))
+				.addAllQuotas(counters(state.transients()))
 				.addAllIncidents(state.incidents())
 				.setHistory(state.history())));
-		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
+		Stream<SnapshotRecord.Builder> leases = state.leases()
+			.entrySet()
 			.stream()
 			.map((lease) -> SnapshotRecord.newBuilder()
 				.setLease(LeaseRecord.newBuilder()
@@ -156,18 +139,20 @@ public final class SnapshotWriter {
 					.setOwner(lease.getValue().owner())
 					.setRenewedAt(lease.getValue().renewedAt())
 					.setMarked(lease.getValue().marked())));
-		Stream<SnapshotRecord.Builder> sessions = state.sessions.entrySet()
+		Stream<SnapshotRecord.Builder> sessions = state.sessions()
+			.entrySet()
 			.stream()
 			.flatMap((session) -> records(session.getKey(), session.getValue()));
 		Stream<SnapshotRecord.Builder> entries = Stream
-			.concat(state.entries.values().stream(), state.transients.entries().values().stream())
+			.concat(state.entries().values().stream(), state.transients().entries().values().stream())
 			.map((entry) -> SnapshotRecord.newBuilder().setEntry(entry));
-		Stream<SnapshotRecord.Builder> members = state.statuses.values()
+		Stream<SnapshotRecord.Builder> members = state.statuses()
+			.values()
 			.stream()
 			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
 		// Use concat instead of flatMap, whose iterator would buffer all records of one
 		// type in memory.
-		return Stream.of(leases, sessions, entries, members, state.tasks.records()).reduce(head, Stream::concat);
+		return Stream.of(leases, sessions, entries, members, state.tasks().records()).reduce(head, Stream::concat);
 	}
 
 	private static List<QuotaCounters> counters(TransientStore transients) {
@@ -192,14 +177,14 @@ public final class SnapshotWriter {
 			.setAcknowledgedBelow(session.acknowledgedBelow());
 		SessionRecord.Builder part = head.clone();
 		long bytes = 0;
-		for (Session.Result result : session.results()) {
+		for (Map.Entry<Long, Reply> result : session.results().entrySet()) {
 			if (bytes > BLOCK_BYTES) {
 				parts.add(SnapshotRecord.newBuilder().setSession(part));
 				part = head.clone();
 				bytes = 0;
 			}
-			part.addReplies(CachedReply.newBuilder().setNumber(result.number()).setReply(result.reply()));
-			bytes += result.reply().getSerializedSize();
+			part.addReplies(CachedReply.newBuilder().setNumber(result.getKey()).setReply(result.getValue()));
+			bytes += result.getValue().getSerializedSize();
 		}
 		return parts.add(SnapshotRecord.newBuilder().setSession(part)).build();
 	}

@@ -32,7 +32,7 @@ final class TaskQueries {
 	}
 
 	static TaskReply answer(ClusterState state, TaskQuery query, long now) {
-		TaskStore store = state.tasks;
+		TaskStore store = state.tasks();
 		TaskReply.Builder reply = TaskReply.newBuilder()
 			.setFormatLevel(state.formatLevel())
 			.setWallMillis(now + state.wallOffsetMillis())
@@ -57,8 +57,8 @@ final class TaskQueries {
 		String prefix = selection.getIdPrefix();
 		String first = selection.getAfter().isEmpty() ? "" : selection.getAfter() + '\0';
 		Iterable<StoredTask> tasks = paged
-				? state.tasks.from(selection.getType(), (first.compareTo(prefix) > 0) ? first : prefix)
-				: selection.getKeysList().stream().map(state.tasks.tasks()::get).filter(Objects::nonNull).toList();
+				? state.tasks().from(selection.getType(), (first.compareTo(prefix) > 0) ? first : prefix)
+				: selection.getKeysList().stream().map(state.tasks().tasks()::get).filter(Objects::nonNull).toList();
 		int limit = (selection.getLimit() > 0) ? Math.min(selection.getLimit(), MAX_PAGE_ITEMS) : MAX_PAGE_ITEMS;
 		long bytes = 0;
 		for (StoredTask task : tasks) {
@@ -102,8 +102,8 @@ final class TaskQueries {
 			.setState(stateOf(task))
 			.setNextMillis((next != TaskKeys.NEVER) ? next + offset : 0)
 			.setRequestedMillis((requested != 0) ? requested + offset : 0)
-			.setWorkers(state.tasks.workers().able(handler).size())
-			.setPolicy(state.tasks.workers().effective(handler).getPolicy())
+			.setWorkers(state.tasks().workers().able(handler).size())
+			.setPolicy(state.tasks().workers().effective(handler).getPolicy())
 			.build();
 	}
 

@@ -39,12 +39,12 @@ class ConfigureOperationTests {
 			.state();
 		assertThat(read(state, 2).getItemsList()).extracting(FeedItem::getRevision)
 			.containsExactly(2L, 1_000_000L, 1_000_001L);
-		assertThat(LongStream.of(0, 1, 2, 999_999, 1_000_000, 1_000_001).map(state.feed::countAfter))
+		assertThat(LongStream.of(0, 1, 2, 999_999, 1_000_000, 1_000_001).map(state.feed()::countAfter))
 			.containsExactly(4L, 3L, 2L, 2L, 1L, 0L);
 	}
 
 	private static FeedChunk read(ClusterState state, long from) {
-		return state.feed.read(new FeedSelector(FeedRequest.newBuilder().addPrefixes("").build()), from, 10, 10_000);
+		return state.feed().read(new FeedSelector(FeedRequest.newBuilder().addPrefixes("").build()), from, 10, 10_000);
 	}
 
 	private static Command level(int level) {

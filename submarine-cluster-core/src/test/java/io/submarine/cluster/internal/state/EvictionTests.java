@@ -127,7 +127,7 @@ class EvictionTests {
 						.build())
 			.state();
 		assertThat(this.state.transientBytes()).isZero();
-		assertThat(this.state.transients.quotas().values()).allMatch((usage) -> usage.shares().isEmpty());
+		assertThat(this.state.transients().quotas().values()).allMatch((usage) -> usage.shares().isEmpty());
 	}
 
 	private void assertRetained(String key, QuotaUse use) {

@@ -100,18 +100,18 @@ class FirstReleaseFormatTests {
 
 	private static void describe(ClusterState state, List<String> lines) {
 		lines.add("revision %s, time %s, next lease %s, level %s, %s bytes".formatted(state.revision(),
-				state.timeMillis(), state.nextLeaseId, state.formatLevel(), state.storeBytes()));
+				state.timeMillis(), state.nextLeaseId(), state.formatLevel(), state.storeBytes()));
 		lines.add("limits " + text(state.limits()));
-		state.entries.values().forEach((entry) -> lines.add("entry " + text(entry)));
-		state.statuses.values().forEach((status) -> lines.add("member " + text(status)));
-		state.leases
+		state.entries().values().forEach((entry) -> lines.add("entry " + text(entry)));
+		state.statuses().values().forEach((status) -> lines.add("member " + text(status)));
+		state.leases()
 			.forEach((id, lease) -> lines.add("lease %s, %s ms, %s".formatted(id, lease.ttlMillis(), lease.keys())));
-		state.sessions.forEach((id, session) -> {
+		state.sessions().forEach((id, session) -> {
 			lines.add("session %s, acknowledged below %s".formatted(id, session.acknowledgedBelow()));
-			session.results().forEach((result) -> lines.add("result " + result.number() + " " + text(result.reply())));
+			session.results().forEach((number, reply) -> lines.add("result " + number + " " + text(reply)));
 		});
 		for (long revision = state.feedFirstRevision(); revision <= state.revision(); revision++) {
-			lines.add("feed " + text(state.feed.get(revision)));
+			lines.add("feed " + text(state.feed().get(revision)));
 		}
 	}
 

@@ -67,7 +67,7 @@ class ReferenceModelTests {
 			assertThat(replies).as("replies, seed %s, step %s", seed, step).isEqualTo(applied.replies());
 			assertThat(Snapshots.of(other)).as("state, seed %s, step %s", seed, step).isEqualTo(Snapshots.of(state));
 			assertThat(other.storeBytes()).as("bytes, seed %s, step %s", seed, step).isEqualTo(state.storeBytes());
-			assertThat(other.feed.bytes()).as("feed, seed %s, step %s", seed, step).isEqualTo(state.feed.bytes());
+			assertThat(other.feed().bytes()).as("feed, seed %s, step %s", seed, step).isEqualTo(state.feed().bytes());
 			model.time = Math.max(model.time, time);
 			for (int i = 0; i < batch.getCommandsCount(); i++) {
 				Command command = batch.getCommands(i);
@@ -120,8 +120,8 @@ class ReferenceModelTests {
 	}
 
 	private static void compare(ClusterState state, ReferenceModel model, String where) {
-		assertThat(new TreeMap<>(state.entries)).as(where).isEqualTo(new TreeMap<>(model.entries));
-		assertThat(new TreeMap<>(state.statuses)).as(where).isEqualTo(new TreeMap<>(model.reports));
+		assertThat(new TreeMap<>(state.entries())).as(where).isEqualTo(new TreeMap<>(model.entries));
+		assertThat(new TreeMap<>(state.statuses())).as(where).isEqualTo(new TreeMap<>(model.reports));
 		Map<Long, TreeSet<String>> bound = new TreeMap<>();
 		model.leases.keySet().forEach((id) -> bound.put(id, new TreeSet<>()));
 		model.entries.values()
@@ -131,25 +131,24 @@ class ReferenceModelTests {
 		assertThat(state.leaseIds()).as(where).containsExactlyElementsOf(bound.keySet());
 		bound.forEach((id, keys) -> {
 			assertThat(state.leaseTtlMillis(id)).as(where).isEqualTo(model.leases.get(id));
-			assertThat(state.leases.get(id).keys()).as(where).containsExactlyElementsOf(keys);
+			assertThat(state.leases().get(id).keys()).as(where).containsExactlyElementsOf(keys);
 			assertThat(state.isSession(id)).as(where).isEqualTo(model.results.containsKey(id));
 		});
-		assertThat(state.sessions.keySet()).as(where).isEqualTo(new TreeSet<>(model.results.keySet()));
-		state.sessions.forEach((id, session) -> {
-			assertThat(session.results()).as(where)
-				.map((result) -> Map.entry(result.number(), result.reply()))
+		assertThat(state.sessions().keySet()).as(where).isEqualTo(new TreeSet<>(model.results.keySet()));
+		state.sessions().forEach((id, session) -> {
+			assertThat(session.results().entrySet()).as(where)
 				.containsExactlyElementsOf(new TreeMap<>(model.results.get(id)).entrySet());
 			assertThat(session.acknowledgedBelow()).as(where).isEqualTo(model.acknowledged.get(id));
 		});
 		List<FeedItem> feed = LongStream.rangeClosed(state.feedFirstRevision(), state.revision())
-			.mapToObj(state.feed::get)
+			.mapToObj(state.feed()::get)
 			.toList();
 		assertThat(feed).as(where).isEqualTo(model.feed);
-		assertThat(state.feed.bytes()).as(where).isEqualTo(model.feedBytes());
-		assertThat(state.feed.trimmedTo()).as(where).isEqualTo(model.trimmedTo);
+		assertThat(state.feed().bytes()).as(where).isEqualTo(model.feedBytes());
+		assertThat(state.feed().trimmedTo()).as(where).isEqualTo(model.trimmedTo);
 		assertThat(state.revision()).as(where).isEqualTo(model.revision);
 		assertThat(state.timeMillis()).as(where).isEqualTo(model.time);
-		assertThat(state.nextLeaseId).as(where).isEqualTo(model.nextLease);
+		assertThat(state.nextLeaseId()).as(where).isEqualTo(model.nextLease);
 		assertThat(state.limits()).as(where).isEqualTo(model.limits);
 		assertThat(state.formatLevel()).as(where).isEqualTo(model.formatLevel);
 		assertThat(state.storeBytes()).as(where).isEqualTo(model.storeBytes());

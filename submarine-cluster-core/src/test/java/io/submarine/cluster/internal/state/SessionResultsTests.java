@@ -64,13 +64,11 @@ class SessionResultsTests {
 		}
 
 		void check() {
-			List<Session.Result> results = new ArrayList<>();
-			this.expected.forEach((number, reply) -> results.add(new Session.Result(number, reply)));
-			assertThat(this.session.results()).isEqualTo(results);
+			assertThat(this.session.results()).containsExactlyEntriesOf(this.expected);
 			assertThat(this.session.bytes())
 				.isEqualTo(this.expected.values().stream().mapToLong(Reply::getSerializedSize).sum());
 			long low = this.session.acknowledgedBelow();
-			for (long number = low - 2; number < low + 2L * results.size() + 2; number++) {
+			for (long number = low - 2; number < low + 2L * this.expected.size() + 2; number++) {
 				assertThat(this.session.reply(number)).isSameAs(this.expected.get(number));
 			}
 		}

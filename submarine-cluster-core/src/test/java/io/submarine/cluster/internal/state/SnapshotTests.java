@@ -52,16 +52,16 @@ class SnapshotTests {
 		assertThat(read.cluster()).isEqualTo("test");
 		assertThat(read.revision()).isEqualTo(state.revision());
 		assertThat(read.timeMillis()).isEqualTo(state.timeMillis());
-		assertThat(read.nextLeaseId).isEqualTo(state.nextLeaseId);
+		assertThat(read.nextLeaseId()).isEqualTo(state.nextLeaseId());
 		assertThat(read.limits()).isEqualTo(state.limits());
 		assertThat(read.formatLevel()).isEqualTo(state.formatLevel());
 		assertThat(read.storeBytes()).isEqualTo(state.storeBytes());
-		assertThat(read.entries).isEqualTo(state.entries).isNotEmpty();
-		assertThat(read.leases).isEqualTo(state.leases).isNotEmpty();
-		assertThat(read.sessions).isEqualTo(state.sessions).isNotEmpty();
-		assertThat(read.statuses).isEqualTo(state.statuses).isNotEmpty();
+		assertThat(read.entries()).isEqualTo(state.entries()).isNotEmpty();
+		assertThat(read.leases()).isEqualTo(state.leases()).isNotEmpty();
+		assertThat(read.sessions()).isEqualTo(state.sessions()).isNotEmpty();
+		assertThat(read.statuses()).isEqualTo(state.statuses()).isNotEmpty();
 		assertThat(read.feedFirstRevision()).isEqualTo(state.feedFirstRevision()).isGreaterThan(1);
-		assertThat(read.feed.bytes()).isEqualTo(state.feed.bytes()).isPositive();
+		assertThat(read.feed().bytes()).isEqualTo(state.feed().bytes()).isPositive();
 		assertThat(Snapshots.of(read)).isEqualTo(Snapshots.of(state));
 	}
 
@@ -99,7 +99,7 @@ class SnapshotTests {
 		}
 		ClusterState state = Commands.applied(commands.toArray(Command[]::new));
 		ClusterState read = Snapshots.reloaded(state);
-		assertThat(read.sessions).isEqualTo(state.sessions);
+		assertThat(read.sessions()).isEqualTo(state.sessions());
 		assertThat(read.storeBytes()).isEqualTo(state.storeBytes()).isGreaterThan(4_000_000);
 		assertThat(Snapshots.of(read)).isEqualTo(Snapshots.of(state));
 	}
@@ -108,10 +108,10 @@ class SnapshotTests {
 	void oldChangeFeedItemsInEncodedBlocksSurviveASnapshotRoundTrip() {
 		ClusterState state = Commands.applied(
 				IntStream.range(0, 3_000).mapToObj((i) -> Commands.put("k" + i % 7, i % 300)).toArray(Command[]::new));
-		assertThat(state.feed.block(1)).isInstanceOf(FeedBlock.Packed.class);
+		assertThat(state.feed().block(1)).isInstanceOf(FeedBlock.Packed.class);
 		ClusterState read = Snapshots.reloaded(state);
 		for (long revision = 1; revision <= 3_000; revision++) {
-			assertThat(read.feed.get(revision)).isEqualTo(state.feed.get(revision));
+			assertThat(read.feed().get(revision)).isEqualTo(state.feed().get(revision));
 		}
 	}
 

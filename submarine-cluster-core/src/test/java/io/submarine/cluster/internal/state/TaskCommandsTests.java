@@ -48,7 +48,7 @@ class TaskCommandsTests {
 				Command.newBuilder().setRegister(Register.getDefaultInstance()),
 				Command.newBuilder().setWork(Work.getDefaultInstance()))) {
 			assertThat(apply(command).hasFailure()).isTrue();
-			assertThat(this.state.tasks).isSameAs(TaskStore.EMPTY);
+			assertThat(this.state.tasks()).isSameAs(TaskStore.EMPTY);
 		}
 	}
 
@@ -74,7 +74,7 @@ class TaskCommandsTests {
 			.setFailure("F")
 			.setMessage("m".repeat(500))));
 		apply(Command.newBuilder().setWork(work));
-		assertThat(this.state.tasks.get(claimed.get(claimed.size() - 1).getKey()).getRuns(0))
+		assertThat(this.state.tasks().get(claimed.get(claimed.size() - 1).getKey()).getRuns(0))
 			.extracting(TaskRun::getFailure, TaskRun::getMessage)
 			.containsExactly("F", "");
 	}
@@ -124,7 +124,7 @@ class TaskCommandsTests {
 		for (int size : List.of(2, 1)) {
 			this.now += (size == 2) ? 30 * DAY - 1 : 1;
 			apply(Command.newBuilder().setRegister(Register.getDefaultInstance()));
-			assertThat(this.state.tasks.tasks()).hasSize(size).containsKey(TaskKeys.job("paused"));
+			assertThat(this.state.tasks().tasks()).hasSize(size).containsKey(TaskKeys.job("paused"));
 		}
 	}
 

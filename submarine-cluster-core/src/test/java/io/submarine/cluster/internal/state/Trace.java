@@ -108,8 +108,8 @@ final class Trace {
 		}
 		else if (line.equals("state")) {
 			this.out.add("< revision %s, %s entries, %s leases, %s sessions, %s bytes, feed from %s".formatted(
-					this.state.revision(), this.state.entryCount(), this.state.leases.size(),
-					this.state.sessions.size(), this.state.storeBytes(), this.state.feedFirstRevision()));
+					this.state.revision(), this.state.entryCount(), this.state.leases().size(),
+					this.state.sessions().size(), this.state.storeBytes(), this.state.feedFirstRevision()));
 		}
 		else {
 			throw new IllegalArgumentException("not a line of a trace: " + line);
@@ -125,7 +125,7 @@ final class Trace {
 		describe(applied.replies().get(0).getFailure());
 		for (long revision = before + 1; revision <= this.state.revision(); revision++) {
 			this.out.add((revision < this.state.feedFirstRevision()) ? "= trimmed"
-					: "= " + text(this.state.feed.get(revision)));
+					: "= " + text(this.state.feed().get(revision)));
 		}
 	}
 

@@ -65,7 +65,7 @@ class TransientEntryTests {
 		long before = this.state.snapshotBytes();
 		assertThat(apply(Commands.put("more", 1)).hasFailure()).isTrue();
 		assertThat(apply(put("a", Quota.SESSIONS, 10)).hasPut()).isTrue();
-		assertThat(this.state.reservedBytes).isZero();
+		assertThat(this.state.reservedBytes()).isZero();
 		assertThat(this.state.snapshotBytes()).isEqualTo(before + COST);
 		assertThat(this.state.list("_cluster/", "", 0).getEntriesList()).isEmpty();
 	}

@@ -7,12 +7,12 @@ import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 
-import io.submarine.cluster.internal.sqllog.Chunks;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.state.Chunks;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotFormatException;
 import io.submarine.cluster.internal.state.SnapshotReader;
@@ -51,7 +51,7 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 	 * @throws IOException if the snapshot is incomplete, corrupt or too new
 	 */
 	ClusterState read(RowId row) throws IOException {
-		return SnapshotReader.read(Chunks.stream((chunk) -> this.store.readChunk(row, chunk)), this.cluster,
+		return SnapshotReader.read(new Chunks((chunk) -> this.store.readChunk(row, chunk)), this.cluster,
 				this.formatLevel);
 	}
 
