@@ -28,7 +28,10 @@ public final class CommandText {
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());
-			case TASK_EDIT, REGISTER, WORK -> survivesSerialization(command);
+			case TASK_EDIT -> isValid(command.getTaskEdit());
+			case WORK -> isValid(command.getWork());
+			// This rare command has too many strings to list them.
+			case REGISTER -> survivesSerialization(command);
 			default -> true;
 		};
 	}
@@ -42,7 +45,35 @@ public final class CommandText {
 	private static boolean isValid(Operation operation) {
 		return isValid(operation.getPut()) && isValid(operation.getDelete().getKey())
 				&& isValid(operation.getGet().getKey()) && isValid(operation.getPublish().getEvent())
-				&& (!operation.hasTaskEdit() || survivesSerialization(operation));
+				&& isValid(operation.getTaskEdit());
+	}
+
+	private static boolean isValid(TaskEdit edit) {
+		return isValid(edit.getKey()) && isValid(edit.getGroup()) && isValid(edit.getSchedule())
+				&& edit.getHeadersList().stream().allMatch(CommandText::isValid);
+	}
+
+	private static boolean isValid(Work work) {
+		return isValid(work.getInstance()) && work.getAvoidedList().stream().allMatch(CommandText::isValid)
+				&& work.getCapacitiesList().stream().allMatch((capacity) -> isValid(capacity.getQueue()))
+				&& work.getPlansList()
+					.stream()
+					.allMatch((plan) -> isValid(plan.getKey()) && isValid(plan.getSchedule()))
+				&& work.getResultsList()
+					.stream()
+					.allMatch((run) -> isValid(run.getKey()) && isValid(run.getFailure()) && isValid(run.getMessage()));
+	}
+
+	private static boolean isValid(TaskKey key) {
+		return isValid(key.getType()) && isValid(key.getId());
+	}
+
+	private static boolean isValid(TaskSchedule schedule) {
+		return isValid(schedule.getCron()) && isValid(schedule.getZone());
+	}
+
+	private static boolean isValid(Header header) {
+		return isValid(header.getName()) && isValid(header.getValue());
 	}
 
 	private static boolean survivesSerialization(Message message) {
@@ -61,9 +92,7 @@ public final class CommandText {
 	private static boolean isValid(Event event) {
 		return isValid(event.getId()) && isValid(event.getType()) && isValid(event.getOrigin())
 				&& isValid(event.getTarget()) && isValid(event.getTargetKind())
-				&& event.getHeadersList()
-					.stream()
-					.allMatch((header) -> isValid(header.getName()) && isValid(header.getValue()));
+				&& event.getHeadersList().stream().allMatch(CommandText::isValid);
 	}
 
 	private static boolean isValid(String text) {
