@@ -222,7 +222,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		Path data = processRole.server() ? setup.dataDirectory(processRole, this.application, this.closer) : null;
 		String clientName = clientName();
 		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName),
-				settings.mode(data, clientName), new SpringBeans(this, settings, data, clientName), this.closer::add);
+				settings.mode(data, clientName, this.closer), new SpringBeans(this, settings, data, clientName),
+				this.closer::add);
 		instance.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, instance.events());

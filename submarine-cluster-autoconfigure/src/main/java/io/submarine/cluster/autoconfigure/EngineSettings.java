@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.server.sql.LogSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
+import io.submarine.cluster.internal.setup.ClusterCloser;
 import io.submarine.cluster.internal.setup.ClusterSecurity;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -65,12 +66,13 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	 * Creates the mode. The {@code directory} is the server's data directory, or
 	 * {@code null} if this instance has none.
 	 */
-	InstanceMode mode(@Nullable Path directory, String clientName) {
+	InstanceMode mode(@Nullable Path directory, String clientName, ClusterCloser closer) {
 		return this.setup.createMode(() -> withServerList(directory),
 				(store, earlier) -> new DatabaseInstanceMode(log(clientName),
 						TestHooks.of(this.context).decorate(store), earlier),
 				new ApplicationDatabase(this.name, this.context.getBeanFactory(), this.context.getEnvironment(),
-						ClusterDataSource.class));
+						ClusterDataSource.class),
+				closer);
 	}
 
 	private InstanceMode withServerList(@Nullable Path directory) {

@@ -112,6 +112,48 @@ class DatabaseModeConfigurationTests {
 		assertThat(log).contains("uses an in-memory database");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "mem, server", "mem, client", "memFS, server" })
+	void secondInMemoryDatabaseFailsTheStartupWhileAnyInstanceUsesTheFirst(String kind, String role) {
+		ApplicationContextRunner first = inMemory(kind);
+		ApplicationContextRunner second = inMemory(kind).withPropertyValues("submarine.cluster.role=" + role);
+		first.run((oldest) -> first.run((sharing) -> {
+			assertThat(sharing).hasNotFailed();
+			oldest.close();
+			assertFails(second, "is already using an in-memory database");
+			second.withPropertyValues("submarine.cluster.data-dir=" + this.directory.resolve("separate"))
+				.run((independent) -> assertThat(independent).hasNotFailed());
+		}));
+		second.run((restarted) -> assertThat(restarted).hasNotFailed());
+	}
+
+	@Test
+	void inMemoryDatabaseOfAnotherProcessFailsTheStartup() {
+		Path output = this.directory.resolve("output");
+		inMemory("mem").withSystemProperties("user.home=" + this.directory)
+			.withPropertyValues("submarine.cluster.data-dir=")
+			.run((first) -> {
+				Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+						"-XX:TieredStopAtLevel=1", "-Duser.home=" + this.directory, "-cp",
+						System.getProperty("java.class.path"), SecondProcess.class.getName())
+					.redirectErrorStream(true)
+					.redirectOutput(output.toFile())
+					.start();
+				try {
+					int status = process.waitFor();
+					assertThat(status).as(Files.readString(output)).isZero();
+				}
+				finally {
+					process.destroyForcibly();
+				}
+			});
+	}
+
+	private ApplicationContextRunner inMemory(String kind) {
+		String url = "jdbc:h2:%s:%s;DB_CLOSE_DELAY=-1".formatted(kind, UUID.randomUUID());
+		return application().withBean(DataSource.class, () -> new DriverManagerDataSource(url));
+	}
+
 	@Test
 	void embeddedDatabaseIsRejectedOnACloudPlatform() {
 		for (DataSource embedded : List.of(h2(),
@@ -231,6 +273,19 @@ class DatabaseModeConfigurationTests {
 			driver.setURL("jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1");
 			database.withBean(DataSource.class, () -> driver)
 				.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
+		}
+
+	}
+
+	static final class SecondProcess {
+
+		public static void main(String[] args) {
+			assertFails(
+					new ApplicationContextRunner()
+						.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
+						.withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.self=127.0.0.1")
+						.withBean(DataSource.class, DatabaseModeConfigurationTests::h2),
+					"is already using an in-memory database");
 		}
 
 	}

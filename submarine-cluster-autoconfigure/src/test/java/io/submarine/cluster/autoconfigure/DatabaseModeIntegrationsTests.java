@@ -1,5 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -27,6 +28,7 @@ import io.submarine.cluster.session.SessionUnavailableException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -53,6 +55,9 @@ class DatabaseModeIntegrationsTests {
 
 	private static final long MB = 1 << 20;
 
+	@TempDir
+	private static Path directory;
+
 	private final WebApplicationContextRunner runner = new WebApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
 				SessionAutoConfiguration.class, integration("session.ClusterSessionAutoConfiguration"),
@@ -60,7 +65,8 @@ class DatabaseModeIntegrationsTests {
 				integration("cache.SharedCacheAutoConfiguration")))
 		.withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.self=127.0.0.1",
 				"spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(), "submarine.cluster.operation-timeout=30s",
-				"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.caches=prices")
+				"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.caches=prices",
+				"submarine.cluster.data-dir=" + directory)
 		.withBean(CacheManager.class, ConcurrentMapCacheManager::new);
 
 	private static Class<?> integration(String name) {

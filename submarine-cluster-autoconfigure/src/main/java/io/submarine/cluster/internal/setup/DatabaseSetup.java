@@ -39,6 +39,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	private static final int DEFAULT_WEB_PORT = 8080;
 
+	/** H2 also keeps its file systems memFS, memLZF, nioMemFS and nioMemLZF in memory. */
+	private static final Pattern IN_MEMORY = Pattern.compile("jdbc:h2:(file:)?(mem|nioMem)(FS|LZF)?:");
+
 	private static final Pattern URL_HOST = Pattern
 		.compile("jdbc[^/]*//(?:[^/?@]*@)?(\\[[^]]+]|[\\w.-]+)(?:[:/,?;]|$)");
 
@@ -68,12 +71,14 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	@Override
 	public @Nullable Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
+		return PositionDirectory.claim(directory(), this.properties.dataDir() != null, closer);
+	}
+
+	private Path directory() {
 		Path configured = this.properties.dataDir();
-		return PositionDirectory.claim(
-				(configured != null) ? configured.resolve(this.name.cluster())
-						: DataDirectoryChoice.defaultRoot(this.name.cluster())
-							.resolve("database-" + DataDirectoryChoice.fileName(displayName())),
-				configured != null, closer);
+		return (configured != null) ? configured.resolve(this.name.cluster())
+				: DataDirectoryChoice.defaultRoot(this.name.cluster())
+					.resolve("database-" + DataDirectoryChoice.fileName(displayName()));
 	}
 
 	@Override
@@ -84,16 +89,18 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 
 	@Override
 	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database) {
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
+			ClusterCloser closer) {
 		boolean createSchema = this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
 				this.properties.startupTimeout(), Clock.SYSTEM);
-		store.checkUrlWith(this::checkEmbedded);
+		InMemoryClaim claim = closer.add(new InMemoryClaim(Path.of(directory() + ".in-memory")));
+		store.checkUrlWith((url) -> checkEmbedded(url, claim));
 		return withDatabase.apply(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
 	}
 
-	private void checkEmbedded(String url) {
+	private void checkEmbedded(String url, InMemoryClaim claim) {
 		CloudPlatform platform = CloudPlatform.getActive(this.environment);
 		if (platform != null && platform != CloudPlatform.NONE && url.matches("jdbc:h2:(?!tcp:|ssl:).*")) {
 			throw new ClusterStartException(
@@ -101,9 +108,18 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 						.formatted(platform),
 					"Set spring.datasource.url to a shared database, or spring.main.cloud-platform=none for one instance.");
 		}
-		if (url.startsWith("jdbc:h2:mem:")) {
-			log.warn("Cluster '{}' uses an in-memory database. Each process forms a separate cluster, and all data is "
-					+ "lost when it exits. Set spring.datasource.url to a shared database.", displayName());
+		if (IN_MEMORY.matcher(url).lookingAt()) {
+			if (!claim.acquire(url)) {
+				throw new ClusterStartException(
+						("Another instance of cluster '%s' on this machine is already using an in-memory database, which "
+								+ "this instance cannot share. Each would have its own locks, jobs and data.")
+							.formatted(displayName()),
+						("Stop the other instance, or set spring.datasource.url to a shared database. If the instances "
+								+ "should be independent, give each one a separate %s.")
+							.formatted(this.name.property("data-dir")));
+			}
+			log.warn("Cluster '{}' uses an in-memory database, which no other process can join. All data is lost when "
+					+ "this process exits. Set spring.datasource.url to a shared database.", displayName());
 		}
 	}
 

@@ -106,7 +106,8 @@ public interface ModeSetup {
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
 	InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database);
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
+			ClusterCloser closer);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory

@@ -80,7 +80,8 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 
 	@Override
 	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database) {
+			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
+			ClusterCloser closer) {
 		return withServerList.get();
 	}
 
