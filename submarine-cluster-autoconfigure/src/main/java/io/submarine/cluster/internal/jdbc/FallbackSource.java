@@ -95,7 +95,8 @@ final class FallbackSource implements ConnectionSource {
 			this.limitedNanos = null;
 			// A pool whose connections are all in use reports no SQL state.
 			throw (SqlFailure.of(ex) == SqlFailure.OTHER)
-					? SqlFailure.connectionLimit("the application's pool has no free connection either", ex) : ex;
+					? SqlFailure.CONNECTION_LIMIT.exception("the application's pool has no free connection either", ex)
+					: ex;
 		}
 	}
 

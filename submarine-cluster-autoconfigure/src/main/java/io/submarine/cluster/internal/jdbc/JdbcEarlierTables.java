@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.instance.QuorumWait;
 import io.submarine.cluster.internal.protocol.FormatLevel;
-import io.submarine.cluster.internal.sqllog.Chunks;
 import io.submarine.cluster.internal.sqllog.EarlierTables;
+import io.submarine.cluster.internal.state.Chunks;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -136,7 +136,7 @@ public record JdbcEarlierTables(JdbcLogStore store, String name, String cluster,
 	private boolean fence(Row row, String mark) {
 		String update = "UPDATE submarine_cluster SET data_set = ?, version = ?, released_at = ? WHERE name = ? AND version = ?";
 		return this.store.maintain(true, (statements, sql) -> statements.update(update, FENCED,
-				Scheduler.SYSTEM.newRandom().nextLong(), mark, this.name, row.version())) > 0;
+				Scheduler.SYSTEM.newRandom().nextLong(), mark, this.name, row.version()));
 	}
 
 	private ClusterState imported(ClusterState data, Row row, String source, boolean supplied) {
@@ -179,7 +179,7 @@ public record JdbcEarlierTables(JdbcLogStore store, String name, String cluster,
 
 	private ClusterState load(String backup) {
 		try {
-			return SnapshotReader.read(Chunks.stream((chunk) -> readChunk(backup, chunk)), this.cluster,
+			return SnapshotReader.read(new Chunks((chunk) -> readChunk(backup, chunk)), this.cluster,
 					FormatLevel.NEWEST);
 		}
 		catch (IOException ex) {
@@ -205,10 +205,10 @@ public record JdbcEarlierTables(JdbcLogStore store, String name, String cluster,
 	 * log of the database or of its driver at every startup.
 	 */
 	private boolean exists(String table) {
-		String sql = this.store.maintain(false, (statements, dialect) -> dialect.schema.isPostgres())
-				? "SELECT 1 WHERE to_regclass(?) IS NOT NULL"
-				: "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = SCHEMA() AND LOWER(TABLE_NAME) = ?";
-		return first(sql, ResultSet::getRow, table) != null;
+		return this.store.maintain(false, (statements, sql) -> statements
+			.finds(sql.schema.isPostgres() ? "SELECT 1 WHERE to_regclass(?) IS NOT NULL"
+					: "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = SCHEMA() AND LOWER(TABLE_NAME) = ?",
+					table));
 	}
 
 	private <T> @Nullable T first(String sql, Statements.Work<ResultSet, T> mapper, Object... parameters) {

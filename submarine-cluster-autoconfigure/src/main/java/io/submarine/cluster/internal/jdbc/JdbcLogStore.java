@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.sqllog.Seal;
+import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -162,19 +163,20 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	@Override
-	public boolean append(RowId anchor, long tag, long writer, ByteString content) {
+	public Written append(RowId anchor, long tag, long writer, ByteString content) {
 		Statements writes = connections().writes;
 		boolean blocked = this.appendFailed && call(writes, false, (sql) -> remainsBlocked(writes, sql));
 		return call(writes, true, (sql) -> {
 			this.appendFailed = true;
 			try {
-				boolean inserted = writes.tryInsert(sql.append,
+				Written written = writes.tryInsert(sql.append,
 						sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
 				this.appendFailed = false;
-				return inserted;
+				return written;
 			}
 			catch (SQLException ex) {
-				throw (blocked && SqlFailure.of(ex) == SqlFailure.TIMEOUT) ? SqlFailure.headLocked(ex) : ex;
+				throw (blocked && SqlFailure.of(ex) == SqlFailure.TIMEOUT)
+						? SqlFailure.HEAD_LOCKED.exception(String.valueOf(ex.getMessage()), ex) : ex;
 			}
 		});
 	}
@@ -187,12 +189,12 @@ public final class JdbcLogStore implements LogStore {
 	private boolean remainsBlocked(Statements writes, LogSql sql) throws SQLException {
 		// A user who may not terminate sessions must still be able to append.
 		this.appendFailed = false;
-		if (sql.schema.isPostgres() && !writes.query(Postgres.TERMINATE_STALLED_APPENDS, ResultSet::getRow).isEmpty()) {
+		if (sql.schema.isPostgres() && writes.finds(Postgres.TERMINATE_STALLED_APPENDS)) {
 			logger.warn("Cluster '{}' has terminated the database session of a frozen or unreachable instance, "
 					+ "because its unfinished write blocked all other instances.", displayName(this.name));
 		}
 		try {
-			return sql.schema.isMySql() && writes.query(LogSql.UNLOCKED_HEAD, ResultSet::getRow, this.name).isEmpty();
+			return sql.schema.isMySql() && !writes.finds(LogSql.UNLOCKED_HEAD, this.name);
 		}
 		catch (SQLSyntaxErrorException ex) {
 			// MySQL demands a privilege for this query that the append does not need.
@@ -208,7 +210,8 @@ public final class JdbcLogStore implements LogStore {
 			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow, anchorIndex, this.name, anchorIndex,
 					anchorIndex + POLL_ROWS, this.name);
 			if (rows.isEmpty()) {
-				throw SqlFailure.noTable("submarine_head has no row with the name '%s'".formatted(this.name));
+				throw SqlFailure.NO_TABLE
+					.exception("submarine_head has no row with the name '%s'".formatted(this.name));
 			}
 			// Without matching log rows, the outer join returns one row of nulls.
 			rows.removeIf((row) -> row.id().index() == 0);
@@ -219,7 +222,7 @@ public final class JdbcLogStore implements LogStore {
 
 	private static LogRow logRow(ResultSet row) throws SQLException {
 		if (row.getBoolean(1)) {
-			throw SqlFailure.readOnly(LogSql.REPLICA_DETAIL);
+			throw SqlFailure.READ_ONLY.exception(LogSql.REPLICA_DETAIL);
 		}
 		byte[] content = row.getBytes(6);
 		return new LogRow(new RowId(row.getLong(2), row.getLong(3)), row.getLong(4), row.getLong(5),

@@ -82,7 +82,8 @@ final class LogSql {
 				HAVING SUM(CASE WHEN idx = ? AND tag = ? THEN 1 WHEN writer = ? THEN 2 ELSE 0 END) = 1%s""".formatted(
 				now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN",
 				schema.isMySql() ? " AND NOT %s FOR UPDATE".formatted(this.replica) : "");
-		this.append = INTO_LOG + (schema.isPostgres() ? postgresRow : otherRow) + logConflict;
+		this.append = INTO_LOG
+				+ (schema.isPostgres() ? postgresRow + logConflict + " RETURNING idx, time_ms" : otherRow);
 		// The rows are sorted by the caller, because MySQL would sort them on disk.
 		this.poll = """
 				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ? AND OCTET_LENGTH(content) <= %s THEN content END

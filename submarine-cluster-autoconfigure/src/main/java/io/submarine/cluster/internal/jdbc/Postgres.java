@@ -11,18 +11,21 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.sqllog.Written;
+
 /**
  * The statements that only PostgreSQL needs.
  */
 public final class Postgres {
 
 	/**
-	 * A suffix for writes that overrides two settings until the commit. Applications turn
-	 * off {@code synchronous_commit} for speed, which lets a crash or a failover lose a
-	 * write. A higher {@code client_min_messages} would hide a canceled wait for the
-	 * standby. Session settings cannot be used, because PgBouncer does not preserve them.
+	 * The results of a write that override two settings until the commit. Applications
+	 * turn off {@code synchronous_commit} for speed, which lets a crash or a failover
+	 * lose a write. A higher {@code client_min_messages} would hide a canceled wait for
+	 * the standby. Session settings cannot be used, because PgBouncer does not preserve
+	 * them.
 	 */
-	static final String DURABLE_COMMIT = " RETURNING set_config('client_min_messages', 'warning', true),"
+	private static final String DURABLE_COMMIT = "set_config('client_min_messages', 'warning', true),"
 			+ " CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')"
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
@@ -79,11 +82,14 @@ public final class Postgres {
 	 * Makes a direct session reuse its plans. A plan that was made for a nearly empty log
 	 * would scan the whole table after the log has grown, unless such scans are disabled.
 	 * A stricter isolation level would fail every append that has waited for its turn.
+	 * The server's timeout spares the queries the driver's timer, which wakes a thread
+	 * each time.
 	 */
-	static void tune(Connection connection) throws SQLException {
+	static void tune(Connection connection, int timeoutSeconds) throws SQLException {
 		try (Statement statement = connection.createStatement()) {
 			statement.execute("SET enable_seqscan = off; SET jit = off; SET plan_cache_mode = force_generic_plan;"
-					+ " SET default_transaction_isolation = 'read committed'");
+					+ " SET default_transaction_isolation = 'read committed'; SET statement_timeout = "
+					+ timeoutSeconds * 1000);
 		}
 		callDriver(connection, "setPrepareThreshold", 1);
 	}
@@ -105,23 +111,25 @@ public final class Postgres {
 		}
 	}
 
-	/**
-	 * Executes a write that ends with {@link #DURABLE_COMMIT}, and returns the number of
-	 * affected rows.
-	 */
-	static int executeWrite(PreparedStatement statement) throws SQLException {
-		int rows = 0;
+	/** Extends a write, which may return the index and the time of its row. */
+	static String durable(String write) {
+		return write + (write.contains(" RETURNING ") ? ", " : " RETURNING ") + DURABLE_COMMIT;
+	}
+
+	/** Executes a write that has been made {@link #durable}. */
+	static Written executeWrite(PreparedStatement statement) throws SQLException {
+		Written written;
 		try (ResultSet result = statement.executeQuery()) {
-			while (result.next()) {
-				rows++;
-			}
+			boolean changed = result.next();
+			written = (changed && result.getMetaData().getColumnCount() > 2)
+					? new Written(true, result.getLong(1), result.getLong(2)) : new Written(changed);
 		}
 		for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
 			if (mayReportCanceledWait(warning)) {
-				throw SqlFailure.unconfirmed(String.valueOf(warning.getMessage()));
+				throw SqlFailure.UNCONFIRMED.exception(String.valueOf(warning.getMessage()));
 			}
 		}
-		return rows;
+		return written;
 	}
 
 	/**
@@ -144,9 +152,20 @@ public final class Postgres {
 		}
 	}
 
-	static boolean isBeingRestored(Statements statements) throws SQLException {
-		String sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'";
-		return !statements.query(sql, ResultSet::getRow).isEmpty();
+	/** Fails if new tables would compete with other tables, or would break a restore. */
+	static void checkBeforeCreation(Statements statements, String cluster) throws SQLException {
+		List<String> competing = competingSchemas(statements, cluster, true);
+		if (!competing.isEmpty()) {
+			throw competingTables(competing);
+		}
+		if (statements.finds(
+				"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'")) {
+			throw SqlFailure.RESTORING.exception("pg_restore is connected");
+		}
+	}
+
+	static SQLException competingTables(List<String> schemas) {
+		return SqlFailure.COMPETING_TABLES.exception("schema " + String.join(" and ", schemas));
 	}
 
 	/**
@@ -173,7 +192,8 @@ public final class Postgres {
 				(row) -> new Other(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
 		List<String> competing = new ArrayList<>();
 		for (Other other : others) {
-			if ((creating && other.inSearchPath()) || !other.readable() || other.contains(statements, cluster)) {
+			if ((creating && other.inSearchPath()) || !other.readable() || statements
+				.finds("SELECT 1 FROM %s.submarine_head WHERE name = ?".formatted(other.name()), cluster)) {
 				competing.add(other.name());
 			}
 		}
@@ -181,11 +201,6 @@ public final class Postgres {
 	}
 
 	private record Other(String name, boolean inSearchPath, boolean readable) {
-
-		boolean contains(Statements statements, String cluster) throws SQLException {
-			String sql = "SELECT 1 FROM %s.submarine_head WHERE name = ?".formatted(this.name);
-			return !statements.query(sql, ResultSet::getRow, cluster).isEmpty();
-		}
 
 	}
 

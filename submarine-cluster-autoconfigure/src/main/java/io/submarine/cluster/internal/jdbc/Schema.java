@@ -75,8 +75,8 @@ record Schema(String file, String url) {
 	}
 
 	private static boolean hasFunction(Statements statements) throws SQLException {
-		String sql = "SELECT to_regprocedure('submarine_next(varchar, bigint, bigint, bigint)') IS NOT NULL";
-		return statements.query(sql, (row) -> row.getBoolean(1)).get(0);
+		return statements
+			.finds("SELECT 1 WHERE to_regprocedure('submarine_next(varchar, bigint, bigint, bigint)') IS NOT NULL");
 	}
 
 	/**
@@ -101,12 +101,8 @@ record Schema(String file, String url) {
 	 * tables in another schema.
 	 */
 	void create(Statements statements, String cluster) throws SQLException {
-		List<String> competing = isPostgres() ? Postgres.competingSchemas(statements, cluster, true) : List.of();
-		if (!competing.isEmpty()) {
-			throw SqlFailure.competingTables(competing);
-		}
-		if (isPostgres() && Postgres.isBeingRestored(statements)) {
-			throw SqlFailure.restoring();
+		if (isPostgres()) {
+			Postgres.checkBeforeCreation(statements, cluster);
 		}
 		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", -1);
 		for (int i = 0; i < TABLES.size() + (isPostgres() ? 1 : 0); i++) {
@@ -143,7 +139,7 @@ record Schema(String file, String url) {
 			statements.insert(insert + onConflict(table.key()));
 			// On PostgreSQL, the insert has already checked the key.
 			if (!isPostgres() && !statements.withConnection(table::hasPrimaryKey)) {
-				throw SqlFailure.noPrimaryKey(table.name());
+				throw SqlFailure.NO_PRIMARY_KEY.exception(table.name());
 			}
 		}
 		for (Table table : TABLES.subList(1, TABLES.size())) {
@@ -172,12 +168,12 @@ record Schema(String file, String url) {
 
 		boolean isListedByMySql(Statements statements) throws SQLException {
 			String sql = "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?";
-			return !statements.query(sql, ResultSet::getRow, this.name).isEmpty();
+			return statements.finds(sql, this.name);
 		}
 
 		boolean exists(Statements statements) throws SQLException {
 			try {
-				statements.query("SELECT %s FROM %s WHERE 1 = 0".formatted(this.columns, this.name), ResultSet::getRow);
+				statements.finds("SELECT %s FROM %s WHERE 1 = 0".formatted(this.columns, this.name));
 				return true;
 			}
 			catch (SQLException ex) {

@@ -63,14 +63,19 @@ final class Session {
 		return schema;
 	}
 
-	PreparedStatement prepare(String sql, String suffix) throws SQLException {
+	/**
+	 * Returns a prepared statement, which is created at its first use.
+	 * @param durable whether the statement is a write to PostgreSQL
+	 * @param timed whether the driver must cancel the statement after the timeout
+	 */
+	PreparedStatement prepare(String sql, boolean durable, boolean timed) throws SQLException {
 		PreparedStatement statement = this.prepared.get(sql);
 		if (statement == null) {
-			PreparedStatement created = this.connection.prepareStatement(sql + suffix);
+			PreparedStatement created = this.connection.prepareStatement(durable ? Postgres.durable(sql) : sql);
 			this.undo.push(created);
 			// H2 applies the timeout to the whole connection.
 			int before = created.getQueryTimeout();
-			created.setQueryTimeout(this.timeoutSeconds);
+			created.setQueryTimeout(timed ? this.timeoutSeconds : 0);
 			this.undo.push(() -> created.setQueryTimeout(before));
 			this.prepared.put(sql, created);
 			return created;

@@ -2,9 +2,10 @@ package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.util.List;
 
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of failure that need different handling or advice.
@@ -15,40 +16,20 @@ enum SqlFailure {
 	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, HEAD_LOCKED, DISK_FULL,
 	PACKET_LIMIT, OTHER;
 
+	/** The prefix of the SQL states that name a constant of this enum. */
+	private static final String OWN_STATE = "submarine:";
+
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
 			+ "spring.datasource.hikari.schema, or name the database in the URL for MySQL and MariaDB.";
 
-	static SQLException unconfirmed(String detail) {
-		return new SQLException(detail, "40003");
+	/** Creates an exception for a failure that the cluster has detected itself. */
+	SQLException exception(String detail) {
+		return exception(detail, null);
 	}
 
-	static SQLException connectionLimit(String detail, SQLException cause) {
-		return new SQLException(detail, "53300", cause);
-	}
-
-	static SQLException headLocked(SQLException timeout) {
-		return new SQLException(timeout.getMessage(), "55L01", timeout);
-	}
-
-	static SQLException readOnly(String detail) {
-		return new SQLException(detail, "25006");
-	}
-
-	static SQLException noTable(String detail) {
-		return new SQLException(detail, "42P01");
-	}
-
-	static SQLException restoring() {
-		return new SQLException("pg_restore is connected", "55006");
-	}
-
-	static SQLException noPrimaryKey(String detail) {
-		return new SQLException(detail, "42P10");
-	}
-
-	static SQLException competingTables(List<String> schemas) {
-		return new SQLException("schema " + String.join(" and ", schemas), "42P09");
+	SQLException exception(String detail, @Nullable SQLException cause) {
+		return new SQLException(detail, OWN_STATE + name(), cause);
 	}
 
 	/**
@@ -57,6 +38,10 @@ enum SqlFailure {
 	 * to H2.
 	 */
 	static SqlFailure of(SQLException ex) {
+		String state = String.valueOf(ex.getSQLState());
+		if (state.startsWith(OWN_STATE)) {
+			return valueOf(state.substring(OWN_STATE.length()));
+		}
 		// The drivers of MySQL and MariaDB check this limit themselves, without a code.
 		if (String.valueOf(ex.getMessage()).contains("max_allowed_packet")) {
 			return PACKET_LIMIT;
@@ -70,16 +55,13 @@ enum SqlFailure {
 			case 1040, 1203, 1226 -> CONNECTION_LIMIT;
 			case 1044, 1142, 1143 -> NO_PRIVILEGE;
 			case 1290, 1792, 1836, 3989 -> READ_ONLY;
-			default -> switch (String.valueOf(ex.getSQLState())) {
+			default -> switch (state) {
 				case "23505" -> DUPLICATE_KEY;
 				case "40001", "40P01", "90131" -> ROLLED_BACK;
 				case "53100" -> DISK_FULL;
-				case "55L01" -> HEAD_LOCKED;
-				case "55006" -> RESTORING;
 				case "57014", "55P03", "HYT00" -> TIMEOUT;
 				case "42P01", "42883", "42S02", "42S03", "42S04" -> NO_TABLE;
 				case "40003" -> UNCONFIRMED;
-				case "42P09" -> COMPETING_TABLES;
 				case "42P10" -> NO_PRIMARY_KEY;
 				case "42703", "42S22" -> NO_COLUMN;
 				case "42501", "90096" -> NO_PRIVILEGE;
@@ -92,8 +74,7 @@ enum SqlFailure {
 					.matches("(?s).*(no more connections allowed|connections exceeded).*") ? CONNECTION_LIMIT
 							: UNREACHABLE;
 				case "57P01", "57P02", "57P03", "90067" -> UNREACHABLE;
-				default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE
-						: (ex instanceof SQLTimeoutException) ? TIMEOUT : OTHER;
+				default -> state.startsWith("08") ? UNREACHABLE : (ex instanceof SQLTimeoutException) ? TIMEOUT : OTHER;
 			};
 		};
 	}
@@ -177,7 +158,7 @@ enum SqlFailure {
 			case UNREACHABLE ->
 				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
 			case NO_PRIMARY_KEY ->
-				("If the database is being restored, wait until the restore has finished. Otherwise, " + "add "
+				("If the database is being restored, wait until the restore has finished. Otherwise, add "
 						+ "the primary keys from the file %s in the jar submarine-cluster-autoconfigure.")
 					.formatted(schemaFile);
 			case UNCONFIRMED -> "Check whether the database is overloaded or cannot reach its synchronous standby. "

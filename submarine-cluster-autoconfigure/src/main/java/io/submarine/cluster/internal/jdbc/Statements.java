@@ -16,10 +16,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Executes statements one at a time on one connection, in auto-commit mode and with
@@ -42,6 +45,7 @@ final class Statements {
 
 	private final Clock clock;
 
+	@GuardedBy("this")
 	private @Nullable Session session;
 
 	private volatile @Nullable LogSql sql;
@@ -52,6 +56,7 @@ final class Statements {
 
 	private volatile @Nullable Long idleSinceNanos;
 
+	@GuardedBy("this")
 	private boolean closed;
 
 	/**
@@ -88,7 +93,7 @@ final class Statements {
 				this.direct = this.permanent && schema.isPostgres() && this.connections.isPrivate()
 						&& Postgres.isDirect(opened.connection);
 				if (this.direct) {
-					Postgres.tune(opened.connection);
+					Postgres.tune(opened.connection, this.timeoutSeconds);
 				}
 			}
 			catch (SQLException | RuntimeException ex) {
@@ -117,7 +122,7 @@ final class Statements {
 	}
 
 	/**
-	 * Executes a write, and returns the number of affected rows only if the commit is as
+	 * Executes a write, and returns whether it has changed a row only if the commit is as
 	 * durable as the database can make it.
 	 * <p>
 	 * A commit that is canceled while it waits for a synchronous standby cannot be rolled
@@ -125,47 +130,49 @@ final class Statements {
 	 * Our own timeout must still cancel statements, because each abandoned statement
 	 * would otherwise occupy a connection of the database.
 	 */
-	int update(String statement, Object... parameters) throws SQLException {
-		return write(statement, MAX_ATTEMPTS, parameters);
+	boolean update(String statement, Object... parameters) throws SQLException {
+		return write(statement, MAX_ATTEMPTS, Set.of(), parameters).changed();
 	}
 
 	/**
 	 * Returns whether a row was inserted, which is not the case if its key exists.
 	 */
 	boolean insert(String statement, Object... parameters) throws SQLException {
-		return insertUnless(Set.of(SqlFailure.DUPLICATE_KEY), statement, MAX_ATTEMPTS, parameters);
+		return write(statement, MAX_ATTEMPTS, Set.of(SqlFailure.DUPLICATE_KEY), parameters).changed();
 	}
 
 	/**
-	 * Sends an insert once, and returns {@code false} if it has lost a race.
+	 * Sends an insert once, which changes nothing if it loses a race.
 	 */
-	boolean tryInsert(String statement, Object... parameters) throws SQLException {
-		return insertUnless(Set.of(SqlFailure.DUPLICATE_KEY, SqlFailure.ROLLED_BACK), statement, 1, parameters);
+	Written tryInsert(String statement, Object... parameters) throws SQLException {
+		return write(statement, 1, Set.of(SqlFailure.DUPLICATE_KEY, SqlFailure.ROLLED_BACK), parameters);
 	}
 
-	private boolean insertUnless(Set<SqlFailure> lostRace, String statement, int attempts, Object[] parameters)
+	private Written write(String statement, int attempts, Set<SqlFailure> lostRace, Object[] parameters)
 			throws SQLException {
+		boolean postgres = connect().schema.isPostgres();
 		try {
-			return write(statement, attempts, parameters) > 0;
+			return run(statement, postgres, attempts, (prepared) -> {
+				long sent = this.clock.nanoTime();
+				Written written = postgres ? Postgres.executeWrite(prepared)
+						: new Written(prepared.executeUpdate() > 0);
+				if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
+					throw SqlFailure.UNCONFIRMED.exception("it took longer than %s s".formatted(this.timeoutSeconds));
+				}
+				return written;
+			}, parameters);
 		}
 		catch (SQLException ex) {
 			if (lostRace.contains(SqlFailure.of(ex))) {
-				return false;
+				return new Written(false);
 			}
 			throw ex;
 		}
 	}
 
-	private int write(String statement, int attempts, Object[] parameters) throws SQLException {
-		boolean postgres = connect().schema.isPostgres();
-		return run(statement, postgres, attempts, (prepared) -> {
-			long sent = this.clock.nanoTime();
-			int rows = postgres ? Postgres.executeWrite(prepared) : prepared.executeUpdate();
-			if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
-				throw SqlFailure.unconfirmed("it took longer than %s s".formatted(this.timeoutSeconds));
-			}
-			return rows;
-		}, parameters);
+	/** Returns whether a query has a result. */
+	boolean finds(String statement, Object... parameters) throws SQLException {
+		return !query(statement, ResultSet::getRow, parameters).isEmpty();
 	}
 
 	<T> List<T> query(String statement, Work<ResultSet, T> mapper, Object... parameters) throws SQLException {
@@ -185,7 +192,9 @@ final class Statements {
 		for (int attempt = 1;; attempt++) {
 			try {
 				return withSession((current) -> {
-					PreparedStatement prepared = current.prepare(statement, durable ? Postgres.DURABLE_COMMIT : "");
+					// The server's timeout does not cover a commit's wait for the
+					// standby.
+					PreparedStatement prepared = current.prepare(statement, durable, durable || !this.direct);
 					boolean large = false;
 					for (int i = 0; i < parameters.length; i++) {
 						large |= parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES;
@@ -278,6 +287,7 @@ final class Statements {
 		this.outdated = true;
 	}
 
+	@GuardedBy("this")
 	private void release() {
 		Session current = this.session;
 		this.session = null;

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -29,7 +28,7 @@ record TableSetup(String name, boolean createSchema) {
 				: List.of();
 		if (!competing.isEmpty()) {
 			logger.warn("Cluster '{}' may exist twice. {} {}", cluster,
-					SqlFailure.COMPETING_TABLES.describe(SqlFailure.competingTables(competing)),
+					SqlFailure.COMPETING_TABLES.describe(Postgres.competingTables(competing)),
 					SqlFailure.COMPETING_TABLES.remedy(schema.file(), true));
 		}
 	}
@@ -39,11 +38,11 @@ record TableSetup(String name, boolean createSchema) {
 	 */
 	private boolean provide(Statements statements, LogSql sql) throws SQLException {
 		if (statements.withConnection(Connection::isReadOnly)) {
-			throw SqlFailure.readOnly("the connection is in read-only mode");
+			throw SqlFailure.READ_ONLY.exception("the connection is in read-only mode");
 		}
 		// MySQL lets an administrator write to a replica.
 		if (statements.query("SELECT " + sql.replica, (row) -> row.getBoolean(1)).get(0)) {
-			throw SqlFailure.readOnly(LogSql.REPLICA_DETAIL);
+			throw SqlFailure.READ_ONLY.exception(LogSql.REPLICA_DETAIL);
 		}
 		boolean creates = this.createSchema && !sql.schema.isComplete(statements);
 		if (creates) {
@@ -52,14 +51,10 @@ record TableSetup(String name, boolean createSchema) {
 		sql.schema.checkWritable(statements);
 		// No cluster has an empty name, so this checks the privileges without a lock.
 		statements.tryInsert(sql.append, sql.appendParameters("", new RowId(0, 0), 0, 0, new byte[0]));
-		if (!hasHead(statements)) {
+		if (!statements.finds(LogSql.HEAD, this.name)) {
 			statements.insert(sql.insertHead, this.name);
 		}
 		return creates;
-	}
-
-	private boolean hasHead(Statements statements) throws SQLException {
-		return !statements.query(LogSql.HEAD, ResultSet::getRow, this.name).isEmpty();
 	}
 
 }

@@ -181,7 +181,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 				RowId anchor = FIRST;
 				for (int rows = 0; rows < 25;) {
 					long tag = ThreadLocalRandom.current().nextLong();
-					if (store.append(anchor, tag, writer, DATA)) {
+					if (store.append(anchor, tag, writer, DATA).changed()) {
 						confirmed.add(tag);
 						rows++;
 					}
@@ -203,7 +203,8 @@ class JdbcLogStoreTests extends LogStoreContract {
 		RowId anchor = FIRST;
 		for (int round = 0; round < 30; round++) {
 			RowId known = anchor;
-			assertThat(race(3, (id) -> () -> stores.get(id).append(known, id, 7, DATA))).containsOnlyOnce(true);
+			assertThat(race(3, (id) -> () -> stores.get(id).append(known, id, 7, DATA).changed()))
+				.containsOnlyOnce(true);
 			List<LogRow> rows = stores.get(0).poll(known.index());
 			assertThat(rows).hasSize(2);
 			anchor = rows.get(1).id();
@@ -397,7 +398,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		this.resources.push(() -> this.admin.execute("SET GLOBAL read_only = OFF"));
 		assertStartFails(true, this.url, "is read-only", "writable primary");
 		assertFails(() -> store.poll(1), Problem.READ_ONLY, false, "replica");
-		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
+		assertThat(store.append(FIRST, 2, 7, DATA).changed()).isFalse();
 		this.admin.execute("SET GLOBAL read_only = OFF");
 		append(store, FIRST, 1);
 		assertThat(store.poll(1)).hasSize(2);
@@ -444,7 +445,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		finally {
 			server.resume();
 		}
-		await().atMost(LIMIT).until(() -> store.append(FIRST, 9, 9, DATA));
+		await().atMost(LIMIT).until(() -> store.append(FIRST, 9, 9, DATA).changed());
 		assertThat(store.poll(1)).extracting(LogRow::writer).contains(9L);
 	}
 
@@ -501,7 +502,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 				freeze.complete(null);
 				thaw.join();
 			});
-			return frozen.append(inserts ? last : FIRST, 99, 7, DATA);
+			return frozen.append(inserts ? last : FIRST, 99, 7, DATA).changed();
 		});
 		assertThat(freeze).succeedsWithin(LIMIT);
 		// MySQL's protocol needs no further message after a statement has begun.
@@ -574,7 +575,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		LogStore store = open("shop", false, pool(this.url));
 		this.admin.execute("DELETE FROM submarine_head");
 		assertFails(() -> store.poll(1), Problem.MISSING_TABLES, false, "submarine_head has no row");
-		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
+		assertThat(store.append(FIRST, 2, 7, DATA).changed()).isFalse();
 		open("shop", false, pool(this.url));
 		append(store, FIRST, 1);
 	}
@@ -611,7 +612,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		HikariDataSource pool = pool(this.url);
 		LogStore store = open("shop", true, pool);
 		pool.setJdbcUrl(promoted);
-		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
+		assertThat(store.append(FIRST, 2, 7, DATA).changed()).isFalse();
 		store.reconnect();
 		append(store, FIRST, 1);
 		assertThat(store.poll(1)).hasSize(2);

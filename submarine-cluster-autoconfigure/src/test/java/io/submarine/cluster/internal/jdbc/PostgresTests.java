@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import io.submarine.cluster.testing.PostgresServer.Installation;
@@ -205,6 +206,23 @@ class PostgresTests {
 	}
 
 	@Test
+	void appendReportsTheIndexAndTheTimeOfItsRow() {
+		LogStore store = created(open("shop", this.url));
+		assertThat(store.append(FIRST, 20, 7, DATA)).isEqualTo(new Written(true, 2, store.poll(2).get(0).timeMillis()));
+	}
+
+	@Test
+	void serverCancelsABlockedPoll() throws SQLException {
+		LogStore store = created(open("shop", this.url));
+		try (Connection blocker = DriverManager.getConnection(this.url);
+				Statement statement = blocker.createStatement()) {
+			blocker.setAutoCommit(false);
+			statement.execute("LOCK TABLE submarine_log");
+			assertFails(() -> store.poll(1), Problem.UNAVAILABLE, false, "statement timeout");
+		}
+	}
+
+	@Test
 	void unrelatedWarningDoesNotFailAWrite() {
 		LogStore store = open("shop", this.url);
 		this.admin.execute(
@@ -268,7 +286,7 @@ class PostgresTests {
 		finally {
 			Files.move(saved, largeValues, StandardCopyOption.REPLACE_EXISTING);
 		}
-		assertThat(store.append(FIRST, 2, 7, ByteString.copyFrom(content))).isTrue();
+		assertThat(store.append(FIRST, 2, 7, ByteString.copyFrom(content)).changed()).isTrue();
 	}
 
 	@Test
@@ -280,7 +298,7 @@ class PostgresTests {
 			store.poll(1);
 		}
 		this.admin.execute("INSERT INTO submarine_log SELECT 'shop', i, i, 0, 0, '' FROM generate_series(12, 5000) i");
-		assertThat(store.append(new RowId(5000, 5000), 1, 7, DATA)).isTrue();
+		assertThat(store.append(new RowId(5000, 5000), 1, 7, DATA).changed()).isTrue();
 		assertThat(store.poll(5000)).hasSize(2);
 		// A session reports its statistics when it ends.
 		store.close();

@@ -37,11 +37,10 @@ public interface LogStore extends AutoCloseable {
 	 * follows the anchor.
 	 * @param anchor the last row that the caller has applied
 	 * @param tag a random number that is new for every call
-	 * @return {@code true} if the database has confirmed the commit, or {@code false} if
-	 * the row was certainly not inserted, because a condition did not hold or a race was
+	 * @return the outcome, which is unchanged if a condition did not hold or a race was
 	 * lost
 	 */
-	boolean append(RowId anchor, long tag, long writer, ByteString content);
+	Written append(RowId anchor, long tag, long writer, ByteString content);
 
 	/**
 	 * Returns the rows from the anchor's index up to {@link #POLL_ROWS} indexes after it,

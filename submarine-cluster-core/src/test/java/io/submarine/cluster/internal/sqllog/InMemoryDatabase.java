@@ -202,7 +202,18 @@ public final class InMemoryDatabase {
 
 		private @Nullable Runnable beforeCreation;
 
+		private boolean reportsRows;
+
+		private @Nullable Tables staleReads;
+
 		private long chunksRead;
+
+		private long polls;
+
+		private long announcements;
+
+		private Runnable onAnnounced = () -> {
+		};
 
 		public void setDisconnected(boolean disconnected) {
 			this.disconnected = disconnected;
@@ -241,6 +252,28 @@ public final class InMemoryDatabase {
 			this.beforeCreation = action;
 		}
 
+		/** Makes every append report its row, as PostgreSQL does. */
+		public void reportRows() {
+			this.reportsRows = true;
+		}
+
+		/** Answers polls with the present data until the connections are replaced. */
+		public void pollFormerPrimary() {
+			this.staleReads = backup();
+		}
+
+		public void deliverNotification() {
+			this.onAnnounced.run();
+		}
+
+		public long polls() {
+			return this.polls;
+		}
+
+		public long announcements() {
+			return this.announcements;
+		}
+
 		public long chunksRead() {
 			return this.chunksRead;
 		}
@@ -270,8 +303,8 @@ public final class InMemoryDatabase {
 		}
 
 		@Override
-		public boolean append(RowId anchor, long tag, long writer, ByteString content) {
-			return write((current) -> {
+		public Written append(RowId anchor, long tag, long writer, ByteString content) {
+			boolean inserted = write((current) -> {
 				if (this.delaysAppend) {
 					this.delaysAppend = false;
 					InMemoryDatabase.this.lateStatements.add(() -> insert(anchor, tag, writer, content));
@@ -279,12 +312,22 @@ public final class InMemoryDatabase {
 				}
 				return insert(anchor, tag, writer, content);
 			});
+			// Only some databases report the row, and the random tag chooses the kind.
+			return (inserted && (this.reportsRows || tag % 2 == 0))
+					? new Written(true, lastRow().id().index(), lastRow().timeMillis()) : new Written(inserted);
+		}
+
+		@Override
+		public void reconnect() {
+			this.staleReads = null;
 		}
 
 		@Override
 		public List<LogRow> poll(long anchorIndex) {
 			List<LogRow> rows = new ArrayList<>();
-			for (LogRow row : read().log.subMap(anchorIndex, true, anchorIndex + POLL_ROWS, true).values()) {
+			this.polls++;
+			Tables source = (this.staleReads != null) ? this.staleReads : read();
+			for (LogRow row : source.log.subMap(anchorIndex, true, anchorIndex + POLL_ROWS, true).values()) {
 				boolean omitted = row.id().index() == anchorIndex || row.content().size() > POLL_CONTENT_BYTES;
 				rows.add(omitted ? new LogRow(row.id(), row.writer(), row.timeMillis(), null) : row);
 			}
@@ -363,10 +406,12 @@ public final class InMemoryDatabase {
 		@Override
 		public void announce() {
 			read();
+			this.announcements++;
 		}
 
 		@Override
-		public void listen(Runnable onAnnounced) {
+		public void listen(Runnable callback) {
+			this.onAnnounced = callback;
 		}
 
 		@Override

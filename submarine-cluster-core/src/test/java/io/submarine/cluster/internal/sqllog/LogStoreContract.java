@@ -47,7 +47,7 @@ public abstract class LogStoreContract {
 		RowId anchor = last;
 		for (int i = 0; i < rows; i++) {
 			long next = anchor.index() + 1;
-			assertThat(store.append(anchor, next, 7, DATA)).isTrue();
+			assertThat(store.append(anchor, next, 7, DATA).changed()).isTrue();
 			anchor = new RowId(next, next);
 		}
 		return anchor;
@@ -60,8 +60,8 @@ public abstract class LogStoreContract {
 	@Test
 	protected void clusterWithoutALogHasNoRowsAndAcceptsNoAppend() {
 		LogStore store = prepared();
-		assertThat(store.append(FIRST, 2, 7, DATA)).isFalse();
-		assertThat(store.append(new RowId(0, 0), 2, 7, DATA)).isFalse();
+		assertThat(store.append(FIRST, 2, 7, DATA).changed()).isFalse();
+		assertThat(store.append(new RowId(0, 0), 2, 7, DATA).changed()).isFalse();
 		assertThat(store.poll(0)).isEmpty();
 		assertThat(store.firstIndex()).isZero();
 		assertThat(store.seals()).isEmpty();
@@ -97,8 +97,8 @@ public abstract class LogStoreContract {
 	@Test
 	protected void appendFollowsTheRowsOfOtherWriters() {
 		LogStore store = created(prepared());
-		assertThat(store.append(FIRST, 20, 7, DATA)).isTrue();
-		assertThat(prepared().append(FIRST, 30, Long.MAX_VALUE, ByteString.EMPTY)).isTrue();
+		assertThat(store.append(FIRST, 20, 7, DATA).changed()).isTrue();
+		assertThat(prepared().append(FIRST, 30, Long.MAX_VALUE, ByteString.EMPTY).changed()).isTrue();
 		List<LogRow> rows = store.poll(1);
 		assertThat(rows).extracting(LogRow::id).containsExactly(FIRST, new RowId(2, 20), new RowId(3, 30));
 		assertThat(rows).extracting(LogRow::writer).containsExactly(CREATOR, 7L, Long.MAX_VALUE);
@@ -106,21 +106,29 @@ public abstract class LogStoreContract {
 	}
 
 	@Test
+	protected void reportedIndexAndTimeAreThoseOfTheStoredRow() {
+		LogStore store = created(prepared());
+		append(store, FIRST, 1);
+		Written written = store.append(FIRST, 30, 8, DATA);
+		assertThat(written).isIn(new Written(true), new Written(true, 3, store.poll(3).get(0).timeMillis()));
+	}
+
+	@Test
 	protected void appendRequiresTheIndexAndTheTagOfItsAnchor() {
 		LogStore store = created(prepared());
 		append(store, FIRST, 1);
-		assertThat(store.append(new RowId(1, 2), 9, 8, DATA)).isFalse();
-		assertThat(store.append(new RowId(3, 2), 9, 8, DATA)).isFalse();
+		assertThat(store.append(new RowId(1, 2), 9, 8, DATA).changed()).isFalse();
+		assertThat(store.append(new RowId(3, 2), 9, 8, DATA).changed()).isFalse();
 		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L);
 	}
 
 	@Test
 	protected void delayedAppendCannotFollowALaterRowOfItsWriter() {
 		LogStore store = created(prepared());
-		assertThat(store.append(FIRST, 21, 7, DATA)).isTrue();
-		assertThat(store.append(FIRST, 30, 8, DATA)).isTrue();
-		assertThat(store.append(FIRST, 20, 7, DATA)).isFalse();
-		assertThat(store.append(new RowId(2, 21), 40, 7, DATA)).isTrue();
+		assertThat(store.append(FIRST, 21, 7, DATA).changed()).isTrue();
+		assertThat(store.append(FIRST, 30, 8, DATA).changed()).isTrue();
+		assertThat(store.append(FIRST, 20, 7, DATA).changed()).isFalse();
+		assertThat(store.append(new RowId(2, 21), 40, 7, DATA).changed()).isTrue();
 	}
 
 	@Test
@@ -189,7 +197,7 @@ public abstract class LogStoreContract {
 		assertThat(store.readChunk(abandoned, 0)).isNull();
 		assertThat(store.readChunk(sealed, 0)).isEqualTo(DATA);
 		assertThat(store.readChunk(uploading, 0)).isEqualTo(DATA);
-		assertThat(store.append(FIRST, 9, 8, DATA)).isFalse();
+		assertThat(store.append(FIRST, 9, 8, DATA).changed()).isFalse();
 	}
 
 	@Test

@@ -18,6 +18,8 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Limits how fast guests, rate limits and topic messages make the log grow. Anybody can
  * cause such writes, and the log keeps them for ten minutes. Every instance measures the
@@ -105,8 +107,10 @@ final class Budgets {
 
 		private final Clock clock;
 
+		@GuardedBy("this")
 		private double debt;
 
+		@GuardedBy("this")
 		private long updatedNanos;
 
 		Budget(long bytesPerSecond, long reserve, Clock clock) {

@@ -10,60 +10,54 @@ import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.server.InitialState;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
 /**
  * Creates the log of a cluster that has none, from the tables of an earlier release, from
  * a backup, or empty. Only a starting instance does so. A running instance that finds no
  * log waits, because somebody may be restoring the database.
  *
- * @param settings the settings of this instance
- * @param store the tables
- * @param earlier the tables of the earlier releases
- * @param snapshots the snapshots in the tables
- * @param scheduler the source of the time and of random IDs
+ * @param context the settings and the tables
  */
-record ClusterCreator(LogSettings settings, LogStore store, EarlierTables earlier, Snapshots snapshots,
-		Scheduler scheduler) {
+record ClusterCreator(LogContext context) {
 
 	private static final Logger logger = Loggers.get(ClusterCreator.class);
 
 	/** If several instances do this at the same time, only one inserts the first row. */
-	void createIfMissing(long writer) {
-		if (this.store.firstIndex() != 0) {
-			this.earlier.requireTakenOver();
+	void createIfMissing() {
+		LogStore store = this.context.store();
+		if (store.firstIndex() != 0) {
+			this.context.earlier().requireTakenOver();
 			return;
 		}
-		RandomGenerator random = this.scheduler.newRandom();
+		RandomGenerator random = this.context.scheduler().newRandom();
 		RowId first = new RowId(1, random.nextLong());
 		ClusterState state = initialState(random.nextLong(1, Long.MAX_VALUE));
-		if (this.snapshots.upload(first, state) && this.store.create(first.tag(), writer)) {
-			logger.info("Created cluster '{}' in the database with {} entries", this.settings.displayName(),
+		if (this.context.snapshots().upload(first, state)
+				&& store.create(first.tag(), this.context.identity().writer())) {
+			logger.info("Created cluster '{}' in the database with {} entries", this.context.settings().displayName(),
 					state.entryCount());
-			this.earlier.requireTakenOver();
+			this.context.earlier().requireTakenOver();
 		}
 	}
 
 	private ClusterState initialState(long history) {
-		Path file = this.settings.restoreFrom();
-		ClusterState backup = (file != null) ? readBackup(file) : null;
-		ClusterState state = this.earlier.takeOver(backup);
+		LogSettings settings = this.context.settings();
+		Path file = settings.restoreFrom();
+		ClusterState backup = (file != null) ? readBackup(file, settings) : null;
+		ClusterState state = this.context.earlier().takeOver(backup);
 		if (state == null) {
-			state = ((backup != null) ? backup : ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()))
-				.restored(0, this.scheduler.clock().wallMillis());
+			state = ((backup != null) ? backup : ClusterState.empty(settings.cluster(), DefaultLimits.limits()))
+				.restored(0, this.context.clock().wallMillis());
 		}
-		Configure.Builder configure = Configure.newBuilder()
-			.setHistory(history)
-			.setFormatLevel(this.settings.formatLevel());
-		if (!this.settings.isClient()) {
-			configure.setLimits(this.settings.limits());
+		Configure.Builder configure = Configure.newBuilder().setHistory(history).setFormatLevel(settings.formatLevel());
+		if (!settings.isClient()) {
+			configure.setLimits(settings.limits());
 		}
 		return ClusterStateMachine
 			.apply(state,
@@ -74,9 +68,9 @@ record ClusterCreator(LogSettings settings, LogStore store, EarlierTables earlie
 			.state();
 	}
 
-	private ClusterState readBackup(Path file) {
-		return InitialState.readBackup(file, this.settings.cluster(), this.settings.displayName(),
-				new SnapshotFiles(this.settings.cluster(), this.settings.formatLevel()), true);
+	private static ClusterState readBackup(Path file, LogSettings settings) {
+		return InitialState.readBackup(file, settings.cluster(), settings.displayName(),
+				new SnapshotFiles(settings.cluster(), settings.formatLevel()), true);
 	}
 
 }

@@ -69,18 +69,17 @@ final class Compactor {
 	/** The surveys that follow a snapshot must not postpone the periodic deletion. */
 	private long periodicNanos;
 
-	Compactor(Snapshots snapshots, Seal loaded, LogAppender appender, Instances instances, LogSize size,
-			Instrumentation instrumentation, Clock clock) {
-		this.snapshots = snapshots;
+	Compactor(LogContext context, Seal loaded, LogAppender appender, Instances instances, LogSize size) {
+		this.snapshots = context.snapshots();
 		this.appender = appender;
 		this.instances = instances;
 		this.size = size;
-		this.instrumentation = instrumentation;
-		this.clock = clock;
-		this.snapshotOverdue = new Trouble(clock);
-		this.deletionOverdue = new Trouble(clock);
+		this.instrumentation = context.instrumentation();
+		this.clock = context.clock();
+		this.snapshotOverdue = new Trouble(this.clock);
+		this.deletionOverdue = new Trouble(this.clock);
 		this.survey = new Survey(loaded.row().index(), List.of(loaded));
-		this.periodicNanos = clock.nanoTime() - SURVEY_NANOS;
+		this.periodicNanos = this.clock.nanoTime() - SURVEY_NANOS;
 	}
 
 	void run() {

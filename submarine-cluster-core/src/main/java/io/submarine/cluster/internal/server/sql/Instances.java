@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.protocol.InstanceReport;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.sqllog.Seal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * The running instances, as their rows show them. Ages are measured between the times of
  * rows, so an instance that is behind does not mistake the others for dead. This class is
@@ -40,16 +42,19 @@ final class Instances {
 
 	private final long self;
 
+	@GuardedBy("this")
 	private final Map<Long, Instance> known = new HashMap<>();
 
 	/**
 	 * The time that the applied rows cover. It excludes outages and steps of the
 	 * database's clock, during which a running instance cannot show itself.
 	 */
+	@GuardedBy("this")
 	private long coveredMillis;
 
 	private final boolean fromFirstRow;
 
+	@GuardedBy("this")
 	private long newestMillis;
 
 	Instances(long self, Seal loaded) {
@@ -82,11 +87,11 @@ final class Instances {
 	}
 
 	/** The database's clock can move in both directions. */
-	private boolean isLive(Instance instance) {
+	private synchronized boolean isLive(Instance instance) {
 		return Math.abs(this.newestMillis - instance.seenMillis()) <= LIVE_MILLIS;
 	}
 
-	private boolean isRemembered(Instance instance) {
+	private synchronized boolean isRemembered(Instance instance) {
 		return this.coveredMillis - instance.coveredMillis() <= REMEMBERED_MILLIS;
 	}
 
@@ -99,8 +104,12 @@ final class Instances {
 		return this.fromFirstRow || this.coveredMillis > LIVE_MILLIS;
 	}
 
+	int count() {
+		return live().size();
+	}
+
 	boolean isAlone() {
-		return live().size() <= 1;
+		return count() <= 1;
 	}
 
 	boolean isHousekeeper() {

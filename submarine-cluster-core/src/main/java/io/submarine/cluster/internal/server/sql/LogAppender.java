@@ -16,9 +16,12 @@ import io.submarine.cluster.internal.protocol.InstanceReport;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.RowContent;
+import io.submarine.cluster.internal.sqllog.LogRow;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
+import io.submarine.cluster.internal.sqllog.RowId;
+import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 
@@ -193,8 +196,11 @@ final class LogAppender {
 				&& (attempt < 2 || now() - sent < ATTEMPTS_NANOS); attempt++) {
 			long tag = this.tags.nextLong();
 			this.follower.expect(tag, content);
-			if (this.store.append(this.follower.anchor(), tag, this.writer, content)) {
-				return awaitOwnRow();
+			RowId anchor = this.follower.anchor();
+			Written written = this.store.append(anchor, tag, this.writer, content);
+			if (written.changed()) {
+				return awaitOwnRow(anchor,
+						new LogRow(new RowId(written.index(), tag), this.writer, written.timeMillis(), content));
 			}
 			// The anchor is gone, an earlier statement of this instance has arrived late,
 			// or another instance has won a race.
@@ -208,10 +214,10 @@ final class LogAppender {
 		throw mismatch("The database does not accept this instance's rows.", false);
 	}
 
-	private AppliedRow awaitOwnRow() {
+	private AppliedRow awaitOwnRow(RowId anchor, LogRow confirmedRow) {
 		try {
 			for (int i = 0; i < MAX_POLLS_FOR_OWN_ROW; i++) {
-				AppliedRow row = this.follower.awaitExpected();
+				AppliedRow row = this.follower.awaitExpected(anchor, confirmedRow);
 				if (row != null) {
 					return row;
 				}

@@ -69,10 +69,9 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 					refuse);
 		}
 		else {
-			runtime.topics()
-				.publish(request.getTopicPublish(),
-						(reply) -> DataRequests.reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver),
-						refuse);
+			runtime.topics.publish(request.getTopicPublish(),
+					(reply) -> DataRequests.reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver),
+					refuse);
 		}
 	}
 
@@ -87,7 +86,7 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 	}
 
 	private void submit(LogRuntime runtime, CallRequest request, ReplyReceiver receiver) {
-		DataRequests requests = runtime.requests();
+		DataRequests requests = runtime.requests;
 		Refusal invalid = CommandText.isValid(request.getCommand()) ? requests.check(request)
 				: DataRequests.NOT_UNICODE;
 		requests.submit(request, (invalid != null) ? invalid : this.status.now().writeRefusal(), receiver);
@@ -95,10 +94,10 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 
 	private void query(LogRuntime runtime, CallRequest request, ReplyReceiver receiver) {
 		Query query = request.getQuery();
-		if (!query.getAwaitDeletion().isEmpty() || query.getMinRevision() > runtime.replica().state().revision()) {
-			runtime.poller().hurry();
+		if (!query.getAwaitDeletion().isEmpty() || query.getMinRevision() > runtime.replica.state().revision()) {
+			runtime.poller.hurry();
 		}
-		runtime.requests().query(request, this.status.now(), this::stalenessMillis, UnaryOperator.identity(), receiver);
+		runtime.requests.query(request, this.status.now(), this::stalenessMillis, UnaryOperator.identity(), receiver);
 	}
 
 	private StatusReply statusReply() {
@@ -120,21 +119,21 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		LogRuntime runtime = runtime(request.getDataSet());
-		return (runtime != null) ? runtime.requests().scan(request, this.status::now, receiver)
+		return (runtime != null) ? runtime.requests.scan(request, this.status::now, receiver)
 				: DataRequests.refuse(refusal(), receiver);
 	}
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		LogRuntime runtime = runtime(request.getDataSet());
-		return (runtime != null) ? runtime.requests().feed(request, this.status::now, receiver)
+		return (runtime != null) ? runtime.requests.feed(request, this.status::now, receiver)
 				: DataRequests.refuse(refusal(), receiver);
 	}
 
 	@Override
 	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
 		LogRuntime runtime = runtime(request.getDataSet());
-		return (runtime != null) ? runtime.topics().relay().listen(request, receiver)
+		return (runtime != null) ? runtime.topics.relay().listen(request, receiver)
 				: DataRequests.refuse(refusal(), receiver);
 	}
 
@@ -166,7 +165,7 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 	@Override
 	public @Nullable Refusal budgetRefusal(Command command) {
 		LogRuntime runtime = runtime(0);
-		return (runtime != null) ? runtime.budgets().refusal(command, runtime.replica().state()) : null;
+		return (runtime != null) ? runtime.budgets.refusal(command, runtime.replica.state()) : null;
 	}
 
 	@Override
@@ -177,31 +176,31 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 	@Override
 	public @Nullable Entry localGet(String key) {
 		LogRuntime runtime = runtime(0);
-		return (runtime != null) ? runtime.replica().state().get(key) : null;
+		return (runtime != null) ? runtime.replica.state().get(key) : null;
 	}
 
 	@Override
 	public long localRevision() {
 		LogRuntime runtime = runtime(0);
-		return (runtime != null) ? runtime.replica().state().revision() : 0;
+		return (runtime != null) ? runtime.replica.state().revision() : 0;
 	}
 
 	@Override
 	public long localChangesAfter(long revision) {
 		LogRuntime runtime = runtime(0);
-		return (runtime != null) ? runtime.replica().state().changesAfter(revision) : 0;
+		return (runtime != null) ? runtime.replica.state().changesAfter(revision) : 0;
 	}
 
 	@Override
 	public boolean isBehind() {
 		LogRuntime runtime = runtime(0);
-		return runtime == null || runtime.follower().isBehind(this.lifecycle.reloads() > 0);
+		return runtime == null || runtime.follower.isBehind(this.lifecycle.reloads() > 0);
 	}
 
 	@Override
 	public long stalenessMillis() {
 		LogRuntime runtime = runtime(0);
-		return (runtime != null) ? TimeUnit.NANOSECONDS.toMillis(runtime.follower().stalenessNanos()) : Long.MAX_VALUE;
+		return (runtime != null) ? TimeUnit.NANOSECONDS.toMillis(runtime.follower.stalenessNanos()) : Long.MAX_VALUE;
 	}
 
 }

@@ -1,21 +1,22 @@
 package io.submarine.cluster.internal.server.sql;
 
 import io.submarine.cluster.internal.server.Instrumentation;
+import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
 /**
- * What the runtimes of one started server share.
+ * What the components of one server share.
  *
  * @param settings the settings
  * @param store the tables
+ * @param earlier the tables of the earlier releases
  * @param identity what this process reports about itself
- * @param threads the loops and pools
  * @param instrumentation the receiver of measurements
  * @param scheduler the source of the time and of random numbers
  */
-record LogContext(LogSettings settings, LogStore store, Identity identity, LogThreads threads,
+record LogContext(LogSettings settings, LogStore store, EarlierTables earlier, Identity identity,
 		Instrumentation instrumentation, Scheduler scheduler) {
 
 	Clock clock() {

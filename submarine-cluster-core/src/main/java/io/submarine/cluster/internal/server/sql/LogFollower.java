@@ -101,12 +101,17 @@ final class LogFollower {
 	}
 
 	/**
-	 * Returns the expected row, and polls for it unless another thread has applied it.
-	 * @return the row, or {@code null} if it is not visible
+	 * Applies the expected row unless another thread has done so. That takes a poll
+	 * unless the row directly follows the anchor whose existence its append has checked.
+	 * @param checked the anchor of the append
+	 * @param row the row as the database has confirmed it, with the index 0 if unknown
+	 * @return the applied row, or {@code null} if it is not visible
 	 */
-	@Nullable AppliedRow awaitExpected() {
+	@Nullable AppliedRow awaitExpected(RowId checked, LogRow row) {
+		boolean applied = false;
 		this.lock.lock();
 		try {
+			applied = this.anchor.equals(checked) && row.id().index() == checked.index() + 1 && apply(row);
 			if (expected() == null) {
 				poll();
 			}
@@ -114,6 +119,9 @@ final class LogFollower {
 		}
 		finally {
 			this.lock.unlock();
+			if (applied) {
+				this.listener.published();
+			}
 		}
 	}
 
@@ -135,8 +143,7 @@ final class LogFollower {
 			while (!this.end.hasHappened()) {
 				long begun = this.clock.nanoTime();
 				this.trouble.attempting();
-				List<LogRow> rows = this.store.poll(this.anchor.index());
-				Page page = apply(rows);
+				Page page = apply(fetch());
 				this.trouble.succeeded();
 				if (page == Page.LAST) {
 					if (stalenessNanos() > MAX_LAG_NANOS) {
@@ -163,8 +170,25 @@ final class LogFollower {
 		}
 	}
 
+	/**
+	 * After a failover, the connection for polls may still lead to the former primary,
+	 * which lacks the rows that this instance has appended since.
+	 */
+	private List<LogRow> fetch() {
+		List<LogRow> rows = this.store.poll(this.anchor.index());
+		if (lacksAnchor(rows)) {
+			this.store.reconnect();
+			return this.store.poll(this.anchor.index());
+		}
+		return rows;
+	}
+
+	private boolean lacksAnchor(List<LogRow> rows) {
+		return rows.isEmpty() || !rows.get(0).id().equals(this.anchor);
+	}
+
 	private Page apply(List<LogRow> rows) {
-		if (rows.isEmpty() || !rows.get(0).id().equals(this.anchor)) {
+		if (lacksAnchor(rows)) {
 			this.end.report(Ending.Kind.ANCHOR_MISSING,
 					"row %s, which it has applied, is no longer in the table submarine_log"
 						.formatted(this.anchor.index()));

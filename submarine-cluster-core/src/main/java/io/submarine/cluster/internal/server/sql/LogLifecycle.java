@@ -3,8 +3,10 @@ package io.submarine.cluster.internal.server.sql;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 import org.jspecify.annotations.Nullable;
@@ -12,14 +14,11 @@ import org.slf4j.Logger;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.server.Instrumentation;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.support.concurrent.Scheduler;
 
 /**
  * Starts and stops the runtime, and replaces it when the state must be loaded again. This
@@ -36,17 +35,11 @@ final class LogLifecycle {
 
 	private static final Logger logger = Loggers.get(LogLifecycle.class);
 
+	private final LogContext context;
+
 	private final LogSettings settings;
 
 	private final LogStore store;
-
-	private final EarlierTables earlier;
-
-	private final Identity identity;
-
-	private final Instrumentation instrumentation;
-
-	private final Scheduler scheduler;
 
 	private final Runnable startupCheck;
 
@@ -64,14 +57,10 @@ final class LogLifecycle {
 	 * Creates a stopped lifecycle.
 	 * @param onChange called whenever the status may have changed. It must not block
 	 */
-	LogLifecycle(LogSettings settings, LogStore store, EarlierTables earlier, Identity identity,
-			Instrumentation instrumentation, Scheduler scheduler, Runnable startupCheck, Runnable onChange) {
-		this.settings = settings;
-		this.store = store;
-		this.earlier = earlier;
-		this.identity = identity;
-		this.instrumentation = instrumentation;
-		this.scheduler = scheduler;
+	LogLifecycle(LogContext context, Runnable startupCheck, Runnable onChange) {
+		this.context = context;
+		this.settings = context.settings();
+		this.store = context.store();
 		this.startupCheck = startupCheck;
 		this.onChange = onChange;
 	}
@@ -101,30 +90,29 @@ final class LogLifecycle {
 	 * run first and may use the cluster from other threads.
 	 */
 	void prepare() {
-		if (phase().context() == null) {
+		if (phase().threads() == null) {
 			this.store.prepare();
 		}
 	}
 
 	/** Returns when this instance has applied the log and has appended to it. */
 	synchronized void start() {
-		if (phase().context() != null) {
+		if (phase().threads() != null) {
 			return;
 		}
-		LogThreads threads = LogThreads.create(this.settings.cluster(), this.scheduler);
-		LogContext context = new LogContext(this.settings, this.store, this.identity, threads, this.instrumentation,
-				this.scheduler);
+		LogThreads threads = LogThreads.create(this.settings.cluster(), this.context.scheduler());
 		try {
-			LogRuntime runtime = loadAtStartup(context);
-			run(context, runtime, Phase.STOPPED);
-			threads.polls().start(List.of(() -> withRuntime((current) -> current.poller().tick())));
+			LogRuntime runtime = loadAtStartup(threads);
+			run(threads, runtime, Phase.STOPPED);
+			threads.polls().start(List.of(() -> withRuntime((current) -> current.poller.tick())));
 			threads.ticks().start(List.of(() -> withRuntime(LogRuntime::tick), this::updateStatus));
-			threads.maintenance().repeat(this::compact, Compactor.INTERVAL_NANOS);
-			this.store.listen(threads.polls()::tickSoon);
+			threads.maintenance()
+				.repeat(() -> ifLoaded((current) -> current.compactor.run()), Compactor.INTERVAL_NANOS);
+			this.store.listen(() -> ifLoaded((current) -> current.poller.announced()));
 			awaitUniqueAddress(runtime);
 		}
 		catch (RuntimeException | Error ex) {
-			stop(context);
+			stop(threads);
 			throw ex;
 		}
 	}
@@ -139,22 +127,18 @@ final class LogLifecycle {
 		return Long.MAX_VALUE;
 	}
 
-	private void compact() {
-		LogRuntime runtime = phase().runtime();
-		if (runtime != null) {
-			runtime.compactor().run();
-		}
+	private void ifLoaded(Consumer<LogRuntime> action) {
+		Optional.ofNullable(phase().runtime()).ifPresent(action);
 	}
 
-	private LogRuntime loadAtStartup(LogContext context) {
-		long begun = context.clock().nanoTime();
+	private LogRuntime loadAtStartup(LogThreads threads) {
+		long begun = this.context.clock().nanoTime();
 		LogLimiter waitWarning = new LogLimiter();
 		for (int attempt = 1;; attempt++) {
 			LogStoreException failure;
 			try {
-				new ClusterCreator(this.settings, this.store, this.earlier, context.snapshots(), this.scheduler)
-					.createIfMissing(this.identity.writer());
-				return load(context);
+				new ClusterCreator(this.context).createIfMissing();
+				return load(threads);
 			}
 			catch (UnsuitableInstanceException ex) {
 				throw startFailure(ex);
@@ -162,8 +146,8 @@ final class LogLifecycle {
 			catch (LogStoreException ex) {
 				failure = ex;
 			}
-			if (failure.problem() != Problem.UNAVAILABLE
-					|| (attempt > 1 && context.clock().nanoTime() - begun > this.settings.startupTimeout().toNanos())) {
+			if (failure.problem() != Problem.UNAVAILABLE || (attempt > 1
+					&& this.context.clock().nanoTime() - begun > this.settings.startupTimeout().toNanos())) {
 				throw startFailure(failure);
 			}
 			if (attempt > 1 && waitWarning.once()) {
@@ -184,13 +168,13 @@ final class LogLifecycle {
 
 	private void pause(Duration duration) {
 		this.startupCheck.run();
-		this.scheduler.park(duration);
+		this.context.scheduler().park(duration);
 	}
 
-	private LogRuntime load(LogContext context) {
+	private LogRuntime load(LogThreads threads) {
 		LogRuntime runtime;
 		try {
-			runtime = LogRuntime.load(context, this::wasRecentlyInDoubt);
+			runtime = LogRuntime.load(this.context, threads, this::wasRecentlyInDoubt);
 		}
 		catch (OutOfMemoryError ex) {
 			throw new UnsuitableInstanceException(
@@ -199,7 +183,7 @@ final class LogLifecycle {
 						.formatted(this.settings.heapBytes() >> 20),
 					ex);
 		}
-		Ending ending = runtime.end().get();
+		Ending ending = runtime.end.get();
 		if (ending != null) {
 			String message = "This instance cannot load the cluster's state, because %s.".formatted(ending.reason());
 			throw (ending.kind() == Ending.Kind.PERMANENT) ? new UnsuitableInstanceException(message, null)
@@ -210,7 +194,7 @@ final class LogLifecycle {
 
 	private boolean wasRecentlyInDoubt() {
 		Long doubted = this.doubtedNanos;
-		return doubted != null && this.scheduler.clock().nanoTime() - doubted < RELOAD_MEMORY_NANOS;
+		return doubted != null && this.context.clock().nanoTime() - doubted < RELOAD_MEMORY_NANOS;
 	}
 
 	/**
@@ -218,20 +202,20 @@ final class LogLifecycle {
 	 * times out, or a running one, whose next row makes this instance change its ID.
 	 */
 	private void awaitUniqueAddress(LogRuntime runtime) {
-		while (runtime.instances().isTaken(this.identity.address()) && !runtime.end().hasHappened()
+		while (runtime.instances.isTaken(this.context.identity().address()) && !runtime.end.hasHappened()
 				&& runtime.problem() == null) {
-			runtime.appender().reportSoon();
+			runtime.appender.reportSoon();
 			pause(ADDRESS_CHECK);
 		}
 	}
 
-	private void run(LogContext context, LogRuntime runtime, Phase expected) {
-		Phase running = new Phase(context, runtime, null, false);
+	private void run(LogThreads threads, LogRuntime runtime, Phase expected) {
+		Phase running = new Phase(threads, runtime, null, false);
 		if (change(expected, running)) {
-			runtime.end().whenReported((ending) -> ended(running, runtime, ending));
+			runtime.end.whenReported((ending) -> ended(running, runtime, ending));
 		}
 		else {
-			runtime.end().report(Ending.Kind.STOPPED, "it has been stopped");
+			runtime.end.report(Ending.Kind.STOPPED, "it has been stopped");
 		}
 	}
 
@@ -243,27 +227,27 @@ final class LogLifecycle {
 	}
 
 	private void ended(Phase running, LogRuntime runtime, Ending ending) {
-		LogContext context = Objects.requireNonNull(running.context());
+		LogThreads threads = Objects.requireNonNull(running.threads());
 		boolean permanent = ending.kind() == Ending.Kind.PERMANENT;
 		String detail = (permanent ? "This instance has stopped taking part in the cluster, because %s."
 				: "This instance is loading the cluster's state again, because %s.")
 			.formatted(ending.reason());
-		Phase next = new Phase(context, null, detail, permanent);
+		Phase next = new Phase(threads, null, detail, permanent);
 		if (ending.kind() == Ending.Kind.STOPPED || !change(running, next)) {
 			return;
 		}
 		// The reporting thread holds the follower's lock, and the callbacks of the
 		// waiting calls run the client's code.
-		context.threads().timer().execute(() -> runtime.close(RequestRefusals.unavailable(detail)));
+		threads.timer().execute(() -> runtime.close(RequestRefusals.unavailable(detail)));
 		if (permanent) {
 			logGivingUp(detail);
 			return;
 		}
 		if (ending.kind() == Ending.Kind.STATE_IN_DOUBT) {
-			this.doubtedNanos = context.clock().nanoTime();
+			this.doubtedNanos = this.context.clock().nanoTime();
 		}
-		long lastIndex = (ending.kind() == Ending.Kind.ANCHOR_MISSING) ? runtime.follower().anchor().index() : 0;
-		context.threads().writer().execute(() -> reload(next, lastIndex));
+		long lastIndex = (ending.kind() == Ending.Kind.ANCHOR_MISSING) ? runtime.follower.anchor().index() : 0;
+		threads.writer().execute(() -> reload(next, lastIndex));
 	}
 
 	/**
@@ -271,7 +255,7 @@ final class LogLifecycle {
 	 * @param missingIndex the index of the anchor that has disappeared, or 0
 	 */
 	private void reload(Phase reloading, long missingIndex) {
-		LogContext context = Objects.requireNonNull(reloading.context());
+		LogThreads threads = Objects.requireNonNull(reloading.threads());
 		try {
 			long firstIndex = this.store.firstIndex();
 			if (firstIndex == 0) {
@@ -280,24 +264,24 @@ final class LogLifecycle {
 								+ "Restore the tables, or start an instance, which creates a new cluster.",
 						false, null);
 			}
-			LogRuntime runtime = load(context);
+			LogRuntime runtime = load(threads);
 			this.reloads.incrementAndGet();
 			if (firstIndex <= missingIndex) {
 				reportDataLoss(missingIndex);
 			}
-			run(context, runtime, reloading);
+			run(threads, runtime, reloading);
 		}
 		catch (UnsuitableInstanceException ex) {
 			String detail = "This instance has stopped taking part in the cluster. " + ex.getMessage();
-			if (change(reloading, new Phase(context, null, detail, true))) {
+			if (change(reloading, new Phase(threads, null, detail, true))) {
 				logGivingUp(detail);
 			}
 		}
 		catch (RuntimeException ex) {
-			Phase next = new Phase(context, null,
+			Phase next = new Phase(threads, null,
 					"This instance cannot load the cluster's state again. " + ex.getMessage(), false);
 			if (change(reloading, next)) {
-				context.threads().writer().schedule(() -> reload(next, missingIndex), RETRY);
+				threads.writer().schedule(() -> reload(next, missingIndex), RETRY);
 			}
 		}
 	}
@@ -315,24 +299,24 @@ final class LogLifecycle {
 	}
 
 	synchronized void stop() {
-		LogContext context = phase().context();
+		LogThreads threads = phase().threads();
 		LogRuntime runtime = phase().runtime();
 		if (runtime != null && runtime.problem() == null) {
 			LogThreads.await(runtime.leave());
 		}
-		stop(context);
+		stop(threads);
 	}
 
-	private void stop(@Nullable LogContext context) {
+	private void stop(@Nullable LogThreads threads) {
 		// A reload can install a runtime at any time, which must then be closed too.
 		LogRuntime runtime = Objects.requireNonNull(this.phase.getAndSet(Phase.STOPPED)).runtime();
 		this.onChange.run();
 		if (runtime != null) {
-			runtime.end().report(Ending.Kind.STOPPED, "it has been stopped");
+			runtime.end.report(Ending.Kind.STOPPED, "it has been stopped");
 			runtime.close(RequestRefusals.unavailable("this instance is stopping"));
 		}
-		if (context != null) {
-			context.threads().close();
+		if (threads != null) {
+			threads.close();
 		}
 		this.store.close();
 	}
@@ -340,12 +324,12 @@ final class LogLifecycle {
 	/**
 	 * The state of the lifecycle.
 	 *
-	 * @param context the shared parts, or {@code null} if the server is stopped
+	 * @param threads the threads, or {@code null} if the server is stopped
 	 * @param runtime the runtime, or {@code null} if no state is loaded
 	 * @param detail why no state is loaded, or {@code null} if a state is loaded
 	 * @param failed whether the instance has given up
 	 */
-	record Phase(@Nullable LogContext context, @Nullable LogRuntime runtime, @Nullable String detail, boolean failed) {
+	record Phase(@Nullable LogThreads threads, @Nullable LogRuntime runtime, @Nullable String detail, boolean failed) {
 
 		static final Phase STOPPED = new Phase(null, null, "The cluster is not running on this instance.", false);
 

@@ -1,12 +1,14 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.server.read.ReadIndexSource;
+import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -42,32 +44,50 @@ final class LogPoller implements ReadIndexSource {
 
 	private final LogAppender appender;
 
+	private final Instances instances;
+
+	private final LogStore store;
+
 	private final Loop loop;
 
 	private final Ticker ticker;
 
-	private final BooleanSupplier notified;
+	private final AtomicBoolean announced = new AtomicBoolean();
 
 	private volatile long hurriedNanos;
 
-	/**
-	 * Creates a poller.
-	 * @param ticker the ticker that calls {@link #tick} on the given loop
-	 * @param notified returns whether notifications are being received
-	 */
-	LogPoller(LogFollower follower, LogAppender appender, Loop loop, Ticker ticker, BooleanSupplier notified) {
-		this.notified = notified;
+	private volatile long polledNanos;
+
+	LogPoller(LogFollower follower, LogAppender appender, Instances instances, LogStore store, LogThreads threads) {
 		this.follower = follower;
 		this.appender = appender;
-		this.loop = loop;
-		this.ticker = ticker;
-		this.hurriedNanos = loop.clock().nanoTime() - HURRY_NANOS;
+		this.instances = instances;
+		this.store = store;
+		this.loop = threads.reader();
+		this.ticker = threads.polls();
+		this.hurriedNanos = this.loop.clock().nanoTime() - HURRY_NANOS;
+		this.polledNanos = this.hurriedNanos;
+	}
+
+	/**
+	 * Returns the minimum time between two notifications, and between the polls that they
+	 * cause. It grows by a millisecond with each further listener, because all of them
+	 * query the same database.
+	 */
+	static long spacingNanos(Instances instances) {
+		return Math.min(MIN_INTERVAL_NANOS, TimeUnit.MILLISECONDS.toNanos(instances.count() - 2L));
+	}
+
+	/** Polls soon, because an instance has announced a row. */
+	void announced() {
+		long delay = this.polledNanos + spacingNanos(this.instances) - this.loop.clock().nanoTime();
+		this.loop.scheduleOnce(this.announced, this::poll, Math.max(0, delay));
 	}
 
 	/** Polls, and returns the nanoseconds until the next poll is due. */
 	long tick() {
 		boolean hurried = poll() && this.loop.clock().nanoTime() - this.hurriedNanos < HURRY_NANOS;
-		return hurried ? 0 : this.notified.getAsBoolean() ? MAX_INTERVAL_NANOS : INTERVAL_NANOS;
+		return hurried ? 0 : this.store.isListening() ? MAX_INTERVAL_NANOS : INTERVAL_NANOS;
 	}
 
 	/** Polls frequently for a moment, because a caller waits for another instance. */
@@ -87,6 +107,7 @@ final class LogPoller implements ReadIndexSource {
 	}
 
 	private boolean poll() {
+		this.polledNanos = this.loop.clock().nanoTime();
 		try {
 			return this.follower.poll();
 		}

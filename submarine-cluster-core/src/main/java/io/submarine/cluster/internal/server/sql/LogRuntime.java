@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -59,59 +58,55 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 
 	private static final Logger logger = Loggers.get(LogRuntime.class);
 
+	final Ending.Holder end = new Ending.Holder();
+
+	final Replica replica;
+
+	final Instances instances;
+
+	final LogFollower follower;
+
+	final LogAppender appender;
+
+	final LogPoller poller;
+
+	final StateReader reader;
+
+	final Budgets budgets;
+
+	final LogTopics topics;
+
+	final Compactor compactor;
+
+	final DataRequests requests;
+
 	private final LogContext context;
-
-	private final Ending.Holder end = new Ending.Holder();
-
-	private final Replica replica;
-
-	private final Instances instances;
 
 	private final LogSize size;
 
-	private final LogFollower follower;
-
-	private final LogAppender appender;
-
-	private final LogPoller poller;
-
 	private final GroupCommit commits;
-
-	private final StateReader reader;
-
-	private final Budgets budgets;
-
-	private final LogTopics topics;
 
 	private final ApplyEffects effects;
 
 	private final Housekeeper housekeeper;
 
-	private final Compactor compactor;
-
 	private final StateChecksums checksums;
 
 	private final StateComparison comparison;
 
-	private final DataRequests requests;
-
-	private final AtomicBoolean announcing = new AtomicBoolean();
+	private final Announcer announcer;
 
 	/** The index at which this instance had caught up, or 0 while it replays the log. */
 	private volatile long joinedIndex;
 
-	private long announcedNanos;
-
-	private LogRuntime(LogContext context, Snapshots.Loaded loaded, BooleanSupplier reloaded) {
+	private LogRuntime(LogContext context, LogThreads threads, Snapshots.Loaded loaded, BooleanSupplier reloaded) {
 		LogSettings settings = context.settings();
-		LogThreads threads = context.threads();
 		Instrumentation instrumentation = context.instrumentation();
 		Clock clock = context.clock();
 		RandomGenerator random = context.scheduler().newRandom();
 		long writer = context.identity().writer();
 		RowId anchor = loaded.seal().row();
 		this.context = context;
-		this.announcedNanos = clock.nanoTime();
 		this.replica = new Replica(loaded.state());
 		this.replica.publish(loaded.state(), anchor.index());
 		this.instances = new Instances(writer, loaded.seal());
@@ -120,8 +115,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 				clock);
 		this.appender = new LogAppender(context.store(), this.follower, writer, this, this.end, threads.writer(),
 				random);
-		this.poller = new LogPoller(this.follower, this.appender, threads.reader(), threads.polls(),
-				context.store()::isListening);
+		this.poller = new LogPoller(this.follower, this.appender, this.instances, context.store(), threads);
+		this.announcer = new Announcer(context.store(), this.instances, threads.writer());
 		this.commits = new GroupCommit(settings.writes(), threads.timer(),
 				new CommandWriter(this.appender, this.replica, instrumentation));
 		this.reader = new StateReader(this.replica, () -> this.replica.state().history(), this.poller,
@@ -134,11 +129,9 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		// A restore numbers session events again, so each load needs its own series.
 		this.effects = new ApplyEffects(relay, (state) -> relay.id(), instrumentation);
 		this.housekeeper = new Housekeeper(context, this.replica, this.instances, this.appender, this.commits);
-		this.compactor = new Compactor(context.snapshots(), loaded.seal(), this.appender, this.instances, this.size,
-				instrumentation, clock);
+		this.compactor = new Compactor(context, loaded.seal(), this.appender, this.instances, this.size);
 		this.checksums = new StateChecksums(() -> !this.instances.isAlone(), threads.maintenance());
-		this.comparison = new StateComparison(this.checksums, this.instances, settings.formatLevel(), reloaded,
-				this.end, instrumentation);
+		this.comparison = new StateComparison(context, this.checksums, this.instances, reloaded, this.end);
 		this.requests = new DataRequests(MAX_COMMAND_BYTES, this.replica, this.commits, this.reader, instrumentation,
 				clock);
 	}
@@ -150,8 +143,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	 * @return the runtime, which may already have ended
 	 * @throws LogStoreException if a statement fails
 	 */
-	static LogRuntime load(LogContext context, BooleanSupplier reloaded) {
-		LogRuntime runtime = new LogRuntime(context, context.snapshots().loadNewest(), reloaded);
+	static LogRuntime load(LogContext context, LogThreads threads, BooleanSupplier reloaded) {
+		LogRuntime runtime = new LogRuntime(context, threads, context.snapshots().loadNewest(), reloaded);
 		runtime.join();
 		return runtime;
 	}
@@ -241,22 +234,7 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	@Override
 	public void confirmed(AppliedRow row) {
 		this.effects.countEvents(row.applied().replies());
-		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
-		if (awaited && !this.instances.isAlone()) {
-			// Each notification holds a server-wide lock, and wakes all other instances.
-			long delay = this.announcedNanos + LogPoller.MIN_INTERVAL_NANOS - this.context.clock().nanoTime();
-			this.context.threads().writer().scheduleOnce(this.announcing, this::announce, Math.max(0, delay));
-		}
-	}
-
-	private void announce() {
-		this.announcedNanos = this.context.clock().nanoTime();
-		try {
-			this.context.store().announce();
-		}
-		catch (LogStoreException ex) {
-			logger.debug("Failed to notify the other instances, which find the row with their next poll", ex);
-		}
+		this.announcer.confirmed(row);
 	}
 
 	/** Runs the periodic checks, and returns the nanoseconds until the next call. */
@@ -316,50 +294,6 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		return new DatabaseView(problem(), Duration.ofNanos(this.follower.stalenessNanos()),
 				Math.max(0, this.replica.appliedIndex() - first + 1), this.size.bytesAfter(first),
 				(newest != null) ? Instant.ofEpochMilli(newest.timeMillis()) : null, this.compactor.delay());
-	}
-
-	Ending.Holder end() {
-		return this.end;
-	}
-
-	Replica replica() {
-		return this.replica;
-	}
-
-	Instances instances() {
-		return this.instances;
-	}
-
-	LogFollower follower() {
-		return this.follower;
-	}
-
-	LogAppender appender() {
-		return this.appender;
-	}
-
-	LogPoller poller() {
-		return this.poller;
-	}
-
-	StateReader reader() {
-		return this.reader;
-	}
-
-	Budgets budgets() {
-		return this.budgets;
-	}
-
-	LogTopics topics() {
-		return this.topics;
-	}
-
-	Compactor compactor() {
-		return this.compactor;
-	}
-
-	DataRequests requests() {
-		return this.requests;
 	}
 
 }

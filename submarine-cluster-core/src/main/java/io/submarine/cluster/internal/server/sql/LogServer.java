@@ -62,10 +62,9 @@ public final class LogServer implements MonitoredServer {
 		this.settings = settings;
 		this.identity = new Identity(settings, scheduler.newRandom());
 		this.listenerThread = scheduler.newPool("cluster-log-status-" + settings.cluster(), 1);
-		this.lifecycle = new LogLifecycle(settings, store, earlier, this.identity, this.instrumentation, scheduler,
-				startupCheck, this::updateStatus);
-		this.status = new LogStatus(settings, this.identity, this.lifecycle::phase,
-				new SerialExecutor(this.listenerThread));
+		LogContext context = new LogContext(settings, store, earlier, this.identity, this.instrumentation, scheduler);
+		this.lifecycle = new LogLifecycle(context, startupCheck, this::updateStatus);
+		this.status = new LogStatus(context, this.lifecycle::phase, new SerialExecutor(this.listenerThread));
 		this.calls = new LogCalls(this.lifecycle, this.status, this.identity);
 	}
 
@@ -129,7 +128,7 @@ public final class LogServer implements MonitoredServer {
 
 	@Override
 	public boolean isRunning() {
-		return this.lifecycle.phase().context() != null;
+		return this.lifecycle.phase().threads() != null;
 	}
 
 	@Override
@@ -158,7 +157,7 @@ public final class LogServer implements MonitoredServer {
 		this.identity.setDrained(avoid);
 		LogRuntime runtime = runtime();
 		if (runtime != null) {
-			runtime.appender().reportSoon();
+			runtime.appender.reportSoon();
 		}
 	}
 
@@ -184,32 +183,31 @@ public final class LogServer implements MonitoredServer {
 	@Override
 	public CompletableFuture<Void> takeSnapshot() {
 		LogLifecycle.Phase phase = this.lifecycle.phase();
-		LogContext context = phase.context();
+		LogThreads threads = phase.threads();
 		LogRuntime runtime = phase.runtime();
-		if (context == null || runtime == null) {
+		if (threads == null || runtime == null) {
 			return CompletableFuture.failedFuture(new IllegalStateException(phase.detail()));
 		}
 		// Only a new row of this instance includes the latest writes of the others.
 		CompletableFuture<Boolean> appended = new CompletableFuture<>();
-		runtime.appender().submit((row) -> {
+		runtime.appender.submit((row) -> {
 		}, (row) -> appended.complete(true),
 				(refusal) -> appended.completeExceptionally(new IllegalStateException(refusal.getMessage())));
-		return appended.thenRunAsync(runtime.compactor()::takeSnapshot, context.threads().maintenance());
+		return appended.thenRunAsync(runtime.compactor::takeSnapshot, threads.maintenance());
 	}
 
 	@Override
 	public InputStream openBackup(boolean local) {
-		LogLifecycle.Phase phase = this.lifecycle.phase();
-		LogRuntime runtime = phase.runtime();
+		LogRuntime runtime = runtime();
 		if (runtime == null) {
 			throw Backup.refused("this instance has not loaded the cluster's state", null);
 		}
-		return Backup.open(runtime.reader(), runtime.replica(), local, this.status.now().linearizableReadRefusal());
+		return Backup.open(runtime.reader, runtime.replica, local, this.status.now().linearizableReadRefusal());
 	}
 
 	@Override
 	public Optional<ReplicaView> replica() {
-		return Optional.ofNullable(runtime()).map((runtime) -> new StateView(runtime.replica().state()));
+		return Optional.ofNullable(runtime()).map((runtime) -> new StateView(runtime.replica.state()));
 	}
 
 	@Override

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Estimates the size of parts of the log from the rows that this instance has applied.
  * This class is thread-safe.
@@ -16,10 +18,13 @@ final class LogSize {
 	private static final long SAMPLE_BYTES = 64 * 1024;
 
 	/** The total size up to some of the rows, by index. */
+	@GuardedBy("this")
 	private final NavigableMap<Long, Long> samples = new TreeMap<>();
 
+	@GuardedBy("this")
 	private long total;
 
+	@GuardedBy("this")
 	private long sampled;
 
 	LogSize(long firstIndex) {

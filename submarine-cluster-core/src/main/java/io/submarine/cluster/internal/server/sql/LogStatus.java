@@ -19,6 +19,8 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Derives the status and the view of this instance from its lifecycle, and reports their
  * changes. This class is thread-safe.
@@ -40,11 +42,12 @@ final class LogStatus {
 
 	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
 
+	@GuardedBy("this")
 	private ClusterView last;
 
-	LogStatus(LogSettings settings, Identity identity, Supplier<LogLifecycle.Phase> phase, Executor listenerThread) {
-		this.settings = settings;
-		this.identity = identity;
+	LogStatus(LogContext context, Supplier<LogLifecycle.Phase> phase, Executor listenerThread) {
+		this.settings = context.settings();
+		this.identity = context.identity();
 		this.phase = phase;
 		this.listenerThread = listenerThread;
 		this.last = view(LogLifecycle.Phase.STOPPED);
@@ -66,7 +69,7 @@ final class LogStatus {
 			return AVAILABLE;
 		}
 		boolean localReads = runtime != null && this.settings.localReadsDuringOutage();
-		ClusterStatus status = (current.context() == null) ? ClusterStatus.STOPPED
+		ClusterStatus status = (current.threads() == null) ? ClusterStatus.STOPPED
 				: localReads ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
 		Refusal refusal = RequestRefusals.unavailable(detail);
 		return new ServerStatus(true, false, null, 0, status, detail, refusal, refusal, localReads ? null : refusal);
@@ -80,7 +83,7 @@ final class LogStatus {
 		ServerStatus status = status(current);
 		LogRuntime runtime = current.runtime();
 		ServerAddress leader = (runtime != null && status.status() == ClusterStatus.AVAILABLE)
-				? runtime.instances().leader() : null;
+				? runtime.instances.leader() : null;
 		RaftRole role = this.settings.isClient() ? RaftRole.CLIENT
 				: this.identity.address().equals(leader) ? RaftRole.LEADER : RaftRole.FOLLOWER;
 		if (runtime == null) {
@@ -88,8 +91,8 @@ final class LogStatus {
 					List.of(), Duration.ZERO, status.detail());
 		}
 		return new ClusterView(this.settings.cluster(), this.identity.name(), role, status.status(), leader, 0,
-				runtime.replica().state().revision(), runtime.replica().appliedIndex(), runtime.instances().servers(),
-				Duration.ofNanos(runtime.follower().stalenessNanos()), status.detail());
+				runtime.replica.state().revision(), runtime.replica.appliedIndex(), runtime.instances.servers(),
+				Duration.ofNanos(runtime.follower.stalenessNanos()), status.detail());
 	}
 
 	/** Notifies the listeners if the view has changed. */

@@ -5,7 +5,6 @@ import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.internal.protocol.InstanceReport;
 import io.submarine.cluster.internal.protocol.StateChecksum;
-import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.StateChecksums;
 
 /**
@@ -18,17 +17,15 @@ import io.submarine.cluster.internal.server.StateChecksums;
  */
 final class StateComparison {
 
+	private final LogContext context;
+
 	private final StateChecksums own;
 
 	private final Instances instances;
 
-	private final int formatLevel;
-
 	private final BooleanSupplier reloaded;
 
 	private final Ending.Holder end;
-
-	private final Instrumentation instrumentation;
 
 	private long matchedIndex;
 
@@ -37,14 +34,13 @@ final class StateComparison {
 	 * @param reloaded returns whether this instance has recently reloaded its state
 	 * because the state was in doubt
 	 */
-	StateComparison(StateChecksums own, Instances instances, int formatLevel, BooleanSupplier reloaded,
-			Ending.Holder end, Instrumentation instrumentation) {
+	StateComparison(LogContext context, StateChecksums own, Instances instances, BooleanSupplier reloaded,
+			Ending.Holder end) {
+		this.context = context;
 		this.own = own;
 		this.instances = instances;
-		this.formatLevel = formatLevel;
 		this.reloaded = reloaded;
 		this.end = end;
-		this.instrumentation = instrumentation;
 	}
 
 	void addTo(InstanceReport.Builder report) {
@@ -58,7 +54,7 @@ final class StateComparison {
 	/** Handles the report of another instance. Called by the thread that applies rows. */
 	void compare(long writer, InstanceReport report) {
 		// Another release may serialize the same state differently.
-		if (report.getFormatLevel() != this.formatLevel) {
+		if (report.getFormatLevel() != this.context.settings().formatLevel()) {
 			return;
 		}
 		long index = report.getChecksum().getIndex();
@@ -68,13 +64,13 @@ final class StateComparison {
 			}
 			else if (checksum.getIndex() == index && index > this.matchedIndex) {
 				this.matchedIndex = index;
-				this.instrumentation.stateCompared(true);
+				this.context.instrumentation().stateCompared(true);
 			}
 		}
 	}
 
 	private void differs(long writer, InstanceReport report, long index) {
-		this.instrumentation.stateCompared(false);
+		this.context.instrumentation().stateCompared(false);
 		String reason = "its state differs from the state of %s at log row %s"
 			.formatted(report.getAddress().isEmpty() ? "a client" : report.getAddress(), index);
 		if (!this.reloaded.getAsBoolean()) {

@@ -19,7 +19,7 @@ class HousekeeperTests extends LogTestSupport {
 
 	@Test
 	void statusChecksDoNotParseTheAddressesAgain() {
-		Instances instances = runtime(start("parsed")).instances();
+		Instances instances = runtime(start("parsed")).instances;
 		assertThat(instances.servers().get(0)).isSameAs(instances.servers().get(0));
 	}
 

@@ -169,12 +169,11 @@ class LogLifecycleTests extends LogTestSupport {
 	}
 
 	private static void damageState(LogInstance instance) {
-		long index = runtime(instance).replica().appliedIndex();
+		long index = runtime(instance).replica.appliedIndex();
 		Command put = Command.newBuilder().setPut(Put.newBuilder().setKey("damage")).build();
-		runtime(instance).replica()
-			.publish(ClusterStateMachine
-				.applyRow(state(instance), index, state(instance).timeMillis(), List.of(), List.of(put))
-				.state(), index);
+		runtime(instance).replica.publish(ClusterStateMachine
+			.applyRow(state(instance), index, state(instance).timeMillis(), List.of(), List.of(put))
+			.state(), index);
 	}
 
 }

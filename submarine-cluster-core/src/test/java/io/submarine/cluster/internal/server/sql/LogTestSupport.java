@@ -71,7 +71,7 @@ abstract class LogTestSupport {
 	}
 
 	static ClusterState state(LogInstance instance) {
-		return runtime(instance).replica().state();
+		return runtime(instance).replica.state();
 	}
 
 	static RowContent parse(ByteString content) {
