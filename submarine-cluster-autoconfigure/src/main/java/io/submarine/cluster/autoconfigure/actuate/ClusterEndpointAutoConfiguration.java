@@ -2,7 +2,6 @@ package io.submarine.cluster.autoconfigure.actuate;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 import io.submarine.cluster.Cluster;
@@ -13,6 +12,7 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntri
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterInfoContributor;
 import io.submarine.cluster.internal.actuator.endpoint.CsrfTokens;
+import io.submarine.cluster.internal.actuator.endpoint.EndpointAccess;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
@@ -33,6 +33,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import org.springframework.context.ApplicationContext;
@@ -72,7 +73,7 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterInstance> instances, ApplicationContext context) {
-		return new ClusterBackupEndpoint(parts(clusters, instances), isLoginRequired(context, true));
+		return new ClusterBackupEndpoint(parts(clusters, instances), access(context, true));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -86,7 +87,7 @@ public final class ClusterEndpointAutoConfiguration {
 			.accessFor(EndpointId.of("cluster"), Access.READ_ONLY);
 		return new ClusterEndpointWebExtension(endpoint, access == Access.UNRESTRICTED,
 				CsrfTokens.of(context instanceof ReactiveWebApplicationContext, context.getClassLoader()),
-				isLoginRequired(context, endpoint.showEntries() != ShowEntries.NONE));
+				access(context, endpoint.showEntries() != ShowEntries.NONE));
 	}
 
 	@Bean("submarine.clusterInfoContributor")
@@ -102,7 +103,7 @@ public final class ClusterEndpointAutoConfiguration {
 	 * management port is often open to probes and to Prometheus, so it is not enough for
 	 * an endpoint that reveals the data of users.
 	 */
-	private static BooleanSupplier isLoginRequired(ApplicationContext context, boolean revealsData) {
+	private static EndpointAccess access(ApplicationContext context, boolean revealsData) {
 		Environment environment = context.getEnvironment();
 		// In WebFlux, an endpoint cannot see the request.
 		boolean local = MemberLocation.isLoopback(environment.getProperty("server.address"))
@@ -112,7 +113,10 @@ public final class ClusterEndpointAutoConfiguration {
 			.bind("management.endpoint.cluster.require-login", Boolean.class);
 		boolean exposed = revealsData
 				&& !MemberLocation.isLoopback(environment.getProperty("management.server.address"));
-		return () -> set.orElseGet(() -> samePort ? !local || isProxied() : exposed);
+		List<String> roles = Binder.get(environment)
+			.bind("management.endpoint.cluster.roles", Bindable.listOf(String.class))
+			.orElseGet(List::of);
+		return new EndpointAccess(roles, () -> set.orElseGet(() -> samePort ? !local || isProxied() : exposed));
 	}
 
 	/** A server that applies forwarding headers removes them, but changes the client. */

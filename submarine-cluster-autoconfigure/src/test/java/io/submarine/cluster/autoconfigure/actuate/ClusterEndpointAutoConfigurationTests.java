@@ -1,5 +1,6 @@
 package io.submarine.cluster.autoconfigure.actuate;
 
+import java.security.Principal;
 import java.util.List;
 import java.util.Map;
 
@@ -8,10 +9,13 @@ import io.submarine.cluster.internal.actuator.endpoint.ClusterBackupEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpointWebExtension;
+import io.submarine.cluster.internal.actuator.endpoint.EndpointAccess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
@@ -62,28 +66,28 @@ class ClusterEndpointAutoConfigurationTests {
 					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
 			.withPropertyValues(EXPOSED_OVER_HTTP, "management." + first, "management." + second)
 			.run((context) -> assertThat(
-					context.getBean(ClusterEndpointWebExtension.class).clusters("settings", null).getBody())
+					context.getBean(ClusterEndpointWebExtension.class).clusters("settings", SecurityContext.NONE).getBody())
 				.extracting("writable", "showEntries")
 				.containsExactly(writable, "NONE"));
 	}
 
 	@Test
 	void webConsoleServesOnlyItsOwnFilesAndWorksWithoutSpringSecurity() {
-		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, "management.endpoint.cluster.access=UNRESTRICTED")
+		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, "management.endpoint.cluster.access=UNRESTRICTED", "management.endpoint.cluster.roles=OPERATOR")
 			.withClassLoader(new FilteredClassLoader("org.springframework.security"))
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
 				assertThat(web.page().getContentType()).hasToString("text/html;charset=UTF-8");
-				assertThat(web.clusters("console.js", null).getContentType())
+				assertThat(web.clusters("console.js", SecurityContext.NONE).getContentType())
 					.hasToString("text/javascript;charset=UTF-8");
-				assertThat(web.look(null, "console", "app.js", null, null, null, null).getContentType())
+				assertThat(web.look(SecurityContext.NONE, "console", "app.js", null, null, null, null).getContentType())
 					.hasToString("text/javascript;charset=UTF-8");
-				assertThat(web.look(null, "console", "missing.js", null, null, null, null).getStatus()).isEqualTo(404);
-				assertThat(web.look(() -> "operator", "console", "../console.js", null, null, null, null).getStatus())
+				assertThat(web.look(SecurityContext.NONE, "console", "missing.js", null, null, null, null).getStatus()).isEqualTo(404);
+				assertThat(web.look(new User("OPERATOR"), "console", "../console.js", null, null, null, null).getStatus())
 					.isEqualTo(404);
-				assertThat(web.clusters("Console.class", null).getStatus()).isEqualTo(404);
-				assertThat(web.clusters("/META-INF/spring.factories", null).getStatus()).isEqualTo(404);
-				assertThat(web.clusters("csrf", null).getBody()).isEqualTo(Map.of());
+				assertThat(web.clusters("Console.class", SecurityContext.NONE).getStatus()).isEqualTo(404);
+				assertThat(web.clusters("/META-INF/spring.factories", SecurityContext.NONE).getStatus()).isEqualTo(404);
+				assertThat(web.clusters("csrf", SecurityContext.NONE).getBody()).isEqualTo(Map.of());
 			});
 	}
 
@@ -126,7 +130,7 @@ class ClusterEndpointAutoConfigurationTests {
 			.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster)
 			.withBean("own", ClusterEndpointWebExtension.class,
 					() -> new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(), ShowEntries.NONE, null), false,
-							Map::of, () -> false))
+							Map::of, new EndpointAccess(List.of(), () -> false)))
 			.withPropertyValues("management.endpoints.web.exposure.include=cluster")
 			.run((context) -> assertThat(context).hasSingleBean(ClusterEndpointWebExtension.class).hasBean("own"));
 	}
@@ -149,22 +153,22 @@ class ClusterEndpointAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "other=1, 403", "server.address=0.0.0.0, 403", "server.address=127.0.0.1, 404",
 			"management.endpoint.cluster.require-login=false, 404" })
-	void requestWithoutALoginIsRefusedOnAPublicPort(String property, int status) {
+	void everyRequestIsRefusedOnAPublicPortUnlessRolesAreConfigured(String property, int status) {
 		this.runner
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
 					"management.endpoint.clusterbackup.access=READ_ONLY", property)
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
 				// A request that is admitted fails because it names an unknown cluster.
-				assertThat(web.status(() -> "operator", "other").getStatus()).isEqualTo(404);
+				assertThat(web.status(new User("CUSTOMER"), "other").getStatus()).isEqualTo(status);
 				assertThat(List
-					.of(web.status(null, "other"), web.look(null, "other", "members", null, null, null, null),
-							web.operate(null, "other", "drain", null, null, null, null, null, null, null, null, null,
+					.of(web.status(SecurityContext.NONE, "other"), web.look(SecurityContext.NONE, "other", "members", null, null, null, null),
+							web.operate(SecurityContext.NONE, "other", "drain", null, null, null, null, null, null, null, null, null,
 									null),
-							context.getBean(ClusterBackupEndpoint.class).backup(null, "other", null)))
+							context.getBean(ClusterBackupEndpoint.class).backup(SecurityContext.NONE, "other", null)))
 					.allSatisfy((answer) -> assertThat(answer.getStatus()).isEqualTo(status));
 				if (status == 403) {
-					assertThat(web.clusters(null, null).getStatus()).isEqualTo(403);
+					assertThat(web.clusters(null, SecurityContext.NONE).getStatus()).isEqualTo(403);
 				}
 			});
 	}
@@ -180,9 +184,9 @@ class ClusterEndpointAutoConfigurationTests {
 					"management.endpoint.cluster.show-entries=" + entries, property)
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
-				assertThat(web.look(null, "other", "entries", null, null, null, null).getStatus()).isEqualTo(cluster);
-				assertThat(web.status(() -> "operator", "other").getStatus()).isEqualTo(404);
-				assertThat(context.getBean(ClusterBackupEndpoint.class).backup(null, "other", null).getStatus())
+				assertThat(web.look(SecurityContext.NONE, "other", "entries", null, null, null, null).getStatus()).isEqualTo(cluster);
+				assertThat(web.status(new User("CUSTOMER"), "other").getStatus()).isEqualTo(cluster);
+				assertThat(context.getBean(ClusterBackupEndpoint.class).backup(SecurityContext.NONE, "other", null).getStatus())
 					.isEqualTo(backup);
 			});
 	}
@@ -197,12 +201,47 @@ class ClusterEndpointAutoConfigurationTests {
 		try {
 			this.runner.withPropertyValues("management.endpoints.web.exposure.include=*", "server.address=127.0.0.1")
 				.run((context) -> assertThat(
-						context.getBean(ClusterEndpointWebExtension.class).status(null, "other").getStatus())
+						context.getBean(ClusterEndpointWebExtension.class).status(SecurityContext.NONE, "other").getStatus())
 					.isEqualTo(status));
 		}
 		finally {
 			RequestContextHolder.resetRequestAttributes();
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "other=1", "server.address=127.0.0.1", "management.server.port=9090",
+			"management.endpoint.cluster.require-login=false" })
+	void onlyUsersWithAConfiguredRoleAreAdmitted(String property) {
+		this.runner
+			.withPropertyValues("management.endpoints.web.exposure.include=*",
+					"management.endpoint.clusterbackup.access=READ_ONLY",
+					"management.endpoint.cluster.roles=ADMIN, OPERATOR", property)
+			.run((context) -> Map.of(new User("OPERATOR"), 404, new User("CUSTOMER"), 403, SecurityContext.NONE, 403)
+				.forEach((user, status) -> {
+					ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
+					assertThat(List.of(web.status(user, "other"),
+							web.look(user, "other", "members", null, null, null, null),
+							web.tasks(user, "other", "tasks", "all", "mail", null, null),
+							web.control(user, "other", "jobs", "stop", null, null, "report", null),
+							web.operate(user, "other", "drain", null, null, null, null, null, null, null, null, null, null),
+							context.getBean(ClusterBackupEndpoint.class).backup(user, "other", null)))
+						.allSatisfy((answer) -> assertThat(answer.getStatus()).isEqualTo(status));
+				}));
+	}
+
+	private record User(String role) implements SecurityContext {
+
+		@Override
+		public Principal getPrincipal() {
+			return () -> "alice";
+		}
+
+		@Override
+		public boolean isUserInRole(String wanted) {
+			return this.role.equals(wanted);
+		}
+
 	}
 
 }

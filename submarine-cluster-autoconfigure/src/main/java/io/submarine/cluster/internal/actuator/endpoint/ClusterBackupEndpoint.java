@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
-import java.security.Principal;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.internal.instance.ClusterParts;
@@ -12,6 +10,7 @@ import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -29,25 +28,25 @@ public class ClusterBackupEndpoint {
 
 	private final Map<String, ClusterParts> clusters = new LinkedHashMap<>();
 
-	private final BooleanSupplier loginRequired;
+	private final EndpointAccess access;
 
-	public ClusterBackupEndpoint(Collection<ClusterParts> clusters, BooleanSupplier loginRequired) {
-		this.loginRequired = loginRequired;
+	public ClusterBackupEndpoint(Collection<ClusterParts> clusters, EndpointAccess access) {
+		this.access = access;
 		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}
 
 	/**
 	 * Downloads a backup.
-	 * @param user the user who is logged in, if any
+	 * @param user the caller
 	 * @param cluster the name of the cluster
 	 * @param consistency {@code linearizable} (the default) or {@code local}. A local
 	 * backup does not need a quorum, but may be missing acknowledged writes.
 	 * @return the backup, or problem details with status 400, 403, 404, 409 or 503
 	 */
 	@ReadOperation(produces = "application/octet-stream")
-	public WebEndpointResponse<Object> backup(@Nullable Principal user, @Selector String cluster,
+	public WebEndpointResponse<Object> backup(SecurityContext user, @Selector String cluster,
 			@Nullable String consistency) {
-		return ClusterEndpointWebExtension.respond(this.loginRequired, user, () -> {
+		return ClusterEndpointWebExtension.respond(this.access, user, () -> {
 			Requests.checkLengths(consistency);
 			boolean local = "local".equalsIgnoreCase(consistency);
 			if (!local && consistency != null && !"linearizable".equalsIgnoreCase(consistency)) {

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.actuator.endpoint;
 
-import java.security.Principal;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
@@ -12,6 +10,7 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -34,7 +33,7 @@ public class ClusterEndpointWebExtension {
 
 	private final Console console;
 
-	private final BooleanSupplier loginRequired;
+	private final EndpointAccess access;
 
 	/**
 	 * Creates the extension.
@@ -42,14 +41,13 @@ public class ClusterEndpointWebExtension {
 	 * @param writable whether the console offers the write operations
 	 * @param csrfToken supplies the CSRF token of the current request (see
 	 * {@link CsrfTokens#of})
-	 * @param loginRequired whether to reject requests without a login. Only a request
-	 * shows reliably what the application's security rules permit
+	 * @param access decides who may call the operations
 	 */
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken,
-			BooleanSupplier loginRequired) {
+			EndpointAccess access) {
 		this.endpoint = endpoint;
 		this.console = new Console(endpoint, writable, csrfToken);
-		this.loginRequired = loginRequired;
+		this.access = access;
 	}
 
 	/**
@@ -66,33 +64,33 @@ public class ClusterEndpointWebExtension {
 	 * console if the {@code console} parameter is present.
 	 * @param console the name of a console resource, such as {@code console.js} or
 	 * {@code settings}
-	 * @param user the user who is logged in, if any
+	 * @param user the caller
 	 * @return the status of each cluster keyed by cluster name, or the console resource
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> clusters(@Nullable String console, @Nullable Principal user) {
+	public WebEndpointResponse<Object> clusters(@Nullable String console, SecurityContext user) {
 		// The console's files contain no data, and the page shows why the data is
 		// refused.
 		return (console != null) ? this.console.get(console)
-				: respond(this.loginRequired, user, this.endpoint::clusters);
+				: respond(this.access, user, this.endpoint::clusters);
 	}
 
 	/**
 	 * Returns the result of {@link ClusterEndpoint#status} as an HTTP response.
-	 * @param user the user who is logged in, if any
+	 * @param user the caller
 	 * @param cluster the name of the cluster
 	 * @return the status of the cluster, or problem details with status 404 if there is
 	 * no such cluster
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> status(@Nullable Principal user, @Selector String cluster) {
-		return respond(this.loginRequired, user, () -> this.endpoint.status(cluster));
+	public WebEndpointResponse<Object> status(SecurityContext user, @Selector String cluster) {
+		return respond(this.access, user, () -> this.endpoint.status(cluster));
 	}
 
 	/**
 	 * Returns the result of {@link ClusterEndpoint#look} as an HTTP response, or a
 	 * JavaScript module of the console.
-	 * @param user the user who is logged in, if any
+	 * @param user the caller
 	 * @param cluster the name of the cluster
 	 * @param part the part to return
 	 * @param limit the maximum number of items
@@ -103,15 +101,15 @@ public class ClusterEndpointWebExtension {
 	 * 503
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> look(@Nullable Principal user, @Selector String cluster, @Selector String part,
+	public WebEndpointResponse<Object> look(SecurityContext user, @Selector String cluster, @Selector String part,
 			@Nullable Integer limit, @Nullable String after, @Nullable String prefix, @Nullable String search) {
-		return Console.isModule(cluster, part) ? Console.module(part) : respond(this.loginRequired, user,
+		return Console.isModule(cluster, part) ? Console.module(part) : respond(this.access, user,
 				() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
 	}
 
 	/**
 	 * Calls {@link ClusterEndpoint#operate} and returns the result as an HTTP response.
-	 * @param user the user who is logged in, if any
+	 * @param user the caller
 	 * @param cluster the name of the cluster
 	 * @param operation the name of the operation
 	 * @param server the address of the new Raft leader
@@ -129,11 +127,11 @@ public class ClusterEndpointWebExtension {
 	 * 409 or 503
 	 */
 	@WriteOperation
-	public WebEndpointResponse<Object> operate(@Nullable Principal user, @Selector String cluster,
+	public WebEndpointResponse<Object> operate(SecurityContext user, @Selector String cluster,
 			@Selector String operation, @Nullable String server, @Nullable String member, @Nullable String lost,
 			@Nullable String key, @Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64,
 			@Nullable String job, @Nullable String self, @Nullable Long incarnation) {
-		return respond(this.loginRequired, user, () -> {
+		return respond(this.access, user, () -> {
 			this.endpoint.checkSelf(cluster, self);
 			if (incarnation != null && operation.equals("expel")) {
 				return this.endpoint.expelIncarnation(cluster, member, incarnation);
@@ -145,31 +143,24 @@ public class ClusterEndpointWebExtension {
 
 	/** Returns the result of {@link ClusterEndpoint#tasks} as an HTTP response. */
 	@ReadOperation
-	public WebEndpointResponse<Object> tasks(@Nullable Principal user, @Selector String cluster, @Selector String part,
+	public WebEndpointResponse<Object> tasks(SecurityContext user, @Selector String cluster, @Selector String part,
 			@Selector String state, @Nullable String type, @Nullable Integer limit, @Nullable String after) {
-		return respond(this.loginRequired, user, () -> this.endpoint.tasks(cluster, part, state, type, limit, after));
+		return respond(this.access, user, () -> this.endpoint.tasks(cluster, part, state, type, limit, after));
 	}
 
 	/** Returns the result of {@link ClusterEndpoint#control} as an HTTP response. */
 	@WriteOperation
-	public WebEndpointResponse<Object> control(@Nullable Principal user, @Selector String cluster,
+	public WebEndpointResponse<Object> control(SecurityContext user, @Selector String cluster,
 			@Selector String part, @Selector String action, @Nullable String type, @Nullable String id,
 			@Nullable String job, @Nullable Long token) {
-		return respond(this.loginRequired, user,
+		return respond(this.access, user,
 				() -> this.endpoint.control(cluster, part, action, type, id, job, token));
 	}
 
-	static WebEndpointResponse<Object> respond(BooleanSupplier loginRequired, @Nullable Principal user,
+	static WebEndpointResponse<Object> respond(EndpointAccess access, SecurityContext user,
 			Supplier<Object> operation) {
-		if (user == null && loginRequired.getAsBoolean()) {
-			return problem(new EndpointProblemException(403,
-					"The request has no login, and other machines can reach this endpoint. "
-							+ "Require a login for the endpoint in your security configuration, or set management.server.port, "
-							+ "and for entries and backups also management.server.address=127.0.0.1. On a development machine, "
-							+ "set server.address=127.0.0.1 (not with WebFlux or a proxy). If a gateway already restricts access, set "
-							+ "management.endpoint.cluster.require-login=false."));
-		}
 		try {
+			access.check(user);
 			return new WebEndpointResponse<>(plain(operation.get()));
 		}
 		catch (EndpointProblemException ex) {

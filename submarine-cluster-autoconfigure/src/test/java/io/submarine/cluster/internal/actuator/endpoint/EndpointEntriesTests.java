@@ -70,7 +70,7 @@ class EndpointEntriesTests {
 		ClusterParts parts = ClusterParts.of(context.getBean(Cluster.class),
 				context.getBeanProvider(ClusterInstance.class));
 		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(parts), shown, null), true, Map::of,
-				() -> false);
+				new EndpointAccess(List.of(), () -> false));
 	}
 
 	/**

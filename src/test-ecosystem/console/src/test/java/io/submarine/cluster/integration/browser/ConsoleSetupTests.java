@@ -102,7 +102,7 @@ class ConsoleSetupTests {
 				"spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration,"
 						+ "org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
 				"management.server.port=0", "management.server.address=127.0.0.1", "management.server.base-path=/ops",
-				"management.endpoint.cluster.require-login=true", "management.endpoints.web.base-path=/",
+				"management.endpoint.cluster.roles=OPERATOR", "spring.security.user.roles=OPERATOR", "management.endpoints.web.base-path=/",
 				"management.endpoints.web.path-mapping.cluster=raft");
 		String url = this.application.url("/ops/raft");
 		assertOnlyBrowsersGetThePage(url);
@@ -227,6 +227,14 @@ class ConsoleSetupTests {
 				"management.endpoint.cluster.require-login=true");
 		this.window.open(this.application.url("/actuator/cluster"));
 		this.window.awaitText(".verdict", "Access denied", "The request has no login");
+	}
+
+	@Test
+	void consoleShowsNoDataToAUserWithoutAConfiguredRole() {
+		this.application = new ConsoleApplication(this.directory, List.of(ConsoleApplication.Login.class),
+				"management.endpoint.cluster.roles=operator");
+		this.window.open(this.application.url("/actuator/cluster"));
+		this.window.logIn("reader", "Access denied", "The user has none of the roles");
 	}
 
 	private void saveAndAssertStored(String key) {

@@ -44,8 +44,12 @@ final class ConsoleWindow implements AutoCloseable {
 	}
 
 	void logIn(String user) {
+		logIn(user, "Healthy");
+	}
+
+	void logIn(String user, String... verdict) {
 		find("#username").sendKeys(user + Keys.TAB + ConsoleApplication.PASSWORD + Keys.ENTER);
-		awaitText(".verdict", "Healthy");
+		awaitText(".verdict", verdict);
 	}
 
 	WebElement find(String css) {
