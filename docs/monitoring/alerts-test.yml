@@ -854,3 +854,44 @@ tests:
       - eval_time: 15m
         alertname: SubmarineClusterTasksFailed
         exp_alerts: []
+  - name: JobFailing fires once until a run succeeds, even across a restart, but not for occasional failures in another cluster
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_jobs_failing{deployment="c",cluster="submarine-server",instance="a",name="shop/a.run"}', values: '0x4 1x5 stale _x25'}
+      - {series: 'submarine_cluster_jobs_failing{deployment="c",cluster="submarine-server",instance="b",name="shop/a.run"}', values: '_x9 1x20 0x5'}
+      - {series: 'submarine_cluster_jobs_failing{deployment="d",cluster="submarine-server",instance="c",name="shop/a.run"}', values: '1x9 0 1x9 0 1x9 0x3'}
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: SubmarineClusterJobFailing
+        exp_alerts: []
+      - eval_time: 22m
+        alertname: SubmarineClusterJobFailing
+        exp_alerts:
+          - exp_labels: {deployment: c, cluster: submarine-server, name: shop/a.run, severity: warning}
+            exp_annotations:
+              summary: "Job shop/a.run in cluster c has failed, and no run has succeeded for 15 minutes"
+              description: "The console shows which instance ran the job, and the log of that instance contains the exception. The alert fires until a run succeeds or you pause the job, so run the job from the console after you have removed the cause."
+      - eval_time: 32m
+        alertname: SubmarineClusterJobFailing
+        exp_alerts: []
+  - name: TaskLongRunning fires for a blocked group without overdue tasks, but not for short runs in another cluster
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_handlers_running_seconds{deployment="c",cluster="submarine-server",instance="a",type="mail"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_handlers_running_seconds{deployment="c",cluster="submarine-server",instance="b",type="mail"}', values: '0x30'}
+      - {series: 'submarine_cluster_tasks_overdue_seconds{deployment="c",cluster="submarine-server",instance="a",type="mail"}', values: '0x30'}
+      - {series: 'submarine_cluster_handlers_running_seconds{deployment="d",cluster="submarine-server",instance="c",type="mail"}', values: '0+60x10 0+60x10 0+60x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterTaskLongRunning
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: SubmarineClusterTaskLongRunning
+        exp_alerts:
+          - exp_labels: {deployment: c, cluster: submarine-server, instance: a, type: mail, severity: warning}
+            exp_annotations:
+              summary: "A task of type mail on a in cluster c has been running for more than 15 minutes"
+              description: "A run that hangs keeps its slot, so it can block its group or its type. Find the run in the console, take a thread dump, stop the run, and give the handler a timeout. If these tasks normally take that long, raise the threshold of this rule."
+      - eval_time: 25m
+        alertname: SubmarineClusterTaskLongRunning
+        exp_alerts: []

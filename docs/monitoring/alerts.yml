@@ -227,6 +227,14 @@ groups:
         annotations:
           summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.deployment }} has been running for more than 15 minutes"
           description: "Take a thread dump, and stop the run in the console if it is stuck. If the job normally takes that long, raise the threshold of this rule and submarine.cluster.jobs.long-run-threshold."
+      - alert: SubmarineClusterJobFailing
+        # The value comes from the stored history, so it survives restarts. A frequent job that fails only occasionally does not fire.
+        expr: max by (deployment, cluster, name) (submarine_cluster_jobs_failing) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Job {{ $labels.name }} in cluster {{ $labels.deployment }} has failed, and no run has succeeded for 15 minutes"
+          description: "The console shows which instance ran the job, and the log of that instance contains the exception. The alert fires until a run succeeds or you pause the job, so run the job from the console after you have removed the cause."
       - alert: SubmarineClusterJobMissed
         # An instance often detects a missed run during startup, before Prometheus has scraped the counter at 0.
         # increase() does not count that run, so the "or" clause also matches a new counter that starts above 0.
@@ -249,6 +257,13 @@ groups:
         annotations:
           summary: "Tasks of type {{ $labels.type }} in cluster {{ $labels.deployment }} have been due for {{ $value | humanizeDuration }}, and the backlog is not shrinking"
           description: "Check in the console whether the type has workers and whether runs hang. Otherwise, add instances, or raise the handler's concurrency or maxRunning."
+      - alert: SubmarineClusterTaskLongRunning
+        # A task that waits for its group's limit is not overdue, so TaskBacklogGrowing does not detect a blocked group.
+        expr: submarine_cluster_handlers_running_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "A task of type {{ $labels.type }} on {{ $labels.instance }} in cluster {{ $labels.deployment }} has been running for more than 15 minutes"
+          description: "A run that hangs keeps its slot, so it can block its group or its type. Find the run in the console, take a thread dump, stop the run, and give the handler a timeout. If these tasks normally take that long, raise the threshold of this rule."
       - alert: SubmarineClusterTasksFailed
         expr: max by (deployment, cluster, type) (submarine_cluster_tasks_failed) > 0
         for: 1m

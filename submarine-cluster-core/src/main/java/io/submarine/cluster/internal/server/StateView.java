@@ -28,9 +28,11 @@ import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskType;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.Lease;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
  * Exposes an immutable {@link ClusterState} as a read-only {@link ReplicaView} for
@@ -89,7 +91,9 @@ public final class StateView implements ReplicaView {
 	@Override
 	public List<TaskType> taskTypes() {
 		Query query = Query.newBuilder().setTasks(TaskQuery.newBuilder().setTypes(true)).build();
-		return this.state.query(query).getTasks().getTypesList();
+		// The log time stands still while an idle cluster writes nothing.
+		long now = Clock.SYSTEM.wallMillis() - this.state.wallOffsetMillis();
+		return this.state.query(query, now).getTasks().getTypesList();
 	}
 
 	@Override

@@ -35,7 +35,7 @@ public interface ReplicaView {
 	List<QuotaUsage> quotas();
 
 	/**
-	 * Counts the tasks of each type, as of the last write to the log.
+	 * Counts the tasks of each type. The durations end at this server's system time.
 	 * @return up to 1,000 types that have tasks or workers
 	 */
 	List<TaskType> taskTypes();

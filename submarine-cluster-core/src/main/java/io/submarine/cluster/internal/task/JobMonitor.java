@@ -2,13 +2,14 @@ package io.submarine.cluster.internal.task;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -60,6 +61,9 @@ public final class JobMonitor {
 	private final AtomicBoolean refreshing = new AtomicBoolean();
 
 	@GuardedBy("this")
+	private final Set<String> types = new HashSet<>();
+
+	@GuardedBy("this")
 	private @Nullable Observer observer;
 
 	/** Whether the last attempt to read the due times has failed. */
@@ -80,9 +84,15 @@ public final class JobMonitor {
 		job.removal.cancel();
 		job.present = true;
 		if (!known && this.observer != null) {
-			announce(this.observer, name, job);
+			this.observer.jobAdded(name);
 		}
 		start();
+	}
+
+	synchronized void handlerAdded(String type) {
+		if (this.types.add(type) && this.observer != null) {
+			this.observer.handlerAdded(type);
+		}
 	}
 
 	/** Starts reading the due times. The reads end when the client is not running. */
@@ -116,13 +126,8 @@ public final class JobMonitor {
 	/** Replaces the observer, and reports all existing jobs to the new observer. */
 	public synchronized void observe(Observer next) {
 		this.observer = next;
-		this.jobs.forEach((name, job) -> announce(next, name, job));
-	}
-
-	private static void announce(Observer to, String name, Job job) {
-		to.jobAdded(name);
-		to.counterAdded(name, Cause.LATE, job.late::get);
-		to.counterAdded(name, Cause.INTERRUPTED, job.interrupted::get);
+		this.jobs.keySet().forEach(next::jobAdded);
+		this.types.forEach(next::handlerAdded);
 	}
 
 	private void refresh() {
@@ -131,7 +136,7 @@ public final class JobMonitor {
 		}
 		String prefix = this.application + "/";
 		boolean allOwn = this.jobs.keySet().stream().allMatch((name) -> name.startsWith(prefix));
-		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(allOwn ? prefix : "").build();
+		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(allOwn ? prefix : "").setWithRuns(true).build();
 		var unused = this.calls.query("read the time", TaskQuery.newBuilder())
 			.thenAcceptBoth(this.calls.select(selection, Query.Consistency.LOCAL), this::update)
 			.whenComplete((done, failure) -> {
@@ -148,6 +153,7 @@ public final class JobMonitor {
 		for (TaskView view : views) {
 			Job job = this.jobs.get(view.getTask().getKey().getId());
 			if (job != null) {
+				job.failing = !view.getTask().getPaused() && TaskViews.hasFailed(view);
 				job.next = (view.getNextMillis() != 0) ? Instant.ofEpochMilli(view.getNextMillis()) : null;
 				job.dueInMillis = LongStream.of(view.getNextMillis(), view.getRequestedMillis())
 					.filter((time) -> time != 0)
@@ -175,12 +181,26 @@ public final class JobMonitor {
 				: Duration.ofMillis(elapsed - job.dueInMillis);
 	}
 
-	/** Returns how long a job has been running on this instance, or zero. */
-	public Duration running(String name) {
-		TaskKey key = TaskKeys.job(name);
+	/** Returns whether the last run of a job had failed a few seconds ago. */
+	public boolean isFailing(String name) {
+		Job job = this.jobs.get(name);
+		return job != null && job.present && job.failing;
+	}
+
+	/** Returns how many missed runs of a job this instance has reported. */
+	public long missed(String name, Cause cause) {
+		Job job = this.jobs.get(name);
+		return (job == null) ? 0 : ((cause == Cause.LATE) ? job.late : job.interrupted).get();
+	}
+
+	/**
+	 * Returns the duration of the oldest run of a job or a type of tasks on this instance,
+	 * or zero.
+	 */
+	public Duration running(TaskKey handler) {
 		return this.runs.all()
 			.stream()
-			.filter((run) -> run.task().getKey().equals(key))
+			.filter((run) -> TaskKeys.handlerOf(run.task().getKey()).equals(handler))
 			.findFirst()
 			.map((run) -> Duration.ofNanos(this.calls.nanoTime() - run.claimedNanos))
 			.orElse(Duration.ZERO);
@@ -239,6 +259,8 @@ public final class JobMonitor {
 
 		private volatile boolean present;
 
+		private volatile boolean failing;
+
 		private volatile long dueInMillis = Long.MAX_VALUE;
 
 		private volatile @Nullable Instant next;
@@ -266,8 +288,8 @@ public final class JobMonitor {
 		 */
 		void jobAdded(String job);
 
-		/** Registers a counter of the missed runs that this instance has reported. */
-		void counterAdded(String job, Cause cause, LongSupplier missed);
+		/** Called once for each type of tasks that this instance handles. */
+		void handlerAdded(String type);
 
 		/** Called a few minutes after the application has removed a job. */
 		void jobRemoved(String job);

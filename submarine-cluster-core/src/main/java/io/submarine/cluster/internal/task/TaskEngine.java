@@ -87,6 +87,9 @@ public final class TaskEngine {
 		if (TaskKeys.isJob(handler.key())) {
 			this.monitor.added(handler.key().getId());
 		}
+		else {
+			this.monitor.handlerAdded(handler.key().getType());
+		}
 		change(() -> this.registrar.add(handler));
 	}
 

@@ -32,6 +32,16 @@ public final class TaskViews {
 				instant(view.getNextMillis()), recurrence.getMissed(), history(task), lastFailure(task));
 	}
 
+	/** Returns whether a job is enabled, and its last run that has ended was a failure. */
+	public static boolean hasFailed(TaskView job) {
+		return !TaskKeys.isOff(job.getTask().getRecurrence().getSchedule()) && job.getTask()
+			.getRunsList()
+			.stream()
+			.filter((run) -> run.getOutcome() != TaskRun.Outcome.RUNNING)
+			.limit(1)
+			.anyMatch((run) -> run.getOutcome() == TaskRun.Outcome.FAILED);
+	}
+
 	public static TaskInfo task(TaskView view) {
 		StoredTask task = view.getTask();
 		return new TaskInfo(task.getKey().getType(), task.getKey().getId(), text(task.getGroup()),

@@ -52,19 +52,11 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 		Selection.Page<Job> page = selection.page(matching, Job::name);
 		return new JobPage(
 				matching.size(), new Summary(names(all, Job::overdue), names(all, Job::longRunning),
-						names(all, JobPage::hasFailed), names(all, (job) -> job.paused() && !job.removed())),
+						names(all, Job::failed), names(all, (job) -> job.paused() && !job.removed())),
 				page.items(), page.next());
 	}
 
-	private static boolean hasFailed(Job job) {
-		return !job.removed() && !job.disabled()
-				&& job.history()
-					.stream()
-					.map(Run::outcome)
-					.filter((outcome) -> outcome != Outcome.RUNNING)
-					.limit(1)
-					.anyMatch(Outcome.FAILED::equals);
-	}
+	
 
 	private static List<String> names(List<Job> jobs, Predicate<Job> condition) {
 		return jobs.stream().filter(condition).map(Job::name).sorted().toList();
@@ -75,7 +67,7 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 	}
 
 	record Job(String name, String schedule, boolean paused, boolean disabled, boolean removed, boolean overdue,
-			boolean longRunning, @Nullable Instant runRequested, @Nullable Instant nextRun, long missed,
+			boolean longRunning, boolean failed, @Nullable Instant runRequested, @Nullable Instant nextRun, long missed,
 			@Nullable Run lastRun, @Nullable Run lastFailure, List<Run> history) {
 
 		static Job of(TaskView view, Duration longRunThreshold, boolean showMessages, Instant now) {
@@ -89,7 +81,7 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 			boolean longRunning = active && last != null && last.outcome() == Outcome.RUNNING
 					&& Duration.between(last.started(), now).compareTo(longRunThreshold) > 0;
 			return new Job(job.name(), job.schedule(), job.paused(), job.disabled(), removed,
-					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, job.runRequested(), job.nextRun(),
+					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, !removed && TaskViews.hasFailed(view), job.runRequested(), job.nextRun(),
 					job.missed(), last, (failure != null) ? Run.of(failure, showMessages) : null, history);
 		}
 

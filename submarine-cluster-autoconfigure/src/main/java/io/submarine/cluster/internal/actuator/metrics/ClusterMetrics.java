@@ -98,7 +98,7 @@ public final class ClusterMetrics implements MeterBinder {
 				locks.observe(updates.defer(LockObserver.class, new LockMeters(locks, meters), "electionAdded"));
 				JobMonitor jobs = services.engine().monitor();
 				jobs.observe(updates.defer(JobMonitor.Observer.class, new JobMeters(jobs, meters), "jobAdded",
-						"counterAdded", "jobRemoved"));
+						"handlerAdded", "jobRemoved"));
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {

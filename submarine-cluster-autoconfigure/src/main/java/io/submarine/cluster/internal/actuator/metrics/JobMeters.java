@@ -5,14 +5,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 import io.micrometer.core.instrument.Meter;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 
 /**
- * Registers the meters of each job. The tag is called "name" because Prometheus uses the
+ * Registers the meters of each job and task handler. The tag is called "name" because Prometheus uses the
  * label "job" to identify the scrape target.
  */
 final class JobMeters implements JobMonitor.Observer {
@@ -54,8 +55,16 @@ final class JobMeters implements JobMonitor.Observer {
 		Meters named = this.meters.with("name", job);
 		named.time("jobs.overdue", "Time since a run that no instance has started yet became due",
 				() -> this.jobs.overdue(job));
+		TaskKey key = TaskKeys.job(job);
 		named.time("jobs.running", "Duration of the run that is in progress on this instance",
-				() -> this.jobs.running(job));
+				() -> this.jobs.running(key));
+		named.gauge("jobs.failing", "Whether the last run of a job has failed on any instance (1) or not (0)",
+				() -> this.jobs.isFailing(job) ? 1 : 0);
+		for (JobMonitor.Cause cause : JobMonitor.Cause.values()) {
+			named.with("cause", cause.name().toLowerCase(Locale.ROOT))
+				.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",
+						() -> this.jobs.missed(job, cause));
+		}
 	}
 
 	@Override
@@ -64,11 +73,11 @@ final class JobMeters implements JobMonitor.Observer {
 	}
 
 	@Override
-	public void counterAdded(String job, JobMonitor.Cause cause, LongSupplier missed) {
-		this.meters.with("name", job)
-			.with("cause", cause.name().toLowerCase(Locale.ROOT))
-			.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",
-					missed::getAsLong);
+	public void handlerAdded(String type) {
+		TaskKey key = TaskKeys.of(type, "");
+		this.meters.with("type", type)
+			.time("handlers.running", "Duration of the oldest task of a type that is running on this instance",
+					() -> this.jobs.running(key));
 	}
 
 }

@@ -1,9 +1,8 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 import io.micrometer.core.instrument.Timer;
 import io.submarine.cluster.internal.lock.LockObserver;
@@ -19,21 +18,19 @@ final class LockMeters implements LockObserver {
 
 	private final Meters meters;
 
-	private final Map<Outcome, Timer> waits = new EnumMap<>(Outcome.class);
+	private final Function<Outcome, Timer> waits;
 
 	LockMeters(TicketLocks locks, Meters meters) {
 		this.meters = meters;
 		meters.gauge("locks.held", "Number of locks that this instance currently holds", locks::heldCount);
 		meters.count("locks.lost", "Number of locks that this instance lost before it released them", locks::lostCount);
-		for (Outcome outcome : Outcome.values()) {
-			this.waits.put(outcome, meters.with("outcome", outcome.name())
-				.timer("locks.wait", "Time spent trying to acquire a lock, by outcome"));
-		}
+		this.waits = meters.each("outcome", List.of(Outcome.values()),
+				(tagged) -> tagged.timer("locks.wait", "Time spent trying to acquire a lock, by outcome"));
 	}
 
 	@Override
 	public void waited(Outcome outcome, long nanos) {
-		Objects.requireNonNull(this.waits.get(outcome)).record(nanos, TimeUnit.NANOSECONDS);
+		this.waits.apply(outcome).record(nanos, TimeUnit.NANOSECONDS);
 	}
 
 	@Override

@@ -1,14 +1,16 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -18,6 +20,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.search.Search;
 import org.jspecify.annotations.Nullable;
 
 /** Registers meters with common tags and a common unit. */
@@ -37,11 +40,15 @@ public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 		return new Meters(this.registry, this.tags, "bytes");
 	}
 
-	/** Registers one meter for each constant of an enum, and returns their lookup. */
-	<E extends Enum<E>, M> Function<E, M> each(String tag, E[] values, Function<Meters, M> meter) {
-		Map<E, M> meters = Stream.of(values)
-			.collect(Collectors.toMap((value) -> value, (value) -> meter.apply(with(tag, value.name()))));
-		return (value) -> Objects.requireNonNull(meters.get(value));
+	/**
+	 * Returns the lookup of a meter for each constant of an enum.
+	 * @param initial the constants whose meters are registered before their first use
+	 */
+	<E extends Enum<E>, M> Function<E, M> each(String tag, List<E> initial, Function<Meters, M> meter) {
+		Map<E, M> meters = new ConcurrentHashMap<>();
+		Function<E, M> register = (value) -> meter.apply(with(tag, value.name()));
+		initial.forEach((value) -> meters.put(value, register.apply(value)));
+		return (value) -> meters.computeIfAbsent(value, register);
 	}
 
 	void gauge(String name, String description, DoubleSupplier value) {
@@ -52,8 +59,22 @@ public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 			.register(this.registry);
 	}
 
-	void remove(String name) {
-		this.registry.find(PREFIX + name).tags(this.tags).meters().forEach(this.registry::remove);
+	/**
+	 * Keeps meters for the current values of a tag, and removes those of former values,
+	 * which would otherwise add time series without a limit.
+	 * @param names the prefix of the names of the meters
+	 * @param bound the values that have meters, which this method updates
+	 */
+	<V> void follow(String names, String tag, Set<V> bound, Collection<V> current, BiConsumer<Meters, V> bind) {
+		for (V former : bound.stream().filter((value) -> !current.contains(value)).toList()) {
+			bound.remove(former);
+			Search.in(this.registry)
+				.name((name) -> name.startsWith(PREFIX + names))
+				.tags(this.tags.and(tag, former.toString()))
+				.meters()
+				.forEach(this.registry::remove);
+		}
+		current.stream().filter(bound::add).forEach((value) -> bind.accept(with(tag, value.toString()), value));
 	}
 
 	/**

@@ -2,9 +2,11 @@ package io.submarine.cluster.internal.actuator.metrics;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -12,7 +14,6 @@ import java.util.function.LongSupplier;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
-import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerObserver;
@@ -29,11 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerMeters implements ServerObserver {
 
-	private static final long MAX_STATS_AGE = TimeUnit.MILLISECONDS.toNanos(500);
-
 	private final MonitoredServer server;
 
-	private final LongSupplier clock;
+	private final Recent<ServerStats> stats;
 
 	private final Function<ChangeOutcome, Timer> changes;
 
@@ -55,24 +54,21 @@ final class ServerMeters implements ServerObserver {
 
 	private final Counter differentStates;
 
-	private final QuotaMeters quotas;
-
-	private final TaskMeters tasks;
+	private final ReplicaMeters replica;
 
 	/** After construction, only {@link MeterUpdates} accesses this field, in order. */
-	private List<ServerAddress> peers = List.of();
-
-	private volatile @Nullable TimedStats latest;
+	private final Set<ServerAddress> peers = new HashSet<>();
 
 	ServerMeters(MonitoredServer server, boolean raft, Meters meters, MeterUpdates updates, LongSupplier clock) {
 		this.server = server;
-		this.clock = clock;
-		this.changes = meters.each("outcome", ChangeOutcome.values(), (tagged) -> tagged.histogram("proposals",
+		this.stats = new Recent<>(server::stats, Duration.ofMillis(500), clock);
+		// A histogram has dozens of time series, so outcomes get theirs when they occur.
+		this.changes = meters.each("outcome", List.of(ChangeOutcome.APPLIED), (tagged) -> tagged.histogram("proposals",
 				"Time that this server took to respond to a write, by outcome"));
 		Function<Meters, Timer> reads = (tagged) -> tagged.histogram("reads",
 				"Time that this server took to respond to a read, by consistency and outcome");
-		this.servedReads = meters.with("outcome", "ANSWERED").each("consistency", Consistency.values(), reads);
-		this.rejectedReads = meters.with("outcome", "REFUSED").each("consistency", Consistency.values(), reads);
+		this.servedReads = meters.with("outcome", "ANSWERED").each("consistency", List.of(Consistency.LINEARIZABLE), reads);
+		this.rejectedReads = meters.with("outcome", "REFUSED").each("consistency", List.<Consistency>of(), reads);
 		this.batches = meters.summary("batch", "Number of writes batched into each log entry that this instance wrote");
 		this.logWrites = raft ? meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries") : null;
 		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
@@ -96,10 +92,8 @@ final class ServerMeters implements ServerObserver {
 		bindLog(meters);
 		bindWork(meters);
 		bindStore(meters);
-		this.tasks = new TaskMeters(server, meters, clock);
-		this.quotas = new QuotaMeters(server, meters, clock);
-		this.quotas.bindUsedQuotas();
-		this.tasks.bindTypes();
+		this.replica = new ReplicaMeters(server, meters, clock);
+		this.replica.update();
 		bindCompaction(meters);
 		if (raft) {
 			Runnable rebind = updates.defer(Runnable.class, () -> bindPeers(meters), "run");
@@ -126,35 +120,25 @@ final class ServerMeters implements ServerObserver {
 				() -> stats().reachableServers());
 	}
 
-	/**
-	 * Keeps one gauge for each other voter. The gauges of former voters are removed,
-	 * because changing pod addresses would otherwise add time series without a limit.
-	 */
+	/** Keeps one gauge for each other voter. */
 	private void bindPeers(Meters meters) {
-		ClusterView view = this.server.view();
 		// A voter whose address is not known yet has a placeholder without a port.
-		List<ServerAddress> current = view.servers()
+		List<ServerAddress> current = this.server.view()
+			.servers()
 			.stream()
 			.filter((peer) -> peer.port() != 0 && !peer.equals(this.server.address()))
 			.toList();
-		for (ServerAddress peer : this.peers) {
-			if (!current.contains(peer)) {
-				meters.with("peer", peer.toString()).remove("replication.lag");
-			}
-		}
-		for (ServerAddress peer : current) {
-			if (!this.peers.contains(peer)) {
-				meters.with("peer", peer.toString())
-					.gauge("replication.lag",
-							"Number of Raft log entries that the tagged peer has not acknowledged to the leader (NaN "
-									+ "on servers other than the leader)",
-							() -> {
-								Long lag = stats().replicationLag().get(peer);
-								return (lag != null) ? lag : Double.NaN;
-							});
-			}
-		}
-		this.peers = current;
+		meters.follow("replication.lag", "peer", this.peers, current, this::bindPeer);
+	}
+
+	private void bindPeer(Meters meters, ServerAddress peer) {
+		meters.gauge("replication.lag",
+				"Number of Raft log entries that the tagged peer has not acknowledged to the leader (NaN "
+						+ "on servers other than the leader)",
+				() -> {
+					Long lag = stats().replicationLag().get(peer);
+					return (lag != null) ? lag : Double.NaN;
+				});
 	}
 
 	private void bindWork(Meters meters) {
@@ -217,18 +201,8 @@ final class ServerMeters implements ServerObserver {
 			.count("sent", "Bytes sent over inbound connections to the cluster port", () -> stats().port().sentBytes());
 	}
 
-	/**
-	 * Returns the server's statistics, cached for 500 ms so that all gauges in one scrape
-	 * report consistent values.
-	 */
 	private ServerStats stats() {
-		long now = this.clock.getAsLong();
-		TimedStats recent = this.latest;
-		if (recent == null || now - recent.time() >= MAX_STATS_AGE) {
-			recent = new TimedStats(this.server.stats(), now);
-			this.latest = recent;
-		}
-		return recent.stats();
+		return this.stats.get();
 	}
 
 	@Override
@@ -245,8 +219,7 @@ final class ServerMeters implements ServerObserver {
 	public void proposed(int count) {
 		this.batches.record(count);
 		// Database mode reports no fsyncs.
-		this.quotas.bindUsedQuotas();
-		this.tasks.bindTypes();
+		this.replica.update();
 	}
 
 	@Override
@@ -257,8 +230,7 @@ final class ServerMeters implements ServerObserver {
 	@Override
 	public void logFsynced(long nanos) {
 		Objects.requireNonNull(this.logWrites).record(nanos, TimeUnit.NANOSECONDS);
-		this.quotas.bindUsedQuotas();
-		this.tasks.bindTypes();
+		this.replica.update();
 	}
 
 	@Override
@@ -276,8 +248,6 @@ final class ServerMeters implements ServerObserver {
 		(equal ? this.equalStates : this.differentStates).increment();
 	}
 
-	private record TimedStats(ServerStats stats, long time) {
-
-	}
+	
 
 }

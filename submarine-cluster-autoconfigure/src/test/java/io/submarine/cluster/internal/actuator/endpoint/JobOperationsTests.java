@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.scheduling.ScheduledJobsRegistrar;
@@ -104,6 +108,21 @@ class JobOperationsTests {
 	}
 
 	@Test
+	void jobIsFailingFromItsFailedRunUntilItIsPaused() {
+		ConfigurableApplicationContext context = this.instances.start(Work.class, NAME);
+		MeterRegistry meters = new SimpleMeterRegistry();
+		new ClusterMetrics(List.of(parts(context)), null).bindTo(meters);
+		ClusterJobs jobs = context.getBean(ClusterJobs.class);
+		Gauge failing = meters.get("submarine.cluster.jobs.failing").tag("name", REPORT).gauge();
+		assertThat(failing.value()).isZero();
+		jobs.runNow(REPORT);
+		await().until(() -> failing.value() == 1);
+		assertThat(meters.get("submarine.cluster.jobs.failing").tag("name", HANG).gauge().value()).isZero();
+		jobs.pause(REPORT);
+		await().until(() -> failing.value() == 0);
+	}
+
+	@Test
 	void disabledAndRemovedJobsAreNotOverdue() {
 		ConfigurableApplicationContext operator = this.instances.start();
 		ClusterJobs jobs = operator.getBean(ClusterJobs.class);
@@ -142,7 +161,7 @@ class JobOperationsTests {
 
 	private static ClusterEndpointWebExtension web(ConfigurableApplicationContext context, ShowEntries shown) {
 		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(parts(context)), shown, null), true, Map::of,
-				() -> false);
+				new EndpointAccess(List.of(), () -> false));
 	}
 
 	private static int operate(ConfigurableApplicationContext context, String operation, String job) {

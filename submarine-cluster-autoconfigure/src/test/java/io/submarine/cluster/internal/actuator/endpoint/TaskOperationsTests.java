@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 import brave.handler.MutableSpan;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint.ShowEntries;
@@ -19,6 +21,7 @@ import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.integration.scheduling.ScheduledJobsRegistrar;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
@@ -74,7 +77,10 @@ class TaskOperationsTests {
 				.isPositive();
 			assertThat(meters.get("submarine.cluster.quota.size").tag("quota", "tasks").gauge().value()).isPositive();
 		});
-		assertThat(this.parts.server().replica().orElseThrow().taskTypes()).hasSize(2);
+		ReplicaView unchanging = this.parts.server().replica().orElseThrow();
+		assertThat(unchanging.taskTypes()).hasSize(2);
+		long overdue = unchanging.taskTypes().get(0).getOverdueMillis();
+		await().until(() -> unchanging.taskTypes().get(0).getOverdueMillis() > overdue);
 		assertThat(list(ShowEntries.NONE, "all", null).getStatus()).isEqualTo(403);
 		assertThat(list(ShowEntries.KEYS, "odd", null).getStatus()).isEqualTo(404);
 		assertThat(list(ShowEntries.KEYS, "all", null).getBody().toString()).contains("group=alice", "next=a")
@@ -96,6 +102,24 @@ class TaskOperationsTests {
 		await().until(() -> tasks.find("mail", "b").orElseThrow().state() == TaskInfo.State.RUNNING);
 		assertThat(List.of(control("cancel", "b", token), control("cancel", "b", 0))).containsExactly(409, 200);
 		assertThat(tasks.find("mail", "b")).isEmpty();
+	}
+
+	@Test
+	void hangingTaskIsReportedUntilItsRunEndsEvenIfTheTaskIsReplaced() {
+		ClusterTasks tasks = start().getBean(ClusterTasks.class);
+		MeterRegistry meters = new SimpleMeterRegistry();
+		new ClusterMetrics(List.of(this.parts), null).bindTo(meters);
+		TimeGauge running = meters.get("submarine.cluster.handlers.running").tag("type", "shop/mail").timeGauge();
+		assertThat(running.value()).isZero();
+		long before = System.nanoTime();
+		tasks.enqueue(Task.of("mail", "hang").id("a").group("alice"));
+		await().until(() -> running.value() > 0);
+		long started = System.nanoTime();
+		tasks.put(Task.of("mail", "send").id("a").group("alice"));
+		double minimum = System.nanoTime() - started;
+		assertThat(running.value(TimeUnit.NANOSECONDS)).isBetween(minimum, (double) (System.nanoTime() - before));
+		tasks.cancel("mail", "a");
+		await().until(() -> running.value() == 0);
 	}
 
 	@Test
@@ -127,7 +151,7 @@ class TaskOperationsTests {
 
 	private ClusterEndpointWebExtension web(ShowEntries shown) {
 		return new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(this.parts), shown, null), true, Map::of,
-				() -> false);
+				new EndpointAccess(List.of(), () -> false));
 	}
 
 	private WebEndpointResponse<Object> list(ShowEntries shown, String state, String after) {

@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 import org.junit.jupiter.api.Test;
 
@@ -60,9 +59,6 @@ class JobMetersTests {
 
 	private void add(String job) {
 		this.meters.jobAdded(job);
-		for (JobMonitor.Cause cause : JobMonitor.Cause.values()) {
-			this.meters.counterAdded(job, cause, () -> 0);
-		}
 		this.registry.timer("tasks.scheduled.execution", "code.namespace", ClusterScheduler.class.getName(),
 				"code.function", job);
 	}

@@ -147,6 +147,9 @@ class MetricsDocumentationTests {
 		engine.add(new Handler(Registration.newBuilder().setKey(TaskKeys.job("report")).build(), 1, null, (run) -> {
 		}));
 
+		engine.add(new Handler(Registration.newBuilder().setKey(TaskKeys.of("mail", "")).build(), 1, null, (run) -> {
+		}));
+
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);

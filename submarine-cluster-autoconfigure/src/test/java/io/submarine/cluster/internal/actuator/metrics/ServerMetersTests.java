@@ -153,6 +153,14 @@ class ServerMetersTests {
 	}
 
 	@Test
+	void rareOutcomesGetTheirHistogramsWhenTheyOccur() {
+		assertThat(this.registry.get("submarine.cluster.proposals").timers()).hasSize(1);
+		assertThat(this.registry.get("submarine.cluster.reads").timers()).hasSize(1);
+		this.meters.changed(ChangeOutcome.UNKNOWN, 2_000_000);
+		assertThat(millis("proposals", "outcome", "UNKNOWN")).isEqualTo(2);
+	}
+
+	@Test
 	void gaugesWithoutAValueAreNaN() {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		assertThat(gauge("snapshot.age")).isNaN();
