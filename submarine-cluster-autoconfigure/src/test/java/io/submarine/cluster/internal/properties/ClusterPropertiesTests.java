@@ -1,10 +1,14 @@
 package io.submarine.cluster.internal.properties;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -107,6 +111,27 @@ class ClusterPropertiesTests {
 		assertThatException().isThrownBy(this::submarine)
 			.havingRootCause()
 			.withMessageStartingWith("submarine.cluster." + name + " is 2399976.0 hours, but must be between 0 and ");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "submarine.cluster.data-dir", "submarine.cluster.restore-from",
+			"submarine.cluster.environment", "submarine.cluster.member.id", "submarine.cluster.web.namespace",
+			"submarine.cluster.security.secret-file", "submarine.cluster.security.ssl.bundle",
+			"workbench.cluster.data-dir" })
+	void nameOrPathWithStrayTextIsRejected(String property) {
+		for (String value : List.of("shop ", "shop\n", "\u00a0shop", "\"shop\"", "'shop'", "shop # the default")) {
+			this.environment.setProperty(property, value);
+			assertThatException().isThrownBy(this::submarine).withMessageStartingWith(property + " is [" + value + "]");
+		}
+	}
+
+	@Test
+	void pathMayContainSpacesAndMayContainAnythingIfItExists(@TempDir Path directory) throws IOException {
+		for (Path path : List.of(directory.resolve("Bob's C# files"),
+				Files.createDirectory(directory.resolve("a #1")))) {
+			this.environment.setProperty("submarine.cluster.data-dir", path.toString());
+			assertThat(submarine().dataDir()).isEqualTo(path);
+		}
 	}
 
 	@Test
