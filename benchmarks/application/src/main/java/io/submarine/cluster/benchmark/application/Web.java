@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.submarine.cluster.benchmark.application.FeatureApplication.Workloads;
 import io.submarine.cluster.benchmark.client.Input.Order;
 import io.submarine.cluster.benchmark.client.Trial;
@@ -25,16 +27,21 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class Web implements Workloads {
 
+	private static final int SERIES_PER_JOB = 5;
+
 	private final Environment environment;
 
-	Web(Environment environment) {
+	private final MeterRegistry meters;
+
+	Web(Environment environment, MeterRegistry meters) {
 		this.environment = environment;
+		this.meters = meters;
 	}
 
 	@Override
 	public void addTo(Map<String, Workload> all) {
 		all.put("health", (trial) -> Workload.blocking(() -> expect("/actuator/health", "\"UP\"")));
-		all.putIfAbsent("scrape", (trial) -> Workload.blocking(() -> expect("/actuator/prometheus", "jvm_memory")));
+		all.putIfAbsent("scrape", this::scrapeOfPlainGauges);
 		all.put("session read", (trial) -> session("/read", 0));
 		all.put("session change", (trial) -> session("/change", 1));
 	}
@@ -58,6 +65,18 @@ class Web implements Workloads {
 		Order order = (Order) session.getAttribute("order");
 		session.setAttribute("order", order.withNumber(order.number() + 1));
 		return read(session);
+	}
+
+	/** The baseline, which exports as many time series for each job as the library. */
+	private Operation scrapeOfPlainGauges(Trial trial) {
+		for (int i = 0; i < trial.size() * SERIES_PER_JOB; i++) {
+			Gauge gauge = Gauge.builder("baseline.jobs.series" + i % SERIES_PER_JOB, () -> 0)
+				.tags("cluster", "submarine-server", "deployment", "benchmark")
+				.tag("name", "benchmark/unrelated-" + i / SERIES_PER_JOB)
+				.register(this.meters);
+			trial.atEnd(() -> this.meters.remove(gauge));
+		}
+		return Workload.blocking(() -> expect("/actuator/prometheus", "baseline_jobs"));
 	}
 
 	private Operation session(String path, int step) throws IOException {

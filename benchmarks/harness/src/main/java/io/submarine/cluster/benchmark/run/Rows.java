@@ -41,9 +41,9 @@ final class Rows {
 				new Row("stomp").value(Input.ORDER, LINES).partner(Partner.LISTENS).peers("local"),
 				new Row("rate limit").via(Api.BLOCKING, Api.ASYNC).peers("redis"), new Row("health").peers("local"),
 				beside("watches"), beside("entries"), beside("tasks"),
-				// The cluster keeps the history of a removed job, and an election never
-				// ends.
-				new Row("console").counts(0, 100, 1_000), new Row("scrape").counts(100, 1_000).peers("local"),
+				// The cluster keeps the history and the meters of a removed job, and an
+				// election never ends.
+				new Row("scrape").counts(100, 1_000).peers("local"), new Row("console").counts(0, 100, 1_000),
 				beside("jobs"), coordinated("election"));
 	}
 
