@@ -133,16 +133,18 @@ final class SharedBuckets {
 		}
 		long begin = this.clock.nanoTime();
 		String key = this.prefix + hash;
-		// The read is part of the chain, so that the round also ends if it throws.
+		// The read is part of the chain, so that the round also ends if it throws. The
+		// steps run on engine threads, because they neither block nor call the
+		// application.
 		var unused = CompletableFuture.completedFuture(key)
 			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
-			.thenComposeAsync((found) -> update(key, found, calls), this.entries.steps())
-			.whenCompleteAsync(Callbacks.logged((applied, failure) -> {
+			.thenCompose((found) -> update(key, found, calls))
+			.whenComplete(Callbacks.logged((applied, failure) -> {
 				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), failure));
 				if (!unfinished(hash).isEmpty()) {
 					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
 				}
-			}), this.entries.steps());
+			}));
 	}
 
 	/**
