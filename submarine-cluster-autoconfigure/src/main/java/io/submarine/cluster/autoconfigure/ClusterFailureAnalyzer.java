@@ -1,8 +1,11 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.util.Objects;
+
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.integration.scheduling.SchedulerNameCheck;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -12,18 +15,24 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /**
  * A {@link FailureAnalyzer} that explains why a cluster could not start and how to fix
- * the problem. Spring Boot prints the analysis instead of a stack trace.
+ * the problem. Spring Boot prints the analysis instead of a stack trace. This analyzer
+ * precedes Spring Boot's analyzers, which would, for example, advise the user to define a
+ * bean named {@code clusterScheduler}.
  */
+@Order(Ordered.HIGHEST_PRECEDENCE)
 final class ClusterFailureAnalyzer implements FailureAnalyzer {
 
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {
 		String bean = null;
 		ClusterException unanswered = null;
-		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+		Throwable explained = Objects.requireNonNullElse(SchedulerNameCheck.explain(failure), failure);
+		for (Throwable cause = explained; cause != null; cause = cause.getCause()) {
 			if (cause instanceof ServerStartException server) {
 				return new FailureAnalysis("The cluster server could not start: " + server.getMessage(), action(server),
 						server);

@@ -1,7 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -60,8 +59,6 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 
 	private static final int MAX_CONNECTIONS = 1_000_000;
 
-	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
-
 	/**
 	 * Creates the mode. The {@code directory} is the server's data directory, or
 	 * {@code null} if this instance has none.
@@ -85,8 +82,8 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				this.role.server() ? null : clientName, ClusterLimits.ofThisProcess(limits()),
 				Runtime.getRuntime().maxMemory(), writes(),
 				inHeap("topics.buffer-size", this.properties.topics().bufferSize()),
-				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, startupTimeout(), this.properties.restoreFrom(),
-				FormatLevel.NEWEST));
+				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.properties.startupTimeout(),
+				this.properties.restoreFrom(), FormatLevel.NEWEST));
 	}
 
 	/**
@@ -96,20 +93,9 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	ClusterInstance.Settings instance(@Nullable Path directory, String clientName) {
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterInstance.Settings(this.role, client, this.options.registered, heartbeats(),
-				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
+				() -> usage(directory), this.properties.awaitQuorum(), this.properties.startupTimeout(),
 				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold(),
 				this.properties.jobs().maxConcurrentRuns());
-	}
-
-	private Duration startupTimeout() {
-		Duration timeout = this.properties.startupTimeout();
-		if (!timeout.isZero() && (timeout.toSeconds() < 1 || timeout.compareTo(MAX_STARTUP_TIMEOUT) > 0)) {
-			throw new ClusterStartException(
-					"%s is %s, but it must be either 0 or between 1 second and 1 hour."
-						.formatted(this.name.property("startup-timeout"), timeout),
-					"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
-		}
-		return timeout;
 	}
 
 	private ServerSettings server(Path directory) {

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.LeaderChangedEvent;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
@@ -74,13 +75,7 @@ final class ViewChangePublisher {
 
 	private void sendEarly() {
 		for (Object next = nextEarly(); next != null; next = nextEarly()) {
-			try {
-				send(next);
-			}
-			catch (Error ex) {
-				// Continue, because all later events would otherwise remain in the queue.
-				logger.error("An application listener failed to handle the cluster event {}", next, ex);
-			}
+			send(next);
 		}
 	}
 
@@ -92,17 +87,13 @@ final class ViewChangePublisher {
 		return next;
 	}
 
+	/** Also catches errors, because all later events would otherwise remain queued. */
 	private void send(Object event) {
-		if (!acceptsEvents()) {
-			return;
-		}
-		try {
-			this.context.publishEvent(event);
-		}
-		catch (RuntimeException ex) {
-			logger.atLevel(acceptsEvents() ? Level.ERROR : Level.DEBUG)
-				.setCause(ex)
-				.log("An application listener failed to handle the cluster event {}", event);
+		if (acceptsEvents()) {
+			Callbacks.guard(() -> this.context.publishEvent(event),
+					(ex) -> logger.atLevel(acceptsEvents() ? Level.ERROR : Level.DEBUG)
+						.setCause(ex)
+						.log("An application listener failed to handle the cluster event {}", event));
 		}
 	}
 

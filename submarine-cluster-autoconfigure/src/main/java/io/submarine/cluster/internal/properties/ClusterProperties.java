@@ -117,10 +117,14 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 		Bounds.atMostHours("await-quorum", awaitQuorum, 24);
 		Bounds.atMostHours("jobs.max-delay", jobs.maxDelay(), 24 * 366);
 		Bounds.atMostHours("jobs.long-run-threshold", jobs.longRunThreshold(), 24 * 366);
-		if (operationTimeout.toMillis() > 0 && operationTimeout.toMillis() < 100) {
-			throw new ClusterStartException("%s.operation-timeout is %s ms, but must be at least 100 ms."
-				.formatted(PREFIX, operationTimeout.toMillis()), "Specify a duration with a unit, such as '10s'.");
-		}
+		Bounds.check(operationTimeout.toMillis() <= 0 || operationTimeout.toMillis() >= 100, "operation-timeout",
+				operationTimeout.toMillis() + " ms", "be at least 100 ms",
+				"Specify a duration with a unit, such as '10s'.");
+		Bounds.check(
+				startupTimeout.isZero()
+						|| (startupTimeout.toSeconds() >= 1 && startupTimeout.compareTo(Duration.ofHours(1)) <= 0),
+				"startup-timeout", startupTimeout, "be either 0 or between 1 second and 1 hour",
+				"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
 		if (heartbeatInterval == null && heartbeatTimeout.toSeconds() < 1) {
 			throw new ClusterStartException(
 					"%s.heartbeat-timeout is %s ms, so even a short pause would release the locks of this instance."
@@ -248,11 +252,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	public record Topics(@DefaultValue("4MB") DataSize bufferSize) {
 
 		public Topics {
-			if (bufferSize.toMegabytes() < 1) {
-				throw new ClusterStartException(
-						"%s.topics.buffer-size is %s, but must be at least 1MB.".formatted(PREFIX, bufferSize),
-						"Specify a size with a unit, such as '4MB'.");
-			}
+			Bounds.check(bufferSize.toMegabytes() >= 1, "topics.buffer-size", bufferSize, "be at least 1MB",
+					"Specify a size with a unit, such as '4MB'.");
 		}
 
 	}
@@ -273,22 +274,14 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 			@DefaultValue("8") int maxConcurrentRuns) {
 
 		public Jobs {
-			if (maxConcurrentRuns < 1 || maxConcurrentRuns > 1000) {
-				throw new ClusterStartException(
-						"%s.jobs.max-concurrent-runs is %s, but must be from 1 to 1000.".formatted(PREFIX,
-								maxConcurrentRuns),
-						"Set the property to the number of jobs that your database can serve at the same time.");
-			}
-			if (longRunThreshold.isNegative() || longRunThreshold.isZero()) {
-				throw new ClusterStartException(
-						"%s.jobs.long-run-threshold is %s, but must be positive.".formatted(PREFIX, longRunThreshold),
-						"Set the property to a duration that is longer than a normal run of your slowest job.");
-			}
-			if (maxDelay.isNegative()) {
-				throw new ClusterStartException(
-						"%s.jobs.max-delay is %s, but must not be negative.".formatted(PREFIX, maxDelay),
-						"Set the property to a positive duration, or to 0 if jobs should not catch up on missed runs.");
-			}
+			Bounds.check(maxConcurrentRuns >= 1 && maxConcurrentRuns <= 1000, "jobs.max-concurrent-runs",
+					maxConcurrentRuns, "be from 1 to 1000",
+					"Set the property to the number of jobs that your database can serve at the same time.");
+			Bounds.check(longRunThreshold.compareTo(Duration.ZERO) > 0, "jobs.long-run-threshold", longRunThreshold,
+					"be positive",
+					"Set the property to a duration that is longer than a normal run of your slowest job.");
+			Bounds.check(!maxDelay.isNegative(), "jobs.max-delay", maxDelay, "not be negative",
+					"Set the property to a positive duration, or to 0 if jobs should not catch up on missed runs.");
 		}
 
 	}

@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.properties;
 
 import java.time.Duration;
 
-import io.submarine.cluster.ClusterStartException;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -23,12 +21,9 @@ public record RateLimitProperties(@DefaultValue("true") boolean enabled, @Defaul
 		@DefaultValue("false") boolean localFallback) {
 
 	public RateLimitProperties {
-		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {
-			throw new ClusterStartException(
-					"submarine.cluster.rate-limits.timeout is %s ms, but must be between 10 ms and 1 hour."
-						.formatted(timeout.toMillis()),
-					"Specify a duration with a unit, such as '2s'.");
-		}
+		Bounds.check(timeout.toMillis() >= 10 && timeout.compareTo(Duration.ofHours(1)) <= 0, "rate-limits.timeout",
+				timeout.toMillis() + " ms", "be between 10 ms and 1 hour",
+				"Specify a duration with a unit, such as '2s'.");
 	}
 
 }

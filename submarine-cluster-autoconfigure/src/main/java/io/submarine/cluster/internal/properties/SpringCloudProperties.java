@@ -1,9 +1,6 @@
 package io.submarine.cluster.internal.properties;
 
 import java.time.Duration;
-import java.util.Set;
-
-import io.submarine.cluster.ClusterStartException;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -22,12 +19,8 @@ public record SpringCloudProperties(@DefaultValue("true") boolean enabled, @Defa
 
 	public SpringCloudProperties {
 		Bounds.atMostHours("spring-cloud.shutdown-delay", shutdownDelay, 1);
-		if (shutdownDelay.isNegative()) {
-			throw new ClusterStartException(
-					"submarine.cluster.spring-cloud.shutdown-delay is %s, but must not be negative."
-						.formatted(shutdownDelay),
-					"Set the property to a positive duration, or to 0 to shut down without a delay.");
-		}
+		Bounds.check(!shutdownDelay.isNegative(), "spring-cloud.shutdown-delay", shutdownDelay, "not be negative",
+				"Set the property to a positive duration, or to 0 to shut down without a delay.");
 	}
 
 }

@@ -40,9 +40,11 @@ public record ClusterSecurity(ClusterName name, String displayName, ClusterPrope
 		if (!usesCertificates()) {
 			return secretOrNone(servers.equals(List.of(ServerAddresses.EMBEDDED)));
 		}
+		checkJava(Runtime.version());
 		List<String> names = this.properties.ssl().serverNames();
-		return mutualTls(names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
-				: new ServerNames(names, true));
+		return new MutualTls(tls(),
+				names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
+						: new ServerNames(names, true));
 	}
 
 	private boolean usesCertificates() {
@@ -52,11 +54,6 @@ public record ClusterSecurity(ClusterName name, String displayName, ClusterPrope
 
 	private boolean hasSecret() {
 		return !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
-	}
-
-	private ConnectionSecurity mutualTls(ServerNames names) {
-		checkJava(Runtime.version());
-		return new MutualTls(tls(), names);
 	}
 
 	private ConnectionSecurity secretOrNone(boolean singleInstance) {

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.setup;
 
-import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
  * The "embedded" directory is locked by the application context that uses it. A second
  * instance of the application fails to start, because it would form a separate cluster.
  */
-public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implements AutoCloseable {
+public final class DataDirectoryChoice {
 
 	/**
 	 * Name of the file that records which application owns an "embedded" directory.
@@ -47,16 +46,17 @@ public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implemen
 
 	private static final Logger log = Loggers.get(DataDirectoryChoice.class);
 
-	/**
-	 * Chooses the directory. The caller must close the result.
-	 */
-	public static DataDirectoryChoice of(ClusterName name, ProcessRole role, ClusterProperties properties,
-			String application) {
+	private DataDirectoryChoice() {
+	}
+
+	/** Chooses the directory. An "embedded" directory is locked until the closer runs. */
+	static Path choose(ClusterName name, ProcessRole role, ClusterProperties properties, String application,
+			ClusterCloser closer) {
 		Path configured = properties.dataDir();
 		ServerAddress self = role.self();
 		if (self == null) {
-			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null)
-					: claim(name, embedded(defaultRoot(name.cluster()), application), application);
+			return (configured != null) ? configured.resolve(name.cluster())
+					: claim(name, embedded(defaultRoot(name.cluster()), application), application, closer);
 		}
 		Path path = path(name.cluster(), self, configured);
 		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
@@ -69,7 +69,7 @@ public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implemen
 							+ "single-instance cluster, its data is in {}. To keep using that data, stop this server "
 							+ "and replace {} with that directory.{}", self, old, path, grow));
 		}
-		return new DataDirectoryChoice(path, null);
+		return path;
 	}
 
 	/**
@@ -184,15 +184,15 @@ public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implemen
 		return text.replaceAll("[^A-Za-z0-9._-]+", "_");
 	}
 
-	private static DataDirectoryChoice claim(ClusterName name, Path path, String application) {
-		LockFile claim = null;
+	private static Path claim(ClusterName name, Path path, String application, ClusterCloser closer) {
 		try {
-			claim = LockFile.tryLock(RetryingFiles.createDirectories(path), "claim");
+			LockFile claim = LockFile.tryLock(RetryingFiles.createDirectories(path), "claim");
 			if (claim != null) {
+				closer.add(claim);
 				if (owner(path).isEmpty()) {
 					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
 				}
-				return new DataDirectoryChoice(path, claim);
+				return path;
 			}
 			throw new ClusterStartException(
 					("Another instance of this application is already using the data directory %s, and %s does not "
@@ -206,7 +206,7 @@ public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implemen
 			// Do not fail here. The server runs into the same error when it starts, and
 			// reports it with instructions for the user.
 			log.debug("Cannot lock the data directory {} for this application", path, ex);
-			return new DataDirectoryChoice(path, claim);
+			return path;
 		}
 	}
 
@@ -220,13 +220,6 @@ public record DataDirectoryChoice(Path path, @Nullable Closeable claim) implemen
 		}
 		catch (IOException ex) {
 			return "";
-		}
-	}
-
-	@Override
-	public void close() throws IOException {
-		if (this.claim != null) {
-			this.claim.close();
 		}
 	}
 

@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.setup;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
@@ -45,18 +43,17 @@ record DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
 					"%s is 'client'".formatted(this.name.property("role")), false);
 		}
 		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress, databaseHost),
-				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), webPort));
+				port("self", self, port("bind-address", bindAddress, webPort)));
 		return new ProcessRole(this.name.cluster(), List.of(), own, null, true,
 				"it shares the cluster's log through the database", false);
 	}
 
 	private String advertisedHost(@Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
 		if (self == null) {
-			ServerAddress bind = (bindAddress != null)
-					? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
+			ServerAddress bind = (bindAddress != null) ? parse("bind-address", bindAddress) : null;
 			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost(databaseHost);
 		}
-		ServerAddress own = ServerAddresses.parse(this.name.property("self"), self);
+		ServerAddress own = parse("self", self);
 		if (isWildcard(own)) {
 			throw new ClusterStartException(
 					"%s is the wildcard address %s, which does not identify a single instance."
@@ -66,16 +63,12 @@ record DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
 		return own.host();
 	}
 
-	/**
-	 * Returns the port that is configured for database mode, or {@code null} if there is
-	 * none.
-	 */
-	static @Nullable Integer configuredPort(ClusterName name, @Nullable String self, @Nullable String bindAddress) {
-		if (self != null && ServerAddresses.hasPort(self)) {
-			return ServerAddresses.parse(name.property("self"), self).port();
-		}
-		return (bindAddress != null && ServerAddresses.hasPort(bindAddress))
-				? ServerAddresses.parse(name.property("bind-address"), bindAddress).port() : null;
+	private int port(String property, @Nullable String address, int otherwise) {
+		return (address != null && ServerAddresses.hasPort(address)) ? parse(property, address).port() : otherwise;
+	}
+
+	private ServerAddress parse(String property, String address) {
+		return ServerAddresses.parse(this.name.property(property), address);
 	}
 
 	/**
@@ -84,13 +77,9 @@ record DatabaseRoleResolver(ClusterName name, LocalAddresses local) {
 	 * database on the loopback interface is no hint, because it may be a proxy.
 	 */
 	String detectHost(@Nullable String databaseHost) {
-		return routeTo((databaseHost != null) ? this.local.addresses(databaseHost) : List.of())
-			.orElseGet(this::defaultHost);
-	}
-
-	private Optional<String> routeTo(List<String> database) {
-		return Optional.of(this.local.sourceAddress(database, ServerAddress.DEFAULT_PORT))
-			.filter((source) -> isReachable(source) && !isHostOnlyBridge(source));
+		List<String> database = (databaseHost != null) ? this.local.addresses(databaseHost) : List.of();
+		String source = this.local.sourceAddress(database, ServerAddress.DEFAULT_PORT);
+		return (isReachable(source) && !isHostOnlyBridge(source)) ? source : defaultHost();
 	}
 
 	private boolean isHostOnlyBridge(String address) {

@@ -7,8 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -84,21 +83,16 @@ public class LocalAddresses {
 	 * addresses last. The list is mainly used in messages.
 	 */
 	List<String> describe() {
-		List<String> reachable = new ArrayList<>();
-		List<String> loopback = new ArrayList<>();
 		try {
-			for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-				for (InetAddress address : Collections.list(network.getInetAddresses())) {
-					(address.isLoopbackAddress() ? loopback : reachable)
-						.add(new ServerAddress(address.getHostAddress(), 0).host());
-				}
-			}
+			return NetworkInterface.networkInterfaces()
+				.flatMap(NetworkInterface::inetAddresses)
+				.sorted(Comparator.comparing(InetAddress::isLoopbackAddress))
+				.map((address) -> new ServerAddress(address.getHostAddress(), 0).host())
+				.toList();
 		}
 		catch (SocketException ex) {
-			loopback.add("unknown (%s)".formatted(ex.getMessage()));
+			return List.of("unknown (%s)".formatted(ex.getMessage()));
 		}
-		reachable.addAll(loopback);
-		return reachable;
 	}
 
 	/**

@@ -70,7 +70,7 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 							+ "even during an update, set it to '%s'.")
 						.formatted(property, ServerAddresses.SINGLE_INSTANCE));
 		}
-		return closer.add(DataDirectoryChoice.of(this.name, role, this.properties, application)).path();
+		return DataDirectoryChoice.choose(this.name, role, this.properties, application, closer);
 	}
 
 	@Override

@@ -65,15 +65,16 @@ class ClusterEndpointAutoConfigurationTests {
 			.withInitializer(
 					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
 			.withPropertyValues(EXPOSED_OVER_HTTP, "management." + first, "management." + second)
-			.run((context) -> assertThat(
-					context.getBean(ClusterEndpointWebExtension.class).clusters("settings", SecurityContext.NONE).getBody())
-				.extracting("writable", "showEntries")
-				.containsExactly(writable, "NONE"));
+			.run((context) -> assertThat(context.getBean(ClusterEndpointWebExtension.class)
+				.clusters("settings", SecurityContext.NONE)
+				.getBody()).extracting("writable", "showEntries").containsExactly(writable, "NONE"));
 	}
 
 	@Test
 	void webConsoleServesOnlyItsOwnFilesAndWorksWithoutSpringSecurity() {
-		this.runner.withPropertyValues(EXPOSED_OVER_HTTP, "management.endpoint.cluster.access=UNRESTRICTED", "management.endpoint.cluster.roles=OPERATOR")
+		this.runner
+			.withPropertyValues(EXPOSED_OVER_HTTP, "management.endpoint.cluster.access=UNRESTRICTED",
+					"management.endpoint.cluster.roles=OPERATOR")
 			.withClassLoader(new FilteredClassLoader("org.springframework.security"))
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
@@ -82,8 +83,10 @@ class ClusterEndpointAutoConfigurationTests {
 					.hasToString("text/javascript;charset=UTF-8");
 				assertThat(web.look(SecurityContext.NONE, "console", "app.js", null, null, null, null).getContentType())
 					.hasToString("text/javascript;charset=UTF-8");
-				assertThat(web.look(SecurityContext.NONE, "console", "missing.js", null, null, null, null).getStatus()).isEqualTo(404);
-				assertThat(web.look(new User("OPERATOR"), "console", "../console.js", null, null, null, null).getStatus())
+				assertThat(web.look(SecurityContext.NONE, "console", "missing.js", null, null, null, null).getStatus())
+					.isEqualTo(404);
+				assertThat(
+						web.look(new User("OPERATOR"), "console", "../console.js", null, null, null, null).getStatus())
 					.isEqualTo(404);
 				assertThat(web.clusters("Console.class", SecurityContext.NONE).getStatus()).isEqualTo(404);
 				assertThat(web.clusters("/META-INF/spring.factories", SecurityContext.NONE).getStatus()).isEqualTo(404);
@@ -161,11 +164,11 @@ class ClusterEndpointAutoConfigurationTests {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
 				// A request that is admitted fails because it names an unknown cluster.
 				assertThat(web.status(new User("CUSTOMER"), "other").getStatus()).isEqualTo(status);
-				assertThat(List
-					.of(web.status(SecurityContext.NONE, "other"), web.look(SecurityContext.NONE, "other", "members", null, null, null, null),
-							web.operate(SecurityContext.NONE, "other", "drain", null, null, null, null, null, null, null, null, null,
-									null),
-							context.getBean(ClusterBackupEndpoint.class).backup(SecurityContext.NONE, "other", null)))
+				assertThat(List.of(web.status(SecurityContext.NONE, "other"),
+						web.look(SecurityContext.NONE, "other", "members", null, null, null, null),
+						web.operate(SecurityContext.NONE, "other", "drain", null, null, null, null, null, null, null,
+								null, null, null),
+						context.getBean(ClusterBackupEndpoint.class).backup(SecurityContext.NONE, "other", null)))
 					.allSatisfy((answer) -> assertThat(answer.getStatus()).isEqualTo(status));
 				if (status == 403) {
 					assertThat(web.clusters(null, SecurityContext.NONE).getStatus()).isEqualTo(403);
@@ -184,10 +187,12 @@ class ClusterEndpointAutoConfigurationTests {
 					"management.endpoint.cluster.show-entries=" + entries, property)
 			.run((context) -> {
 				ClusterEndpointWebExtension web = context.getBean(ClusterEndpointWebExtension.class);
-				assertThat(web.look(SecurityContext.NONE, "other", "entries", null, null, null, null).getStatus()).isEqualTo(cluster);
+				assertThat(web.look(SecurityContext.NONE, "other", "entries", null, null, null, null).getStatus())
+					.isEqualTo(cluster);
 				assertThat(web.status(new User("CUSTOMER"), "other").getStatus()).isEqualTo(cluster);
-				assertThat(context.getBean(ClusterBackupEndpoint.class).backup(SecurityContext.NONE, "other", null).getStatus())
-					.isEqualTo(backup);
+				assertThat(context.getBean(ClusterBackupEndpoint.class)
+					.backup(SecurityContext.NONE, "other", null)
+					.getStatus()).isEqualTo(backup);
 			});
 	}
 
@@ -200,9 +205,9 @@ class ClusterEndpointAutoConfigurationTests {
 		RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
 		try {
 			this.runner.withPropertyValues("management.endpoints.web.exposure.include=*", "server.address=127.0.0.1")
-				.run((context) -> assertThat(
-						context.getBean(ClusterEndpointWebExtension.class).status(SecurityContext.NONE, "other").getStatus())
-					.isEqualTo(status));
+				.run((context) -> assertThat(context.getBean(ClusterEndpointWebExtension.class)
+					.status(SecurityContext.NONE, "other")
+					.getStatus()).isEqualTo(status));
 		}
 		finally {
 			RequestContextHolder.resetRequestAttributes();
@@ -224,7 +229,8 @@ class ClusterEndpointAutoConfigurationTests {
 							web.look(user, "other", "members", null, null, null, null),
 							web.tasks(user, "other", "tasks", "all", "mail", null, null),
 							web.control(user, "other", "jobs", "stop", null, null, "report", null),
-							web.operate(user, "other", "drain", null, null, null, null, null, null, null, null, null, null),
+							web.operate(user, "other", "drain", null, null, null, null, null, null, null, null, null,
+									null),
 							context.getBean(ClusterBackupEndpoint.class).backup(user, "other", null)))
 						.allSatisfy((answer) -> assertThat(answer.getStatus()).isEqualTo(status));
 				}));

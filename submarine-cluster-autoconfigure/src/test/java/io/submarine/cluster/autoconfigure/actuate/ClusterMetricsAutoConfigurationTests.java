@@ -2,7 +2,9 @@ package io.submarine.cluster.autoconfigure.actuate;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
@@ -91,10 +93,12 @@ class ClusterMetricsAutoConfigurationTests {
 	void meterNamesAndTagsDoNotContainEntryKeys() {
 		inDirectory(this.runner).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
-			int before = registry.getMeters().size();
+			// The histograms of rare outcomes can appear at any time.
+			Predicate<Meter> fixed = (meter) -> !meter.getId().getName().matches(".*\\.(proposals|reads)");
+			List<Meter> before = registry.getMeters().stream().filter(fixed).toList();
 			context.getBean(ClusterMetadataOperations.class).put("notes/secret", "text");
-			assertThat(registry.getMeters()).hasSize(before)
-				.extracting(Meter::getId)
+			assertThat(registry.getMeters()).filteredOn(fixed).hasSameSizeAs(before);
+			assertThat(registry.getMeters()).extracting(Meter::getId)
 				.noneMatch((id) -> id.toString().contains("secret"));
 		});
 	}

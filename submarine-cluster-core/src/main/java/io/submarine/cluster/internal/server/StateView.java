@@ -28,7 +28,6 @@ import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskType;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.internal.state.Lease;
 import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;

@@ -136,7 +136,10 @@ public final class JobMonitor {
 		}
 		String prefix = this.application + "/";
 		boolean allOwn = this.jobs.keySet().stream().allMatch((name) -> name.startsWith(prefix));
-		TaskSelection selection = TaskSelection.newBuilder().setIdPrefix(allOwn ? prefix : "").setWithRuns(true).build();
+		TaskSelection selection = TaskSelection.newBuilder()
+			.setIdPrefix(allOwn ? prefix : "")
+			.setWithRuns(true)
+			.build();
 		var unused = this.calls.query("read the time", TaskQuery.newBuilder())
 			.thenAcceptBoth(this.calls.select(selection, Query.Consistency.LOCAL), this::update)
 			.whenComplete((done, failure) -> {
@@ -194,8 +197,8 @@ public final class JobMonitor {
 	}
 
 	/**
-	 * Returns the duration of the oldest run of a job or a type of tasks on this instance,
-	 * or zero.
+	 * Returns the duration of the oldest run of a job or a type of tasks on this
+	 * instance, or zero.
 	 */
 	public Duration running(TaskKey handler) {
 		return this.runs.all()

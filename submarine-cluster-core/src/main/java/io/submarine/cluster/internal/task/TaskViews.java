@@ -32,7 +32,9 @@ public final class TaskViews {
 				instant(view.getNextMillis()), recurrence.getMissed(), history(task), lastFailure(task));
 	}
 
-	/** Returns whether a job is enabled, and its last run that has ended was a failure. */
+	/**
+	 * Returns whether a job is enabled, and its last run that has ended was a failure.
+	 */
 	public static boolean hasFailed(TaskView job) {
 		return !TaskKeys.isOff(job.getTask().getRecurrence().getSchedule()) && job.getTask()
 			.getRunsList()

@@ -154,8 +154,8 @@ public class ClusterEndpoint {
 			throw new EndpointProblemException(404, "Only the part 'tasks' can be followed by a state.");
 		}
 		checkEntriesAreShown();
-		return Tasks.list(services, required("type", type), state, Selection.of(null, null, after, limit(limit)),
-				this.showEntries == ShowEntries.VALUES);
+		return Tasks.list(services, required("type", type, "the type of the task"), state,
+				Selection.of(null, null, after, limit(limit)), this.showEntries == ShowEntries.VALUES);
 	}
 
 	/**
@@ -178,11 +178,12 @@ public class ClusterEndpoint {
 		long expected = (token != null) ? token : 0;
 		try {
 			return new ClusterDescriptors.Done(cluster, operation, switch (operation) {
-				case "jobs/stop" -> Tasks.stopJob(services, required("job", job), expected);
+				case "jobs/stop" -> Tasks.stopJob(services, required("job", job, "the name of the job"), expected);
 				case "tasks/retry", "tasks/cancel", "tasks/stop" -> {
 					checkEntriesAreShown();
 					yield Tasks.control(services, Action.valueOf(action.toUpperCase(Locale.ROOT)),
-							required("type", type), required("id", id), expected);
+							required("type", type, "the type of the task"), required("id", id, "the ID of the task"),
+							expected);
 				}
 				default -> throw new EndpointProblemException(404,
 						"Unknown operation '%s'. Use tasks/retry, tasks/cancel, tasks/stop or jobs/stop."

@@ -71,8 +71,7 @@ public class ClusterEndpointWebExtension {
 	public WebEndpointResponse<Object> clusters(@Nullable String console, SecurityContext user) {
 		// The console's files contain no data, and the page shows why the data is
 		// refused.
-		return (console != null) ? this.console.get(console)
-				: respond(this.access, user, this.endpoint::clusters);
+		return (console != null) ? this.console.get(console) : respond(this.access, user, this.endpoint::clusters);
 	}
 
 	/**
@@ -103,8 +102,8 @@ public class ClusterEndpointWebExtension {
 	@ReadOperation
 	public WebEndpointResponse<Object> look(SecurityContext user, @Selector String cluster, @Selector String part,
 			@Nullable Integer limit, @Nullable String after, @Nullable String prefix, @Nullable String search) {
-		return Console.isModule(cluster, part) ? Console.module(part) : respond(this.access, user,
-				() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
+		return Console.isModule(cluster, part) ? Console.module(part)
+				: respond(this.access, user, () -> this.endpoint.look(cluster, part, limit, after, prefix, search));
 	}
 
 	/**
@@ -150,11 +149,10 @@ public class ClusterEndpointWebExtension {
 
 	/** Returns the result of {@link ClusterEndpoint#control} as an HTTP response. */
 	@WriteOperation
-	public WebEndpointResponse<Object> control(SecurityContext user, @Selector String cluster,
-			@Selector String part, @Selector String action, @Nullable String type, @Nullable String id,
-			@Nullable String job, @Nullable Long token) {
-		return respond(this.access, user,
-				() -> this.endpoint.control(cluster, part, action, type, id, job, token));
+	public WebEndpointResponse<Object> control(SecurityContext user, @Selector String cluster, @Selector String part,
+			@Selector String action, @Nullable String type, @Nullable String id, @Nullable String job,
+			@Nullable Long token) {
+		return respond(this.access, user, () -> this.endpoint.control(cluster, part, action, type, id, job, token));
 	}
 
 	static WebEndpointResponse<Object> respond(EndpointAccess access, SecurityContext user,

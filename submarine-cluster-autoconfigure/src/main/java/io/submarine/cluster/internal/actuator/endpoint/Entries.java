@@ -114,7 +114,7 @@ final class Entries {
 	 */
 	static String put(Cluster cluster, @Nullable String key, @Nullable Long modRevision, @Nullable String value,
 			@Nullable String valueBase64) {
-		String name = key(key);
+		String name = Requests.required("key", key, "the key of the entry");
 		long expected = modRevision(modRevision, 0);
 		int length = Objects.requireNonNullElse(value, Objects.requireNonNullElse(valueBase64, "")).length();
 		if (length > MAX_VALUE_CHARS) {
@@ -137,7 +137,7 @@ final class Entries {
 	}
 
 	static String delete(Cluster cluster, @Nullable String key, @Nullable Long modRevision) {
-		String name = key(key);
+		String name = Requests.required("key", key, "the key of the entry");
 		long expected = modRevision(modRevision, 1);
 		try {
 			cluster.metadata().delete(name, WriteOptions.ifRevision(expected));
@@ -148,13 +148,6 @@ final class Entries {
 		catch (NotAppliedException ex) {
 			throw problem(ex, name, expected);
 		}
-	}
-
-	private static String key(@Nullable String key) {
-		if (key == null) {
-			throw new EndpointProblemException(400, "The parameter 'key' is missing.");
-		}
-		return key;
 	}
 
 	private static long modRevision(@Nullable Long modRevision, long minimum) {

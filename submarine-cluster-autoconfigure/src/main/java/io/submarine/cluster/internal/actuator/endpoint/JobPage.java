@@ -56,8 +56,6 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 				page.items(), page.next());
 	}
 
-	
-
 	private static List<String> names(List<Job> jobs, Predicate<Job> condition) {
 		return jobs.stream().filter(condition).map(Job::name).sorted().toList();
 	}
@@ -81,8 +79,9 @@ record JobPage(int total, Summary summary, List<Job> jobs, @Nullable String next
 			boolean longRunning = active && last != null && last.outcome() == Outcome.RUNNING
 					&& Duration.between(last.started(), now).compareTo(longRunThreshold) > 0;
 			return new Job(job.name(), job.schedule(), job.paused(), job.disabled(), removed,
-					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, !removed && TaskViews.hasFailed(view), job.runRequested(), job.nextRun(),
-					job.missed(), last, (failure != null) ? Run.of(failure, showMessages) : null, history);
+					active && isDueBefore(job, now.minus(OVERDUE)), longRunning, !removed && TaskViews.hasFailed(view),
+					job.runRequested(), job.nextRun(), job.missed(), last,
+					(failure != null) ? Run.of(failure, showMessages) : null, history);
 		}
 
 		private static boolean isDueBefore(JobInfo job, Instant time) {

@@ -37,10 +37,8 @@ final class Operations {
 	private Operations() {
 	}
 
-	static String controlJob(@Nullable String job, Consumer<String> operation) {
-		if (job == null || job.isBlank()) {
-			throw new EndpointProblemException(400, "The parameter 'job' is missing. Set it to the name of the job.");
-		}
+	static String controlJob(@Nullable String name, Consumer<String> operation) {
+		String job = Requests.required("job", name, "the name of the job");
 		try {
 			operation.accept(job);
 			return job;
@@ -79,11 +77,8 @@ final class Operations {
 	 * Removes a member from the cluster directory by revoking the lease of its
 	 * registration.
 	 */
-	static String expel(Cluster cluster, @Nullable String id, @Nullable Long incarnation) {
-		if (id == null || id.isBlank()) {
-			throw new EndpointProblemException(400,
-					"The parameter 'member' is missing. Set it to the ID of the member to expel.");
-		}
+	static String expel(Cluster cluster, @Nullable String name, @Nullable Long incarnation) {
+		String id = Requests.required("member", name, "the ID of the member to expel");
 		ClusterMember member = cluster.members()
 			.find(id)
 			.orElseThrow(() -> new EndpointProblemException(404,

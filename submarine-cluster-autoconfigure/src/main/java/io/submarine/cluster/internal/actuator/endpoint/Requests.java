@@ -42,9 +42,10 @@ final class Requests {
 		}
 	}
 
-	static String required(String name, @Nullable String value) {
+	static String required(String name, @Nullable String value, String meaning) {
 		if (value == null || value.isEmpty()) {
-			throw new EndpointProblemException(400, "The parameter '%s' is missing.".formatted(name));
+			throw new EndpointProblemException(400,
+					"The parameter '%s' is missing. Set it to %s.".formatted(name, meaning));
 		}
 		return value;
 	}

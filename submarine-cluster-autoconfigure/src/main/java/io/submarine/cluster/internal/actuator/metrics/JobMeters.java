@@ -13,8 +13,8 @@ import io.submarine.cluster.internal.task.JobMonitor;
 import io.submarine.cluster.job.ClusterScheduler;
 
 /**
- * Registers the meters of each job and task handler. The tag is called "name" because Prometheus uses the
- * label "job" to identify the scrape target.
+ * Registers the meters of each job and task handler. The tag is called "name" because
+ * Prometheus uses the label "job" to identify the scrape target.
  */
 final class JobMeters implements JobMonitor.Observer {
 

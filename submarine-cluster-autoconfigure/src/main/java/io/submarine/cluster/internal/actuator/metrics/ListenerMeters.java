@@ -36,8 +36,8 @@ final class ListenerMeters implements ListenerObserver {
 		this.gaps = meters.counter("listener.gaps",
 				"Number of times that the event listener missed changes because the change feed no "
 						+ "longer retained them");
-		this.skipped = meters.each("reason", List.of(SkipReason.values()), (tagged) -> tagged.counter("listener.skipped",
-				"Number of events that the listener skipped, by reason"));
+		this.skipped = meters.each("reason", List.of(SkipReason.values()), (tagged) -> tagged
+			.counter("listener.skipped", "Number of events that the listener skipped, by reason"));
 		meters.gauge("listener.lag", "Number of changes by which the event listener lags behind the cluster",
 				lag::getAsLong);
 	}

@@ -75,7 +75,7 @@ final class ReplicaMeters {
 		typed.gauge("tasks.failed", "Number of tasks that are kept as failed", () -> type(name).getFailed());
 		typed.time("tasks.overdue", "Time since the first waiting task became due",
 				() -> Duration.ofMillis(type(name).getOverdueMillis()));
-		
+
 	}
 
 	private TaskType type(String name) {

@@ -67,7 +67,8 @@ final class ServerMeters implements ServerObserver {
 				"Time that this server took to respond to a write, by outcome"));
 		Function<Meters, Timer> reads = (tagged) -> tagged.histogram("reads",
 				"Time that this server took to respond to a read, by consistency and outcome");
-		this.servedReads = meters.with("outcome", "ANSWERED").each("consistency", List.of(Consistency.LINEARIZABLE), reads);
+		this.servedReads = meters.with("outcome", "ANSWERED")
+			.each("consistency", List.of(Consistency.LINEARIZABLE), reads);
 		this.rejectedReads = meters.with("outcome", "REFUSED").each("consistency", List.<Consistency>of(), reads);
 		this.batches = meters.summary("batch", "Number of writes batched into each log entry that this instance wrote");
 		this.logWrites = raft ? meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries") : null;
@@ -247,7 +248,5 @@ final class ServerMeters implements ServerObserver {
 	public void stateCompared(boolean equal) {
 		(equal ? this.equalStates : this.differentStates).increment();
 	}
-
-	
 
 }

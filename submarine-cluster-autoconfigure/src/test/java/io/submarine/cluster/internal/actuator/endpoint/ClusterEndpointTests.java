@@ -108,7 +108,8 @@ class ClusterEndpointTests {
 	private void createEndpoint(@Nullable MonitoredServer own) {
 		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, own, null, () -> QUEUE, null)),
 				ClusterEndpoint.ShowEntries.KEYS, null);
-		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of, new EndpointAccess(List.of(), () -> false));
+		this.web = new ClusterEndpointWebExtension(this.endpoint, true, Map::of,
+				new EndpointAccess(List.of(), () -> false));
 	}
 
 	private static ClusterView view(RaftRole role, @Nullable ServerAddress leader) {

@@ -102,8 +102,8 @@ class ConsoleSetupTests {
 				"spring.autoconfigure.exclude=org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration,"
 						+ "org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
 				"management.server.port=0", "management.server.address=127.0.0.1", "management.server.base-path=/ops",
-				"management.endpoint.cluster.roles=OPERATOR", "spring.security.user.roles=OPERATOR", "management.endpoints.web.base-path=/",
-				"management.endpoints.web.path-mapping.cluster=raft");
+				"management.endpoint.cluster.roles=OPERATOR", "spring.security.user.roles=OPERATOR",
+				"management.endpoints.web.base-path=/", "management.endpoints.web.path-mapping.cluster=raft");
 		String url = this.application.url("/ops/raft");
 		assertOnlyBrowsersGetThePage(url);
 		this.window.open(url);

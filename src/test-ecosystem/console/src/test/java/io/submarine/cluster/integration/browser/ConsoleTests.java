@@ -50,7 +50,8 @@ class ConsoleTests {
 		application = new ConsoleApplication(directory,
 				List.of(ConsoleApplication.Login.class, ConsoleApplication.Jobs.class), ConsoleApplication.WRITABLE,
 				ConsoleApplication.VALUES, "server.servlet.context-path=/shop",
-				"management.endpoint.cluster.roles=reader,operator", "spring.jackson.property-naming-strategy=SNAKE_CASE");
+				"management.endpoint.cluster.roles=reader,operator",
+				"spring.jackson.property-naming-strategy=SNAKE_CASE");
 		metadata = application.cluster().metadata();
 		chromium = new Chromium();
 	}
