@@ -7,12 +7,16 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.lock.LockRequest;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.times;
@@ -22,7 +26,7 @@ class LockContentionTests {
 
 	private final SimulatedScheduler time = new SimulatedScheduler(1);
 
-	private final SimulatedCluster cluster = new SimulatedCluster(this.time, new History(this.time));
+	private final SimulatedCluster cluster = new SimulatedCluster(this.time, FormatLevel.NEWEST, new History(this.time));
 
 	@Test
 	void lockIsHandedOverWithoutTheChangeFeedAfterAShortWait() {
@@ -37,6 +41,37 @@ class LockContentionTests {
 		this.time.advance(Duration.ofMillis(50));
 		assertThat(waiter.result()).isCompleted();
 		verify(waiting, never()).feed(any(), any());
+	}
+
+	@Test
+	void freeLockIsAcquiredWithoutARead() {
+		RoutedClusterClient client = spy(client("holder"));
+		TicketLocks locks = locks(client);
+		var unused = new LockRequest(locks, "x/first", true);
+		this.time.advance(Duration.ofSeconds(2));
+		clearInvocations(client);
+		LockRequest holder = new LockRequest(locks, "x", true);
+		this.time.advance(Duration.ofSeconds(2));
+		assertThat(holder.result().getNow(null).isHeld()).isTrue();
+		verify(client, never()).queryLeader(any(), any(), any());
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void takenLockIsNotGrantedRegardlessOfTheOrderOfTheTicketKeys(int holding) {
+		List<TicketLocks> instances = List.of(locks(client("a")), locks(client("b")));
+		for (TicketLocks locks : instances) {
+			var unused = new LockRequest(locks, "first", true);
+			this.time.advance(Duration.ofSeconds(2));
+		}
+		LockRequest holder = new LockRequest(instances.get(holding), "x", true);
+		this.time.advance(Duration.ofSeconds(2));
+		LockRequest waiter = new LockRequest(instances.get(1 - holding), "x", true);
+		this.time.advance(Duration.ofSeconds(2));
+		assertThat(waiter.result()).isNotDone();
+		holder.end();
+		this.time.advance(Duration.ofSeconds(2));
+		assertThat(waiter.result().getNow(null).token()).isGreaterThan(holder.result().join().token());
 	}
 
 	@Test

@@ -36,8 +36,7 @@ final class LockLease {
 	private static final int RENEWALS = 4;
 
 	/**
-	 * The maximum number of elections that get a dedicated change feed subscription. Each
-	 * subscription uses a stream, and a connection supports only a few streams.
+	 * The maximum number of elections that get a dedicated change feed subscription. Each subscription makes a client reopen its stream with a longer filter.
 	 */
 	private static final int MAX_ELECTION_FEEDS = 8;
 
@@ -55,6 +54,12 @@ final class LockLease {
 	 * work.
 	 */
 	final Set<String> givenUp = new HashSet<>();
+
+	/**
+	 * The ID of the history in which this lease's tickets were last listed, or 0 before
+	 * the first listing.
+	 */
+	long history;
 
 	private final Map<String, TicketFeed> electionFeeds = new LinkedHashMap<>();
 

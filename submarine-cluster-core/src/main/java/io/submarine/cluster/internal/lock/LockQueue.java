@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
@@ -294,9 +295,21 @@ final class LockQueue {
 			ByteString value = Ticket.value(this.requestedName, LockQueue.this.owner.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
 			this.feed.add(LockQueue.this.name, this);
-			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(
-					() -> LockQueue.this.lockCalls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),
-					this::notPut);
+			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(() -> listAfterPut(value, reply)), this::notPut);
+		}
+
+		/**
+		 * Lists the tickets, without a request if the reply to the put shows that there
+		 * are no others. That reply lacks the history of the listing's position, so the
+		 * first ticket of a lease always needs a request.
+		 */
+		private CompletableFuture<Listing> listAfterPut(ByteString value, Reply reply) {
+			if (!reply.getPut().getOnlyTicket() || this.lease.history == 0) {
+				return LockQueue.this.lockCalls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision());
+			}
+			long token = reply.getPut().getCreateRevision();
+			Entry ticket = Entry.newBuilder().setKey(this.key).setValue(value).setCreateRevision(token).build();
+			return CompletableFuture.completedFuture(new Listing(List.of(ticket), FeedCursor.after(token).in(this.lease.history)));
 		}
 
 		private void notPut(Throwable failure) {
@@ -386,6 +399,7 @@ final class LockQueue {
 		}
 
 		private void listed(Listing listing) {
+this.lease.history = listing.cursor().history();
 			this.line.clear();
 			for (Entry ticket : listing.tickets()) {
 				this.line.put(ticket.getKey(), ticket);

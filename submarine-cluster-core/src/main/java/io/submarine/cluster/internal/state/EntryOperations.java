@@ -186,7 +186,21 @@ final class EntryOperations {
 			.setModRevision(revision)
 			.setLeaseId(lease)
 			.setExpiresAtWallMillis(ExpiryTime.wallMillis(entry))
+			.setOnlyTicket(FormatLevel.SECOND.appliesAt(draft.formatLevel) && isOnlyTicket(draft, put.getKey()))
 			.build();
+	}
+
+	/**
+	 * Returns whether the key is a lock's only ticket. The tickets of one lock are
+	 * adjacent, because their keys are equal up to the last exclamation mark.
+	 */
+	private static boolean isOnlyTicket(Draft draft, String key) {
+		if (!key.startsWith(Keys.TICKETS)) {
+			return false;
+		}
+		String queue = key.substring(0, key.lastIndexOf('!') + 1);
+		String next = draft.entries.higherKey(key);
+		return key.equals(draft.entries.ceilingKey(queue)) && (next == null || !next.startsWith(queue));
 	}
 
 	/**
