@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
@@ -32,6 +34,9 @@ import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.flywaydb.core.api.migration.BaseJavaMigration;
 import org.flywaydb.core.api.migration.Context;
 import org.junit.jupiter.api.AfterAll;
@@ -176,22 +181,22 @@ class DatabaseModeApplicationTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(boolean reenter, CapturedOutput log) {
+	@ValueSource(strings = { "commit", "reenter", "extend" })
+	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(String step, CapturedOutput log) {
 		assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
 		try (PgBouncer bouncer = new PgBouncer(this.url)) {
 			instance()
 				.withConfiguration(AutoConfigurations.of(DataSourceTransactionManagerAutoConfiguration.class,
 						ClassUtils.resolveClassName(
-								"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration",
-								null)))
-				.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
+								"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration", null),
+ClassUtils.resolveClassName("io.submarine.cluster.internal.integration.shedlock.ClusterLockProviderAutoConfiguration", null)))
+.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
 				.withBean(Locked.class)
 				.run((context) -> {
 					Phaser locked = new Phaser(PgBouncer.POOL_SIZE);
 					List<CompletableFuture<Void>> commits = IntStream.range(0, PgBouncer.POOL_SIZE)
 						.mapToObj((i) -> CompletableFuture.runAsync(
-								() -> commitInDoubt(context, "lock-" + i, locked, reenter),
+								() -> commitInDoubt(context, "lock-" + i, locked, step),
 								(task) -> new Thread(task).start()))
 						.toList();
 					await().atMost(LIMIT).until(() -> commits.stream().allMatch(CompletableFuture::isDone));
@@ -203,18 +208,21 @@ class DatabaseModeApplicationTests {
 		}
 	}
 
-	private static void commitInDoubt(ApplicationContext context, String name, Phaser locked, boolean reenter) {
+	private static void commitInDoubt(ApplicationContext context, String name, Phaser locked, String step) {
 		Locked service = context.getBean(Locked.class);
 		service.run(name, () -> {
 			ClusterLock lock = ClusterLock.current().orElseThrow();
+			Optional<SimpleLock> task = step.equals("extend") ? context.getBean(LockProvider.class)
+				.lock(new LockConfiguration(Instant.now(), name, LIMIT, Duration.ZERO)) : Optional.empty();
 			locked.arriveAndAwaitAdvance();
 			new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
 				.executeWithoutResult((status) -> {
 					new JdbcTemplate(context.getBean(HikariDataSource.class)).execute("SELECT 1");
 					await().atMost(LIMIT).until(() -> !lock.isHeld());
-					if (reenter) {
+					if (step.equals("reenter")) {
 						service.run(name, status::flush);
 					}
+					task.ifPresent((held) -> held.extend(LIMIT, Duration.ZERO));
 				});
 		});
 	}

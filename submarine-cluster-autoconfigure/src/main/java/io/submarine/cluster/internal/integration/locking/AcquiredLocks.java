@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.integration.locking;
 
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.lock.ClusterLock;
 
@@ -8,7 +9,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Connects a newly acquired lock to the transactions and the JPA persistence contexts of
  * the acquiring thread. All blocking ways to acquire a lock pass through this class,
- * which is public only so that the auto-configuration can refer to it.
+ * which is public only so that the auto-configuration and other integrations can refer to it.
  */
 public final class AcquiredLocks {
 
@@ -35,6 +36,19 @@ public final class AcquiredLocks {
 		if (JPA) {
 			PersistenceContexts.watch(lock);
 		}
+	}
+
+	/**
+	 * Waits while a lock is in doubt. Inside a transaction, the wait has the same limit
+	 * as that of a commit.
+	 * @param lock a lock that the current thread works under
+	 * @return whether the lock is held after the wait
+	 */
+	public static boolean awaitHeld(ClusterLock lock) {
+		if (CallingThread.isInTransaction()) {
+			CommitCheck.limitDoubt(lock);
+		}
+		return ThreadLocks.awaitHeld(lock);
 	}
 
 }

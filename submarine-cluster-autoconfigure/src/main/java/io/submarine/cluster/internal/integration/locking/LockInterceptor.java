@@ -138,10 +138,7 @@ final class LockInterceptor implements MethodInterceptor {
 		Hold hold = this.holds.get(owner);
 		if (hold != null) {
 			hold.awaitStages(method.timeout);
-			if (CallingThread.isInTransaction()) {
-				CommitCheck.limitDoubt(hold.lock);
-			}
-			if (!ThreadLocks.awaitHeld(hold.lock)) {
+			if (!AcquiredLocks.awaitHeld(hold.lock)) {
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
 						"Cannot reenter lock '%.400s' because this thread has lost it".formatted(name), null);
 			}

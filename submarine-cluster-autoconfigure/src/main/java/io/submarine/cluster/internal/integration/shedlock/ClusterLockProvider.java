@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
+import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -132,7 +133,7 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 		protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
 			// ShedLock cannot unlock after a failed extension, so only a final loss may
 			// fail it.
-			if (!ThreadLocks.awaitHeld(this.lock)) {
+			if (!AcquiredLocks.awaitHeld(this.lock)) {
 				return Optional.empty();
 			}
 			try {
